@@ -25,7 +25,9 @@ for (let index = 0; index < Number(values.runs); index++) {
   if (values.family?.split(",").includes(family) === false) continue;
   const run = await scoreRun(runScenario, { set: values.set, index });
   runs.push(run);
-  const wrong = Object.entries(run.metrics).filter(([metric, score]) => !score.isRight || (metric === "downtime" && isFalseOutage({ family, ...score })));
+  const wrong = Object.entries(run.metrics).filter(
+    ([metric, score]) => !score.isRight || (metric === "downtime" && isFalseOutage({ family, ...score })),
+  );
   const program = `${shape}, ${config.arrival} every ${usualGap} ms, ${fault} ${victim}`;
   for (const [metric, { truth, measured = "not measured" }] of wrong)
     console.log(`${index} ${family} (${program}): ${metric} is ${truth}, and was measured as ${measured}`);

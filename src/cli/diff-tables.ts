@@ -5,7 +5,8 @@ import { isAcceptedFile } from "../lab/scenario/accepted-path.ts";
 import { ScenarioError, valueAt } from "../lab/scenario/problems.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { readAccepted } from "../suite/accepted-file.ts";
-import { compareCosts, createRange } from "../suite/compare.ts";
+import { compareCosts } from "../suite/compare.ts";
+import { createRange } from "../suite/ranges.ts";
 import { CHANGE_EXIT_CODES } from "../suite/judge-row.ts";
 import { describeMove } from "../suite/suite-table.ts";
 import { nameTest, SUITE_VERSION, type Accepted, type Cost, type Margins, type SuiteResult } from "../suite/suite.ts";
@@ -43,14 +44,15 @@ export function diffTables(flags: Paths): number | undefined {
   const rows = [...new Set([...first.rows.keys(), ...second.rows.keys()])].map((name) => {
     const old = first.rows.get(name);
     const now = second.rows.get(name);
-    const { change, differences } =
+    const { change, differences, notices } =
       old && now
         ? compareCosts(old, now, margins)
-        : { change: old ? ("gone" as const) : ("new" as const), differences: now?.fails ?? [] };
+        : { change: old ? ("gone" as const) : ("new" as const), differences: now?.fails ?? [], notices: [] };
     return {
       name,
       change,
       differences,
+      notices,
       exitCode: CHANGE_EXIT_CODES[change === "new" && differences.length > 0 ? "worse" : change] ?? 0,
     };
   });
@@ -59,10 +61,11 @@ export function diffTables(flags: Paths): number | undefined {
     const mark = MARKS[exitCode === 0 ? "passed" : exitCode === exitCodeOf("violated") ? "failed" : "inconclusive"]();
     return [`${mark} ${pc.bold(`${name} ${describeMove(change)}`)}`, ...differences.map((text) => `  ${text}`)];
   });
+  const notices = [...new Set(rows.flatMap((row) => row.notices))].map((text) => `${MARKS.warned()} ${text}`);
   const exitCode = worstExitCode(rows.map((row) => row.exitCode));
   const caveat = first.isSearch ? " A search has only one timing of each; faultline run compares eight." : "";
   forPeople(flags.json).write(
-    `${[...lines, `${changed.length} of ${plural(rows.length, "row")} changed.${caveat}`].join("\n")}\n`,
+    `${[...notices, ...lines, `${changed.length} of ${plural(rows.length, "row")} changed.${caveat}`].join("\n")}\n`,
   );
   if (flags.json) stdout.write(`${JSON.stringify({ isSame: changed.length === 0, rows, exitCode })}\n`);
   return exitCode;

@@ -108,6 +108,7 @@ export const RUN = table({
     alias: "u",
     describe: "accept the results of incidents and faults, in a file beside each scenario",
   },
+  "require-accepted": { ...SWITCH, describe: "exit with 3 if a scenario or an incident has no accepted result" },
   logs: {
     type: "boolean",
     describe: "print the output of programs to stderr",

@@ -71,6 +71,8 @@ function isSuite(loaded: LoadedScenario, flags: Flags): boolean {
         `With --${single}, ${name} runs once, without its incidents. For one of those, pass the seed of its row.\n`,
       ),
     );
+  else if (single !== undefined && incidents === undefined && hasAcceptedResults(loaded))
+    stderr.write(pc.dim(`With --${single}, ${name} runs once, and is not compared with its accepted results.\n`));
   if (single !== undefined || found !== undefined) return false;
-  return incidents !== undefined || flags.update || (loaded.source?.checks === undefined && hasAcceptedResults(loaded));
+  return incidents !== undefined || flags.update || flags["require-accepted"] || hasAcceptedResults(loaded);
 }

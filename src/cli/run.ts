@@ -51,12 +51,14 @@ export async function run(flags: Flags): Promise<number> {
         ? "--watch cannot be used with --live. Omit one of them."
         : `--verify cannot be used with --live. A live run ${NOT_REPEATABLE}.`,
     );
-  const conflict = (["seed", "live", "logs", "watch", "checks", "variant"] as const).find((flag) =>
-    flag === "checks" ? settings.checks : flags[flag],
-  );
+  const conflict = (["seed", "live", "logs", "watch", "variant", "checks"] as const).find((flag) => flags[flag]);
   if (flags.update && conflict !== undefined)
     throw new UsageError(
       `--update cannot be used with --${conflict}, because it accepts all timings under the scenario's own rules. Omit one of them.`,
+    );
+  if (flags["require-accepted"] && conflict !== undefined && conflict !== "checks")
+    throw new UsageError(
+      `--require-accepted cannot be used with --${conflict}, which compares nothing with the accepted results. Omit one of them.`,
     );
   if (flags.watch && flags.variant !== undefined)
     throw new UsageError("--variant cannot be used with --watch. Omit one of them.");
@@ -69,7 +71,7 @@ export async function run(flags: Flags): Promise<number> {
 }
 
 async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoice): Promise<number> {
-  const { grep, shard, update: isUpdate } = flags;
+  const { grep, shard, update: isUpdate, "require-accepted": requiresAccepted } = flags;
   const planned = await planRuns(flags, settings);
   if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
@@ -84,7 +86,12 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
   let reporters!: Reporters<ReportedTest>;
   const command: TestCommand = {
     async openSession(suites) {
-      return (await import("./suite-session.ts")).openSuiteSession(suites, { ...settings, shard, isUpdate });
+      return (await import("./suite-session.ts")).openSuiteSession(suites, {
+        ...settings,
+        shard,
+        isUpdate,
+        requiresAccepted,
+      });
     },
     async begin(count) {
       const page = settings.report && count > 1 ? join(settings.reports, "index.html") : undefined;

@@ -24,6 +24,7 @@ import { resolveTimingSeed } from "./timing-seed.ts";
 export interface SuiteSettings extends VerbSettings {
   readonly shard?: string | undefined;
   readonly isUpdate: boolean;
+  readonly requiresAccepted: boolean;
 }
 
 interface Ending extends SuiteSettings, Pick<EndedSuite, "startedAt" | "wallMs"> {

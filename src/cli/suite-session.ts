@@ -15,7 +15,7 @@ import { concludeSuite, type SuiteSettings } from "./suite-files.ts";
 import { openSuiteWorkers } from "./suite-workers.ts";
 
 export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSettings): SuiteSession {
-  const { report, reports, bare, isUpdate, workers = availableParallelism() } = settings;
+  const { report, reports, bare, isUpdate, requiresAccepted, workers = availableParallelism() } = settings;
   const line = new StatusLine();
   const interruption = onSignals();
   const { signal } = interruption;
@@ -34,7 +34,7 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
     signal,
     optionsOf({ loaded, folder }) {
       const output = report ? { reports, name: folder, isBare: bare } : undefined;
-      return { doJob: pool.jobsOf(loaded), output, isUpdate };
+      return { doJob: pool.jobsOf(loaded), output, isUpdate, requiresAccepted };
     },
     onChosen(suites) {
       running = suites;

@@ -49,11 +49,13 @@ function summarizeFixedTests(tests: readonly TestResult[], planned: number): str
   const passed = tests.filter(({ cases }) => !cases.some(didFail)).length;
   const ofOnlySuite = planned === 1 ? suites[0]?.incidents?.table.summary : undefined;
   const title = ofOnlySuite ?? `${passed} of ${planned} ${suites.length > 0 ? "scenarios" : "runs"} passed`;
+  const notices = tests.flatMap(({ scenario, notices: own = [] }) => own.map((text) => `⚠️ ${scenario}: ${text}`));
   const warnings = runs.flatMap(({ scenario, seeds, warnings: own }) =>
     own.map((warning) => `${scenario} (${seeds}): warning of ${warning}`),
   );
   return [
     `## Faultline: ${title}\n\n`,
+    formatParagraphs(notices.slice(0, ENTRIES_SHOWN)),
     formatChanges(suites),
     formatParagraphs(warnings.slice(0, ENTRIES_SHOWN)),
     planned === tests.length ? "" : `${planned - tests.length} did not run.\n\n`,

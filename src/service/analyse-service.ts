@@ -161,8 +161,9 @@ function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) =
 }
 
 function withWorkCounts(result: RunResult, counts: RunResult["workCounts"], mask: (text: string) => string): RunResult {
-  const workCounts = counts?.map(({ metric, text, check, example }) => ({
+  const workCounts = counts?.map(({ metric, text, check, example, hasLaterCall }) => ({
     metric,
+    ...(hasLaterCall && { hasLaterCall }),
     text: mask(maskSecrets(text)),
     ...(check !== undefined && { check: mask(maskSecrets(check)) }),
     ...(example !== undefined && { example: mask(maskSecrets(example)) }),

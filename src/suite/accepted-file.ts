@@ -1,39 +1,19 @@
 // Reads and writes the accepted results of one scenario.
 import { readFileSync } from "node:fs";
-import { Document, isSeq, visit } from "yaml";
-import { z } from "zod";
+import { Document, isMap, isSeq, visit } from "yaml";
+import type { z } from "zod";
 import { decodeText } from "../lab/scenario/decode-text.ts";
 import { explainIssues } from "../lab/scenario/explain.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
 import { ScenarioError, valueAt, type Problem } from "../lab/scenario/problems.ts";
-import { durationSchema } from "../sim/faults/units.ts";
-import { byCodeUnit } from "../trace/plain.ts";
 import { commandLine } from "../trace/replay-line.ts";
-import { formatDuration, parseDuration } from "../trace/units.ts";
-import type { Accepted, Cost, Range } from "./suite.ts";
+import { layOutVersion2, readVersion1, readVersion2, version1Schema, version2Schema } from "./accepted-layout.ts";
+import type { Accepted } from "./suite.ts";
 
-const VERSION = 1;
+const VERSION = 2;
 const HEADER =
-  " Accepted results, written by faultline run --update. Commit this file.\n Each metric is [least, typical, most] over the timings of its row.";
+  " Accepted results, written by faultline run --update. Commit this file.\n Each metric is [least, typical, most] over the timings of its row. A cost that a row does not list is 0.";
 const CONFLICT_MARKER = /^(?:<{7}|={7}|>{7})(?: |\r?$)/;
-const RANGE_TEXT = "three rising counts or durations, such as [1s, 1.5s, 4s]";
-
-const fileSchema = z.strictObject({
-  version: z.literal(VERSION),
-  rows: z.record(
-    z.string(),
-    z.strictObject({
-      length: durationSchema().optional(),
-      load: z.string().optional(),
-      faults: z.string().optional(),
-      fails: z.array(z.string()).default([]),
-      metrics: z.record(
-        z.string(),
-        z.unknown().refine((range) => parseRange(range) !== undefined, { error: RANGE_TEXT }),
-      ),
-    }),
-  ),
-});
 
 /** @returns `undefined` if there is no such file. @throws {ScenarioError} `ACCEPTED_FILE` for a damaged one. */
 export function readAccepted(path: string | undefined): Accepted | undefined {
@@ -76,23 +56,17 @@ export function parseAccepted(text: string, file: string): Accepted {
       ...versions,
     });
   }
-  const parsed = fileSchema.safeParse(yaml.value);
-  if (!parsed.success) {
-    const [problem] = explainIssues(parsed.error.issues, { input: yaml.value, schema: fileSchema }) as [Problem];
+  const check = <Schema extends z.ZodType>(schema: Schema): z.output<Schema> => {
+    const parsed = schema.safeParse(yaml.value);
+    if (parsed.success) return parsed.data;
+    const [problem] = explainIssues(parsed.error.issues, { input: yaml.value, schema }) as [Problem];
     throw refuse(file, {
       ...problem,
       message: problem.message.replace(/the scenario/i, "the file"),
       ...yaml.locate(problem.path, "value"),
     });
-  }
-  return new Map(
-    Object.entries(parsed.data.rows).map(([name, row]) => {
-      const metrics = Object.entries(row.metrics).map(
-        ([metric, range]) => [metric, parseRange(range) as Range] as const,
-      );
-      return [name, { ...row, metrics: Object.fromEntries(metrics) }];
-    }),
-  );
+  };
+  return String(version) === "1" ? readVersion1(check(version1Schema)) : readVersion2(check(version2Schema));
 }
 
 function refuse(file: string, problem: Partial<Problem> & Pick<Problem, "message">): ScenarioError {
@@ -105,42 +79,17 @@ function refuse(file: string, problem: Partial<Problem> & Pick<Problem, "message
   });
 }
 
-function parseRange(written: unknown): Range | undefined {
-  if (!Array.isArray(written) || written.length !== 3) return undefined;
-  const unit = written.every((value) => typeof value === "number") ? "requests" : "us";
-  const read = (value: unknown): number => (typeof value === "string" ? (parseDuration(value) ?? NaN) : NaN);
-  const [least = NaN, typical = NaN, most = NaN] = unit === "us" ? written.map(read) : (written as number[]);
-  return least >= 0 && typical >= least && most >= typical && most < Infinity
-    ? { unit, least, typical, most }
-    : undefined;
-}
-
 /** Sorted, with an empty line between rows, so that branches which change different rows merge. */
 export function formatAccepted(accepted: Accepted): string {
-  const rows = new Map(sortEntries([...accepted]).map(([name, cost]) => [name, formatCost(cost)]));
-  const document = new Document({ version: VERSION, rows }, { aliasDuplicateObjects: false });
+  const document = new Document(layOutVersion2(accepted), { aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, { key, value }) {
-      if (isSeq(value)) value.flow = String(key) !== "fails";
+      if (isSeq(value)) value.flow = !["fails", "unmeasured"].includes(String(key));
     },
   });
+  const work = document.get("work");
+  for (const { value } of isMap(work) ? work.items : []) if (isMap(value)) value.flow = true;
   document.commentBefore = HEADER;
-  return document.toString({ lineWidth: 0, flowCollectionPadding: false }).replace(/(?<!\nrows:)\n(?= {2}\S)/g, "\n\n");
-}
-
-function formatCost({ length, load, faults, fails, metrics }: Cost): object {
-  const ranges = sortEntries(Object.entries(metrics)).map(([metric, { unit, least, typical, most }]) => {
-    return [metric, [least, typical, most].map((value) => (unit === "us" ? `${value / 1_000_000}s` : value))] as const;
-  });
-  return {
-    length: length === undefined ? undefined : formatDuration(length),
-    load,
-    faults,
-    fails: fails.length === 0 ? undefined : fails.toSorted(byCodeUnit),
-    metrics: Object.fromEntries(ranges),
-  };
-}
-
-function sortEntries<Value>(entries: readonly [string, Value][]): [string, Value][] {
-  return entries.toSorted(([a], [b]) => byCodeUnit(a, b));
+  const [head = "", rows = ""] = document.toString({ lineWidth: 0, flowCollectionPadding: false }).split(/^(?=rows:)/m);
+  return `${head}\n${rows.replace(/(?<!^rows:)\n(?= {2}[^\s:])/g, "\n\n")}`;
 }

@@ -1,110 +1,261 @@
-// The rule that says whether a row has become worse.
-import { parseMargin } from "../lab/scenario/suite-schema.ts";
-import type { MetricUnit } from "../trace/metrics.ts";
-import { WORK_METRICS } from "../trace/work-counts.ts";
-import { areSameFaults } from "./conditions.ts";
-import { formatAmount } from "./incidents/row-words.ts";
+// Compares the cost of a row with its accepted cost: its failures, the metrics of each kind of work, and those of the components.
+import { nameWork } from "../trace/metrics.ts";
+import { listWords } from "../trace/words.ts";
+import { areSameFaults, areSameLoads } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
-import type { Accepted, Change, Conditions, Cost, Margins, Range } from "./suite.ts";
+import { formatAmount } from "./incidents/row-words.ts";
+import { exceeds, type Subject } from "./ranges.ts";
+import { findWorkRenames } from "./renames.ts";
+import { listRedefinedMetrics } from "./revisions.ts";
+import type { Change, Cost, Margins, Move, Range, WorkCost } from "./suite.ts";
 
-/** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. */
-const FLOOR = { us: 1_000_000, requests: 2 };
-const SHARE = 1 / 10;
+/** Gaps that differ by less are those of the same work. */
+const GAP_TOLERANCE = 0.05;
 
 export interface Comparison {
   readonly change: Extract<Change, "worse" | "incomparable" | "better" | "same">;
   readonly differences: readonly string[];
-  /** The metrics that are beyond their margin. */
-  readonly worse: readonly string[];
+  /** The costs that are beyond their margins, from the largest growth. */
+  readonly regressions: readonly Move[];
+  /** Sentences about what was not compared, or has changed without being better or worse. Other rows may have the same. */
+  readonly notices: readonly string[];
 }
 
-export function createRange(values: readonly number[], unit: MetricUnit): Range {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = sorted.length > 2 ? sorted.slice(1, -1) : sorted;
-  const mean = middle.reduce((sum, value) => sum + value, 0) / middle.length;
-  const round = (value = 0): number =>
-    unit === "us" ? Math.round(value / 10_000) * 10_000 : Math.round(value * 10) / 10;
-  return { unit, least: round(sorted[0]), typical: round(mean), most: round(sorted.at(-1)) };
+export interface CompareOptions {
+  /** True if a timing has failed, or its outage has not ended. No cost of the row is then called better. */
+  readonly isDoubtful?: boolean;
+  /** Further metrics that the accepted results have measured in another way. */
+  readonly redefined?: readonly string[];
 }
 
-export function findFloor(unit: MetricUnit, { requestRate }: Margins): number {
-  return unit === "us" ? FLOOR.us : Math.max(FLOOR.requests, requestRate);
+/** An accepted range, and the one that has taken its place. */
+interface Pair extends Subject {
+  readonly work?: string;
+  readonly before: Range;
+  readonly after: Range | undefined;
+  /** True if the work now comes at another rate, so that a lower count is no gain. */
+  readonly isRescaled?: boolean;
 }
 
-export function compareCosts(accepted: Cost, now: Cost, margins: Margins): Comparison {
+export function compareCosts(accepted: Cost, now: Cost, margins: Margins, options: CompareOptions = {}): Comparison {
+  const redefined = [...listRedefinedMetrics(accepted.revision, now.revision), ...(options.redefined ?? [])];
   const fresh = now.fails.filter((id) => !accepted.fails.includes(id)).map((id) => `new failure: ${id}`);
+  const spread = listSpreadFailures(accepted, now);
   const resolved = accepted.fails.filter((id) => !now.fails.includes(id)).map((id) => `no longer fails: ${id}`);
   const conditions = listChangedConditions(accepted, now);
-  const worse: string[] = [];
-  const lines = { worse: [] as string[], better: [] as string[], missing: [] as string[] };
-  for (const [metric, old] of Object.entries(accepted.metrics)) {
-    const range = now.metrics[metric];
-    // Work that has stopped for good has no downtime to measure.
-    if (range === undefined || (range.unit === "us") !== (old.unit === "us")) {
-      if (now.fails.length === 0) lines.missing.push(`${metric} is no longer measured`);
-    } else if (exceeds(range, old, { metric, margins })) {
-      worse.push(metric);
-      lines.worse.push(describeGrowth(metric, old, range));
-    } else if (exceeds(old, range, { metric, margins })) lines.better.push(describeMove(metric, old, range));
-  }
-  const differences = [...fresh, ...conditions, ...lines.worse, ...lines.missing, ...resolved, ...lines.better];
+
+  const work = pairWork(accepted, now, margins);
+  const pairs = [...work.pairs, ...pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 })];
+  const compared = pairs.filter(({ metric }) => !redefined.includes(metric));
+  const regressions = listMoves(compared, (pair, after) => exceeds(after, pair.before, pair));
+  const gains = listMoves(compared, (pair, after) => isGain(pair, after, options));
+  // Work that has stopped for good has no downtime to measure.
+  const lacking = now.fails.length > 0 ? [] : compared.filter(({ after }) => after === undefined);
+  const missing = [
+    ...new Set(lacking.filter(isDemanded).map(({ metric }) => `${metric} is no longer measured`)),
+    ...(work.hasLostAll && now.fails.length === 0 ? ["none of its accepted work is measured any more"] : []),
+  ];
+
+  const differences = [
+    ...fresh,
+    ...spread,
+    ...conditions,
+    ...regressions.map(describeMove),
+    ...missing,
+    ...resolved,
+    ...gains.map(describeMove),
+  ];
   const decide = (): Comparison["change"] => {
-    if (fresh.length > 0 || (worse.length > 0 && conditions.length === 0)) return "worse";
-    if (worse.length + lines.missing.length > 0) return "incomparable";
-    return resolved.length > 0 || (lines.better.length > 0 && conditions.length === 0) ? "better" : "same";
+    if (fresh.length > 0) return "worse";
+    if (regressions.length + spread.length > 0) return conditions.length === 0 ? "worse" : "incomparable";
+    if (missing.length > 0) return "incomparable";
+    return resolved.length > 0 || (gains.length > 0 && conditions.length === 0) ? "better" : "same";
   };
-  return { change: decide(), differences, worse };
+  const notices = [
+    ...conditions.map((text) => `${text.replace(/^t/, "T")}.`),
+    ...listChangedSettings(accepted, now),
+    ...describeUncompared(accepted, now, redefined),
+    ...work.notices,
+    ...lacking.filter((pair) => !isDemanded(pair)).map(({ metric }) => `No longer measured: ${metric}.`),
+  ];
+  return { change: decide(), differences, regressions, notices };
 }
 
-/**
- * A kill costs nothing between two jobs, and a whole lease within one. Any commit changes how many timings hit a job, which moves the
- * typical value but neither end of the range. A longer lease moves an end too.
- *
- * The first lost or repeated unit has no floor. But a bug that needs luck moves between the rows, as a failure does. So once any row has
- * accepted such a count, another row is worse only if about half of its timings have one.
- */
-function exceeds(
-  now: Range,
-  old: Range,
-  { metric, margins }: { readonly metric: string; readonly margins: Margins },
-): boolean {
-  const growth = now.typical - old.typical;
-  const own = parseMargin(margins.own[metric] ?? "", old.unit);
-  if (own !== undefined) return growth > ("share" in own ? own.share * old.typical : own.amount);
-  if (WORK_METRICS.includes(metric) && old.most === 0)
-    return now.typical >= 1 / 2 || (now.most > 0 && margins.neverSeen?.includes(metric) === true);
-  const margin = Math.max(findFloor(old.unit, margins), SHARE * old.typical);
-  const hasMoved = now.most - old.most > margin || now.least - old.least > margin;
-  return hasMoved && growth > Math.max(margin, (old.most - old.least) / 2);
+/** A component may be removed on purpose, so the loss of its metric is only listed, unless a margin names the metric. */
+function isDemanded({ metric, work, margins }: Pair): boolean {
+  return (
+    work !== undefined ||
+    margins.own[metric] !== undefined ||
+    ["unserved", "lost", "repeated", "delay"].includes(metric)
+  );
 }
 
-/** The counts of work that no row has accepted. */
-export function listNeverSeen(accepted: Accepted | undefined): string[] {
-  const rows = [...(accepted?.values() ?? [])];
-  return WORK_METRICS.filter((metric) => rows.every(({ metrics }) => (metrics[metric]?.most ?? 0) === 0));
+function isGain(pair: Pair, after: Range, { isDoubtful = false }: CompareOptions): boolean {
+  if (isDoubtful || pair.isRescaled === true || after.isOpen === true) return false;
+  return exceeds({ ...pair.before, unit: after.unit }, after, pair);
 }
 
-function describeGrowth(metric: string, old: Range, now: Range): string {
-  return old.typical === now.typical
-    ? `${describeMove(metric, { ...old, typical: old.most }, { ...now, typical: now.most })} at its worst timing`
-    : describeMove(metric, old, now);
+function listMoves(pairs: readonly Pair[], hasMoved: (pair: Pair, after: Range) => boolean): Move[] {
+  const moves = pairs.flatMap((pair): Move[] => {
+    const { metric, work, before, after } = pair;
+    if (after === undefined || !hasMoved(pair, after)) return [];
+    return [{ metric, ...(work !== undefined && { work }), before: { ...before, unit: after.unit }, after }];
+  });
+  return moves.sort((a, b) => weighMove(b) - weighMove(a));
 }
 
-function describeMove(metric: string, { typical: before }: Range, { typical: after, unit }: Range): string {
+/** Lost work matters most, then downtime, then any other time, and then a count. */
+export function weighMove({ metric, before, after }: Move): number {
+  const change = Math.abs(after.typical - before.typical);
+  if (metric === "lost" || metric === "repeated") return 1e9 + change;
+  if (after.unit !== "us") return change;
+  return (metric === "downtime" ? 2e6 : 1e6) + change / 1e6;
+}
+
+function pairRanges(
+  before: Cost["metrics"],
+  after: Cost["metrics"],
+  subject: Omit<Pair, "metric" | "before" | "after">,
+): Pair[] {
+  return Object.entries(before).map(([metric, range]) => {
+    const own = after[metric];
+    // A rule may have changed the unit of its metric.
+    const isAlike = range.most === 0 || (own?.unit === "us") === (range.unit === "us");
+    return { ...subject, metric, before: range, after: isAlike ? own : undefined };
+  });
+}
+
+/** The metrics that belong to no kind of work. The sum of the unserved requests is compared too, while it is that of the same steps. */
+function pairOverall(
+  accepted: Cost,
+  now: Cost,
+  options: { readonly margins: Margins; readonly hasSameWork: boolean },
+): Pair[] {
+  const { margins, hasSameWork } = options;
+  const parts = accepted.byWork && now.byWork ? Object.values(accepted.byWork) : [];
+  return pairRanges(accepted.metrics, now.metrics, { margins }).filter(({ metric }) => {
+    const count = parts.filter(({ metrics }) => metric in metrics).length;
+    return count === 0 || (metric === "unserved" && count > 1 && hasSameWork);
+  });
+}
+
+function pairWork(
+  accepted: Cost,
+  now: Cost,
+  margins: Margins,
+): { pairs: Pair[]; notices: string[]; hasLostAll: boolean } {
+  const { byWork: before } = accepted;
+  const { byWork: after } = now;
+  if (before === undefined || after === undefined) return { pairs: [], notices: [], hasLostAll: false };
+  const renames = findWorkRenames(before, after);
+  const kept = Object.entries(before).flatMap(([name, old]) => {
+    const work = renames.get(name) ?? name;
+    return Object.hasOwn(after, work) ? { work, old, own: after[work] as WorkCost } : [];
+  });
+  // A round with fewer steps sends each of them more often.
+  const [step] = kept.filter(({ old }) => "unserved" in old.metrics);
+  const speedUp =
+    step === undefined || findGapChange(step.old, step.own) === 0 ? 1 : (step.old.gap ?? 1) / (step.own.gap ?? 1);
+  const pairs = kept.flatMap(({ work, old, own }) => {
+    const subject = { work, margins, gap: own.gap, gapChange: findGapChange(old, own) };
+    return pairRanges(old.metrics, own.metrics, subject).map((pair) =>
+      pair.before.unit === "us" || speedUp === 1
+        ? pair
+        : { ...pair, before: scale(pair.before, speedUp), isRescaled: true },
+    );
+  });
+  const added = Object.keys(after).filter((work) => !kept.some((pair) => pair.work === work));
+  // A timing that fails may not count its units of work.
+  const removed = Object.keys(before).filter((work) => !renames.has(work) && !Object.hasOwn(after, work));
+  const notices = [
+    ...added.map((work) => `New work, judged by the rules alone: ${work}.`),
+    ...[...renames].map(([old, work]) => `${work} is taken to be the renamed ${old}.`),
+    ...(now.fails.length > 0 ? [] : removed).map((work) => `No longer measured: ${work}.`),
+  ];
+  return { pairs, notices, hasLostAll: kept.length === 0 && removed.length > 0 };
+}
+
+function findGapChange({ gap: before = 0 }: WorkCost, { gap: after = 0 }: WorkCost): number {
+  const change = Math.abs(after - before);
+  return change > GAP_TOLERANCE * before ? change : 0;
+}
+
+/** A slower load leaves the accepted counts as they are, since a timer may drive the work. */
+function scale(range: Range, speedUp: number): Range {
+  const raise = (value: number): number => Math.round(10 * value * Math.max(1, speedUp)) / 10;
+  return { ...range, least: raise(range.least), typical: raise(range.typical), most: raise(range.most) };
+}
+
+/** The known failures that at least half of the timings more than before have. */
+function listSpreadFailures(accepted: Cost, now: Cost): string[] {
+  const { timings: oldTimings = 1 } = accepted;
+  const { timings = 1 } = now;
+  return Object.entries(accepted.failedTimings ?? {}).flatMap(([id, before]) => {
+    const after = now.failedTimings?.[id] ?? 0;
+    const hasSpread = 2 * (after * oldTimings - before * timings) >= timings * oldTimings;
+    return hasSpread
+      ? `known failure at ${after} of ${timings} timings, and at ${before} of ${oldTimings} before: ${id}`
+      : [];
+  });
+}
+
+/** `downtime 3 s → 20 s (+567%) for POST /usage to billing` */
+export function describeMove(move: Move): string {
+  const { metric, work, before, after } = move;
+  const subject = work === undefined ? "" : ` for ${nameWork(work, after)}`;
+  if (before.isOpen === true || after.isOpen === true)
+    return `${metric} ${formatTypical(before)} → ${formatTypical(after)}${subject}`;
+  const isAtWorst = before.typical === after.typical;
+  const from = isAtWorst ? before.most : before.typical;
+  const to = isAtWorst ? after.most : after.typical;
   // A multiple of a value near zero says nothing.
   const share =
-    before === 0 || after > 100 * before
+    from === 0 || to > 100 * from
       ? ""
-      : ` (${after > before ? "+" : "−"}${Math.round((100 * Math.abs(after - before)) / before)}%)`;
-  return `${metric} ${formatAmount(before, unit)} → ${formatAmount(after, unit)}${unit === "requests" ? ` ${unit}` : ""}${share}`;
+      : ` (${to > from ? "+" : "−"}${Math.round((100 * Math.abs(to - from)) / from)}%)`;
+  const amounts = `${formatAmount(from, after.unit)} → ${formatAmount(to, after.unit)}`;
+  const unit = after.unit === "requests" ? " requests" : "";
+  return `${metric} ${amounts}${unit}${share}${isAtWorst ? " at its worst timing" : ""}${subject}`;
+}
+
+function formatTypical({ typical, unit, isOpen }: Range): string {
+  return isOpen === true ? "without end" : formatAmount(typical, unit);
 }
 
 function listChangedConditions(accepted: Cost, now: Cost): string[] {
   const format = (value: string | number | undefined): string =>
     typeof value === "number" ? formatLength(value) : `"${value ?? "none"}"`;
-  const isSame = (key: keyof Conditions): boolean =>
-    key === "faults" ? areSameFaults(accepted.faults, now.faults) : accepted[key] === now[key];
+  const isSame = {
+    load: areSameLoads(accepted.load, now.load),
+    faults: areSameFaults(accepted.faults, now.faults),
+    length: accepted.length === now.length,
+  };
   return (["load", "faults", "length"] as const).flatMap((key) =>
-    isSame(key) ? [] : `the ${key} changed from ${format(accepted[key])} to ${format(now[key])}`,
+    isSame[key] ? [] : `the ${key} changed from ${format(accepted[key])} to ${format(now[key])}`,
   );
+}
+
+/** These change what the comparison can find, and not what a fault costs. Version 1 does not store them. */
+function listChangedSettings(accepted: Cost, now: Cost): string[] {
+  if (accepted.revision === undefined || now.revision === undefined) return [];
+  const names = { margin: "The margins", checks: "The checks", timings: "The timings" };
+  return (["margin", "checks", "timings"] as const).flatMap((key) =>
+    accepted[key] === now[key]
+      ? []
+      : `${names[key]} changed from ${accepted[key] ?? "the default"} to ${now[key] ?? "the default"}.`,
+  );
+}
+
+function describeUncompared(accepted: Cost, now: Cost, redefined: readonly string[]): string[] {
+  const isOlder = (accepted.revision ?? 0) !== (now.revision ?? 0);
+  const lacking = Object.keys(now.metrics).filter((metric) => !(metric in accepted.metrics));
+  if (isOlder) {
+    const metrics = Object.keys(now.metrics).filter((metric) => redefined.includes(metric) || lacking.includes(metric));
+    return metrics.length === 0
+      ? []
+      : [`Another version of Faultline accepted these results, so not compared: ${listWords(metrics)}.`];
+  }
+  const parts = [...Object.values(accepted.byWork ?? {}), ...Object.values(now.byWork ?? {})];
+  const fresh = lacking.filter((metric) => !parts.some(({ metrics }) => metric in metrics));
+  return fresh.map((metric) => `Measured, but not yet accepted, and so not compared: ${metric}.`);
 }

@@ -1,8 +1,9 @@
 // Short texts for the load and the faults under which a row is measured. They have amounts, but no name, path or body: so they hold no
 // secret, and a renamed route or node leaves them as they are.
-import type { Scenario } from "../lab/scenario/model.ts";
+import { createHash } from "node:crypto";
+import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
 import { plural } from "../trace/words.ts";
-import type { Margins } from "./suite.ts";
+import type { Margins, Settings } from "./suite.ts";
 
 type Entry = Readonly<Record<string, unknown>>;
 
@@ -34,6 +35,28 @@ export function describeLoad({ workload }: Scenario): string | undefined {
     return parts.filter((part) => part !== "").join(", ");
   });
   return loads.length === 0 ? undefined : loads.join("; ");
+}
+
+/** Compares two texts of {@link describeLoad}. Steps may come and go, since each has costs of its own. */
+export function areSameLoads(first: string | undefined, second: string | undefined): boolean {
+  const withoutSteps = (text = ""): string => text.replace(/, (?:(?:[A-Z]+|other)(?:×\d+)? ?)+(?=[,;]|$)/g, "");
+  return withoutSteps(first) === withoutSteps(second);
+}
+
+/** `all, leads-to #3fa9c2` and `downtime 2s`. The arguments of a check may have a secret, so a hash stands for them. */
+export function describeSettings({ input }: LoadedScenario): Pick<Settings, "checks" | "margin"> {
+  const nameCheck = (check: unknown): string => {
+    if (typeof check !== "object" || check === null) return typeof check === "string" ? check : "a function";
+    const hash = createHash("sha256").update(JSON.stringify(check)).digest("hex");
+    return `${Object.keys(check)[0] ?? ""} #${hash.slice(0, 6)}`;
+  };
+  const margins = Object.entries(input.margin ?? {}).flatMap(([metric, margin]) =>
+    margin === undefined ? [] : `${metric} ${margin}`,
+  );
+  return {
+    checks: input.checks === undefined ? undefined : [input.checks].flat().map(nameCheck).sort().join(", ") || "none",
+    margin: margins.length === 0 ? undefined : margins.sort().join(", "),
+  };
 }
 
 /** `partition isolate at 2s for 6s` */

@@ -1,11 +1,13 @@
 // From the timings of a row to its verdict, its cost and its change.
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
-import { groupBy } from "../trace/maps.ts";
-import { selectOutageMetrics, type Measurement } from "../trace/metrics.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
-import { compareCosts, createRange, findFloor, type Comparison } from "./compare.ts";
+import { groupBy } from "../trace/maps.ts";
+import { compareCosts, type Comparison } from "./compare.ts";
+import { isRevisedSince, REVISION, type Revision } from "./revisions.ts";
+import { measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
+import { findWorst } from "./worst-timing.ts";
 
 const FAILED = exitCodeOf("violated");
 const INCONCLUSIVE = exitCodeOf("inconclusive");
@@ -22,42 +24,52 @@ export interface RowContext {
   readonly isStrict: boolean;
   /** Whatever can be accepted passes. */
   readonly isUpdate: boolean;
+  /** A row without an accepted result is inconclusive. */
+  readonly requiresAccepted?: boolean | undefined;
+  /** Default: those of this release. */
+  readonly revisions?: readonly Revision[];
 }
 
 type Verdict = Pick<RowResult, "verdict" | "reason">;
 
-/** @param timings  Those so far, in their order. */
-export function judgeRow(row: PlannedRow, timings: readonly TimingOutcome[], context: RowContext): RowResult {
-  const named = Object.keys(context.margins.own);
-  const outcomes = timings.map((timing) =>
-    timing.metrics === undefined ? timing : { ...timing, metrics: selectOutageMetrics(timing.metrics, named) },
-  );
-  const old = context.accepted?.get(row.name);
-  const isWhole = outcomes.length === row.timings;
+/** The failures of a row, by what the accepted results say about them. */
+interface SortedFailures {
+  readonly all: readonly IdentifiedFailure[];
+  readonly fresh: readonly IdentifiedFailure[];
+  /** Those that only another row has accepted, and that only one timing has. */
+  readonly strays: readonly IdentifiedFailure[];
+}
+
+/** @param outcomes  The timings so far, in their order. */
+export function judgeRow(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): RowResult {
+  const { accepted, margins, isStrict, isUpdate, requiresAccepted = false } = context;
+  const old = accepted?.get(row.name);
   const judged = decideVerdict(row, outcomes);
-  const failures = outcomes.flatMap((outcome) => outcome.failures);
-  const fresh = failures.filter((failure) => old === undefined || !isKnown(failure, { row, old, failures }));
+  const failures = sortFailures(outcomes, old);
   const refusals = outcomes.flatMap(({ exitCode }) => exitCode ?? []);
-  const cost = isWhole && isDecided(judged) && refusals.length === 0 ? measureCost(row, outcomes) : undefined;
+  const isMeasured = outcomes.length === row.timings && isDecided(judged) && refusals.length === 0;
+  const cost = isMeasured ? measureCost(row, outcomes.filter(isDecided)) : undefined;
 
-  const seen = old?.fails.filter((id) => failures.some(({ known }) => known.includes(id))) ?? [];
-  const added = listIds(fresh);
-  let comparison: Partial<Omit<Comparison, "change">> & { readonly change?: Change } = {};
-  if (old === undefined) comparison = context.accepted !== undefined && isDecided(judged) ? { change: "new" } : {};
-  else if (cost !== undefined) comparison = compareCosts(old, { ...cost, fails: [...seen, ...added] }, context.margins);
-  else if (added.length > 0)
-    comparison = compareCosts(old, { ...old, fails: [...old.fails, ...added] }, context.margins);
-  else if (isWhole && compareVerdicts(judged.verdict, "passed") < 0) comparison = { change: "gone" };
-  const { change, differences = [], worse = [] } = comparison;
-
-  const worst = findWorst(outcomes, { verdict: judged.verdict, fresh, worse, margins: context.margins });
-  const { isStrict, isUpdate } = context;
-  const acceptable = [
-    fresh.length > 0 || (isStrict && failures.length > 0) ? FAILED : 0,
-    isStrict && judged.verdict === "warned" ? INCONCLUSIVE : 0,
+  const comparison = compareRow({ row, outcomes, judged, failures, cost }, context);
+  const { change, differences = [], regressions = [], notices = [] } = comparison;
+  const isRevised = accepted !== undefined && isRevisedSince(row, findRevision(old, accepted), context.revisions);
+  const isUnaccepted = requiresAccepted && old === undefined && isDecided(judged);
+  const acceptable = worstExitCode([
+    failures.fresh.length > 0 || (isStrict && failures.all.length > 0) ? FAILED : 0,
+    (isStrict && judged.verdict === "warned") || isUnaccepted ? INCONCLUSIVE : 0,
     (change && CHANGE_EXIT_CODES[change]) ?? 0,
-  ];
+  ]);
   const undecided = judged.verdict === "inconclusive" ? INCONCLUSIVE : 0;
+  const exitCode = worstExitCode([...refusals, undecided, isUpdate ? 0 : acceptable]);
+  const isExcused = isRevised && !isUpdate && exitCode !== 0;
+  const warnings = [
+    ...listIds(failures.strays).map(
+      (id) => `At one timing, it has a failure that only another row has accepted: ${id}`,
+    ),
+    ...(isExcused ? ["Faultline has added or changed this incident since the last update, so it only warns."] : []),
+  ];
+
+  const worst = findWorst(outcomes, { verdict: judged.verdict, fresh: failures.fresh, regressions, margins });
   return {
     ...row,
     verdict: judged.verdict,
@@ -69,9 +81,50 @@ export function judgeRow(row: PlannedRow, timings: readonly TimingOutcome[], con
     cost,
     change,
     differences,
-    known: listIds(failures.filter((failure) => !fresh.includes(failure))),
-    exitCode: worstExitCode([...refusals, undecided, ...(isUpdate ? [] : acceptable)]),
+    ...(regressions.length > 0 && { regressions }),
+    ...(notices.length > 0 && { notices }),
+    ...(warnings.length > 0 && { warnings }),
+    known: listIds(failures.all.filter((failure) => !failures.fresh.includes(failure))),
+    exitCode: isExcused ? 0 : exitCode,
   };
+}
+
+/** That of the row, or for a new row the oldest of the file. */
+function findRevision(old: Cost | undefined, accepted: Accepted): number {
+  const rows = old === undefined ? [...accepted.values()] : [old];
+  return Math.min(REVISION, ...rows.map(({ revision = 0 }) => revision));
+}
+
+interface JudgedTimings {
+  readonly row: PlannedRow;
+  readonly outcomes: readonly TimingOutcome[];
+  readonly judged: Verdict;
+  readonly failures: SortedFailures;
+  readonly cost: Cost | undefined;
+}
+
+function compareRow(
+  { row, outcomes, judged, failures, cost }: JudgedTimings,
+  { accepted, margins }: RowContext,
+): Partial<Omit<Comparison, "change">> & { readonly change?: Change } {
+  const old = accepted?.get(row.name);
+  if (old === undefined) return accepted !== undefined && isDecided(judged) ? { change: "new" } : {};
+  const added = listIds(failures.fresh);
+  if (cost === undefined) {
+    if (added.length > 0) return compareCosts(old, { ...old, fails: [...old.fails, ...added] }, margins);
+    const isGone = outcomes.length === row.timings && compareVerdicts(judged.verdict, "passed") < 0;
+    return isGone ? { change: "gone" } : {};
+  }
+  // A known failure goes by its accepted id, which may have had another name.
+  const seen = old.fails.map((id) => [id, countTimings(outcomes, [id])] as const).filter(([, timings]) => timings > 0);
+  const now = { ...cost, fails: [...seen.map(([id]) => id), ...added], failedTimings: Object.fromEntries(seen) };
+  const isDoubtful = outcomes.some(
+    ({ verdict, metrics = {} }) => verdict === "failed" || Object.values(metrics).some((own) => own?.isOpen),
+  );
+  // Before revision 1, a later call with the id of a lost unit hid that loss.
+  const wasHidden =
+    old.revision === undefined && outcomes.some(({ workCounts }) => workCounts?.some((count) => count.hasLaterCall));
+  return compareCosts(old, now, margins, { isDoubtful, redefined: wasHidden ? ["lost"] : [] });
 }
 
 function isDecided({ verdict }: Verdict): boolean {
@@ -97,20 +150,19 @@ function decideVerdict({ obstacle, isUnused }: PlannedRow, outcomes: readonly Ti
 }
 
 /**
- * A bug that needs luck shows in other rows after any commit. So one that another row has accepted is known here too, unless most
- * timings now have it: a client that used to give up only in a long outage may have begun to do so at every reset.
+ * A bug that needs luck shows in other rows after any commit, so at one timing a failure that another row has accepted only warns. At
+ * two timings it is no luck: a client that used to give up only in a long outage may have begun to do so at every reset.
  */
-function isKnown(
-  { known }: IdentifiedFailure,
-  {
-    row,
-    old,
-    failures,
-  }: { readonly row: PlannedRow; readonly old: Cost; readonly failures: readonly IdentifiedFailure[] },
-): boolean {
-  if (known.some((id) => old.fails.includes(id))) return true;
-  const alike = failures.filter((other) => other.known.some((id) => known.includes(id)));
-  return known.length > 0 && 2 * alike.length <= row.timings;
+function sortFailures(outcomes: readonly TimingOutcome[], old: Cost | undefined): SortedFailures {
+  const all = outcomes.flatMap(({ failures }) => failures);
+  const others = all.filter(({ known }) => !known.some((id) => old?.fails.includes(id)));
+  const strays = others.filter(({ known }) => old !== undefined && countTimings(outcomes, known) === 1);
+  return { all, strays, fresh: others.filter((failure) => !strays.includes(failure)) };
+}
+
+/** The timings that have a failure with one of these accepted ids. */
+function countTimings(outcomes: readonly TimingOutcome[], ids: readonly string[]): number {
+  return outcomes.filter(({ failures }) => failures.some(({ known }) => known.some((id) => ids.includes(id)))).length;
 }
 
 /** Each kind of count once, as the first of these timings has it. */
@@ -122,54 +174,4 @@ function listWorkCounts(outcomes: readonly Pick<TimingOutcome, "workCounts">[]):
 
 function listIds(failures: readonly IdentifiedFailure[]): string[] {
   return [...new Set(failures.map(({ id }) => id))];
-}
-
-function measureCost({ length, load, faults }: PlannedRow, outcomes: readonly TimingOutcome[]): Cost {
-  const measured = groupBy(outcomes.filter(isDecided).flatMap(listComparable), ([metric]) => metric);
-  const metrics = [...measured].map(([metric, entries]) => {
-    return [
-      metric,
-      createRange(
-        entries.map(([, { value }]) => value),
-        entries[0]?.[1].unit ?? "us",
-      ),
-    ] as const;
-  });
-  return {
-    length,
-    load,
-    faults,
-    fails: listIds(outcomes.flatMap(({ failures }) => failures)),
-    metrics: Object.fromEntries(metrics),
-  };
-}
-
-/** Where work has stopped for good, a lower bound only says how long the run has waited. */
-function listComparable({ metrics = {}, verdict }: TimingOutcome): [string, Measurement][] {
-  const all = Object.entries(metrics) as [string, Measurement][];
-  return all.filter(([, { isOpen }]) => isOpen !== true || verdict !== "failed");
-}
-
-interface Focus extends Pick<Comparison, "worse">, Pick<RowContext, "margins">, Pick<Verdict, "verdict"> {
-  readonly fresh: readonly IdentifiedFailure[];
-}
-
-function findWorst(outcomes: readonly TimingOutcome[], { verdict, fresh, worse, margins }: Focus): RowResult["worst"] {
-  const weigh = (outcome: TimingOutcome): number =>
-    listComparable(outcome)
-      .filter(([metric]) => worse.length === 0 || worse.includes(metric))
-      .reduce((sum, [, { value, unit }]) => sum + value / findFloor(unit, margins), 0);
-  const alike = worse.length > 0 ? [] : outcomes.filter((outcome) => outcome.verdict === verdict);
-  // One lost order says more than many failed requests.
-  const counted = alike.filter(({ workCounts = [] }) => workCounts.length > 0);
-  const telling = counted.length > 0 && verdict !== "failed" ? counted : alike;
-  const worst =
-    outcomes.find(
-      ({ failures, exitCode }) => exitCode !== undefined || failures.some((failure) => fresh.includes(failure)),
-    ) ??
-    (verdict === "failed" ? telling[0] : undefined) ??
-    (telling.length > 0 ? telling : outcomes).toSorted((a, b) => weigh(b) - weigh(a))[0];
-  if (worst === undefined) return undefined;
-  const { failures: _, judged: __, exitCode: ___, ...outcome } = worst;
-  return { ...outcome, timing: outcomes.indexOf(worst) + 1 };
 }

@@ -1,5 +1,12 @@
-// Recognises a renamed node by its rows: those of "cache" are gone, and "redis" has the same ones anew.
-import type { Accepted, PlannedRow } from "./suite.ts";
+// Recognises a renamed node by its rows: those of "cache" are gone, and "redis" has the same ones anew. Renamed work is
+// recognised by its name and its rhythm.
+import type { Accepted, Cost, PlannedRow, WorkCost } from "./suite.ts";
+
+const GAP_CHANGE_MAX = 1 / 4;
+/** These tell a step from a regular call, a flow of ids and a single effect. */
+const KIND_METRICS = ["unserved", "downtime", "lost", "repeated"];
+
+type WorkCosts = NonNullable<Cost["byWork"]>;
 
 /** New names by old ones. */
 export type Renames = ReadonlyMap<string, string>;
@@ -32,11 +39,59 @@ export function applyRenames(accepted: Accepted, renames: Renames): Accepted {
   return new Map(
     [...accepted].map(([name, cost]) => [
       cost.faults === undefined ? renameWords(name, renames) : name,
-      { ...cost, fails: cost.fails.map(renameId) },
+      {
+        ...cost,
+        fails: cost.fails.map(renameId),
+        ...(cost.failedTimings && { failedTimings: renameKeys(cost.failedTimings, renameId) }),
+      },
     ]),
   );
 }
 
+function renameKeys<Value>(
+  values: Readonly<Record<string, Value>>,
+  rename: (key: string) => string,
+): Record<string, Value> {
+  return Object.fromEntries(Object.entries(values).map(([key, value]) => [rename(key), value]));
+}
+
 function renameWords(text: string, renames: Renames): string {
   return text.replace(/\S+/g, (word) => renames.get(word) ?? word);
+}
+
+/**
+ * Recognises renamed work, such as a route. It has the same metrics, about the same rhythm and at least half of its words, and no other
+ * work that has come or gone is as similar.
+ */
+export function findWorkRenames(before: WorkCosts, after: WorkCosts): Renames {
+  const gone = Object.entries(before).filter(([work]) => !Object.hasOwn(after, work));
+  const added = Object.entries(after).filter(([work]) => !Object.hasOwn(before, work));
+  const pairs = gone.flatMap(([old, oldCost]) =>
+    added.flatMap(([work, cost]) => {
+      const likeness = measureLikeness(old, work);
+      return likeness >= 1 / 2 && isSameKind(oldCost, cost) ? { old, work, likeness } : [];
+    }),
+  );
+  const clear = pairs.filter((pair) =>
+    pairs.every(
+      (other) =>
+        other === pair || (other.old !== pair.old && other.work !== pair.work) || other.likeness < pair.likeness,
+    ),
+  );
+  return new Map(clear.map(({ old, work }) => [old, work]));
+}
+
+function isSameKind(old: WorkCost, now: WorkCost): boolean {
+  const { gap: before = 0 } = old;
+  const { gap: after = 0 } = now;
+  const isStep = "unserved" in old.metrics;
+  // The gap of a step changes with the other steps of its round.
+  const hasSameRhythm = isStep || Math.abs(after - before) <= GAP_CHANGE_MAX * before;
+  return hasSameRhythm && KIND_METRICS.every((metric) => metric in old.metrics === metric in now.metrics);
+}
+
+/** The share of their words that two names have in common. */
+function measureLikeness(first: string, second: string): number {
+  const [some, others] = [first, second].map((name) => new Set(name.split(/[\s/:]+/))) as [Set<string>, Set<string>];
+  return [...some].filter((word) => others.has(word)).length / Math.min(some.size, others.size);
 }

@@ -62,6 +62,8 @@ export class RowRun {
     if (this.isDone) this.#written.clear();
     const isWanted = exitCode !== 0 && (verdict === "failed" || change === "worse");
     if (worst === undefined || written === undefined || !isWanted || this.explained?.result.seed === worst.seed) return;
+    // A later timing may be worse still.
+    if (this.explained !== undefined && !this.isDone) return;
     const about = change === "worse" ? `"${title}" is worse than accepted: ${differences.join("; ")}` : title;
     this.explained = await doJob("timeline", { written: { ...written, about }, seed: worst.seed, output });
   }

@@ -25,7 +25,7 @@ import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
 import { measureFailover } from "../runner/faults/failover.ts";
 import { readAccepted } from "./accepted-file.ts";
-import { describeFaults, describeLoad, findMargins } from "./conditions.ts";
+import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
 import { applyRenames, findRenames } from "./renames.ts";
 import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
 
@@ -107,7 +107,8 @@ export async function planSuite(
 ): Promise<SuitePlan> {
   const { scenario, input } = loaded;
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(scenario);
-  const conditions = { load: describeLoad(scenario), faults: describeFaults(input.faults ?? []) };
+  const settings = describeSettings(loaded);
+  const conditions = { ...settings, load: describeLoad(scenario), faults: describeFaults(input.faults ?? []) };
   const written = hasWrittenRow(loaded)
     ? [{ name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...conditions }]
     : [];
@@ -141,6 +142,7 @@ export async function planSuite(
         isUnused,
         load,
         ...amount,
+        ...settings,
       };
     },
   );

@@ -6,10 +6,12 @@ import { findAcceptedPath, listOrphans } from "../lab/scenario/accepted-path.ts"
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { formatWarning, listWarnings } from "../trace/warnings.ts";
+import { plural } from "../trace/words.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { hasPassed } from "../runner/faults/variations.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
-import { listNeverSeen } from "./compare.ts";
+import { listNeverSeen } from "./ranges.ts";
+import { updateCost } from "./row-cost.ts";
 import { applyRenames } from "./renames.ts";
 import { RowRun, type RowSettings } from "./run-rows.ts";
 import { createLocalJobs, planSuite, type SuitePlan } from "./suite-jobs.ts";
@@ -18,7 +20,7 @@ import { withoutPlan } from "../runner/plans/generate-plan.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 
-export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate">;
+export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted">;
 
 /** Plans a suite whose jobs this process does. */
 export async function openSuite(loaded: LoadedScenario, options: Omit<SuiteOptions, "doJob">): Promise<SuiteRun> {
@@ -35,12 +37,14 @@ export class SuiteRun {
   chosen: readonly RowRun[];
   readonly #path: string | undefined;
   readonly #accepted: Accepted | undefined;
+  readonly #requiresAccepted: boolean;
   #update: SuiteResult["update"];
 
   constructor(loaded: LoadedScenario, plan: SuitePlan, options: SuiteOptions) {
     const { rows, margins, survey } = plan;
     this.loaded = loaded;
     this.plan = plan;
+    this.#requiresAccepted = options.requiresAccepted === true;
     this.#path = findAcceptedPath(loaded);
     const stored = readAccepted(this.#path);
     const accepted = (this.#accepted = stored && applyRenames(stored, new Map(plan.renames)));
@@ -85,7 +89,8 @@ export class SuiteRun {
     for (const run of this.chosen) {
       const row = run.judge();
       if (row.change === "gone") next.delete(row.name);
-      if (row.cost !== undefined) next.set(row.name, updateCost(next.get(row.name), { ...row, cost: row.cost }, run));
+      const options = { hasMoved: row.differences.length > 0, margins: this.plan.margins };
+      if (row.cost !== undefined) next.set(row.name, updateCost(next.get(row.name), row.cost, options));
     }
     const text = formatAccepted(next);
     const isSame = text === formatAccepted(stored ?? new Map<string, Cost>());
@@ -115,12 +120,23 @@ export class SuiteRun {
       rows,
       doubts,
       notes: [...notes, ...usual.map((warning) => `Without faults, a warning of ${formatWarning(warning)}`)],
+      notices:
+        this.#update === undefined
+          ? [...new Set([...this.#listUnaccepted(rows), ...rows.flatMap((row) => row.notices ?? [])])]
+          : [],
       checked,
       exitCode: worstExitCode([
         ...rows.map(({ exitCode }) => exitCode),
         doubts.length > 0 ? exitCodeOf("inconclusive") : 0,
       ]),
     };
+  }
+
+  #listUnaccepted(rows: readonly RowResult[]): string[] {
+    const lacking = rows.filter(({ name, cost }) => cost !== undefined && this.#accepted?.has(name) !== true);
+    if (!this.#requiresAccepted || lacking.length === 0) return [];
+    const what = this.#accepted === undefined ? "does not exist" : `lacks ${plural(lacking.length, "row")}`;
+    return [`Accepted results are required, but ${this.#path ?? "their file"} ${what}.`];
   }
 
   #listDoubts(
@@ -144,20 +160,4 @@ export class SuiteRun {
     const idle = listed.filter((rule) => named.includes(rule) && !checked.includes(rule) && !isJudgedBySearch(rule));
     return idle.map((rule) => `The listed rule ${rule} had nothing to check. ${adviseOnIdleRule(rule)}`);
   }
-}
-
-/** A row within its margin keeps its numbers, so that small steps cannot add up unseen. */
-function updateCost(
-  old: Cost | undefined,
-  { cost, differences }: RowResult & { readonly cost: Cost },
-  { outcomes }: RowRun,
-): Cost {
-  if (old === undefined || differences.length > 0) return cost;
-  const isRenamed = outcomes.some(({ failures }) => failures.some((failure) => failure.isRenamed));
-  return {
-    ...old,
-    faults: cost.faults,
-    fails: isRenamed ? cost.fails : old.fails,
-    metrics: { ...cost.metrics, ...old.metrics },
-  };
 }

@@ -10,6 +10,7 @@ import {
   describeCost,
   describeOutcome,
   KNOWN_WORDS,
+  listMeasuredWork,
 } from "./incidents/row-words.ts";
 import { nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
 
@@ -32,7 +33,7 @@ export interface SearchedRows {
 }
 
 export function buildSuiteTable(
-  suite: Origin & Pick<SuiteResult, "rows" | "notes">,
+  suite: Origin & Pick<SuiteResult, "rows" | "notes" | "notices">,
   search?: SearchedRows,
 ): IncidentTable {
   const described = suite.rows.map((row) =>
@@ -44,7 +45,14 @@ export function buildSuiteTable(
   return {
     rows,
     summary: countWords(words) || "no incident",
-    notes: [...notes, ...adviseOnWork(counted), ...adviseOnUnused(suite.rows), ...suite.notes],
+    notices: suite.notices,
+    notes: [
+      ...notes,
+      ...listMeasuredWork(counted),
+      ...adviseOnWork(counted),
+      ...adviseOnUnused(suite.rows),
+      ...suite.notes,
+    ],
   };
 }
 
@@ -92,6 +100,7 @@ export function describeRow(row: RowResult, { scenario, path, flags }: Origin): 
 function findState(row: RowResult): SuiteIncident["state"] {
   const { exitCode, verdict } = row;
   if (exitCode !== 0) return exitCode === exitCodeOf("inconclusive") ? "inconclusive" : "failed";
+  if (row.warnings !== undefined) return "warned";
   return verdict === "failed" ? "known" : describeOutcome(row).state;
 }
 
@@ -104,12 +113,15 @@ function describeVerdict(row: RowResult): string {
 }
 
 function describeChange(
-  { name, change, differences, verdict, reason, known }: RowResult,
+  { name, change, differences, verdict, reason, known, warnings = [] }: RowResult,
   scenario: string,
 ): RowChange | undefined {
-  if (change === undefined || change === "same") return undefined;
+  if (change === undefined || change === "same")
+    return warnings.length === 0
+      ? undefined
+      : { title: `${nameTest(scenario, name)} has a warning`, details: warnings };
   const isSaid = change === "gone" || change === "new" || (verdict === "failed" && known.length === 0);
-  const details = [...(isSaid && reason !== undefined ? [reason] : []), ...differences];
+  const details = [...(isSaid && reason !== undefined ? [reason] : []), ...differences, ...warnings];
   return {
     title: `${nameTest(scenario, name)} ${change === "gone" && verdict === "not-exercised" ? "is no longer exercised" : describeMove(change)}`,
     details,

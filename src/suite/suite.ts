@@ -4,7 +4,8 @@
 //
 // 1. `suite-jobs.ts` surveys the shop and lists its rows, with the accepted lengths. `renames.ts` recognises a renamed node.
 // 2. `run-rows.ts` has workers run eight timings of each row.
-// 3. `judge-row.ts` sums them up as a *cost*: the failures, and the range of each metric. Now it is about 140 requests.
+// 3. `judge-row.ts` sums them up as a *cost*: the failures, and the range of each metric for each kind of work.
+//    Now it is about 140 requests.
 // 4. `compare.ts` finds that beyond the margin, so the row is worse and fails. With `--update`, `accepted-file.ts` stores it instead.
 //
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
@@ -26,6 +27,38 @@ export interface Range {
   /** The mean without the least and the most, so that one odd timing does not move it. */
   readonly typical: number;
   readonly most: number;
+  /** True if the work has stopped for good at every timing. The values then only say how long the runs have waited. */
+  readonly isOpen?: true;
+  /** For work with several servers: the only one that it did not reach. */
+  readonly server?: string;
+}
+
+/** What a row has cost one kind of work. */
+export interface WorkCost {
+  /** The usual time between two of its successes. Absent for a flow of ids. */
+  readonly gap?: Micros | undefined;
+  readonly metrics: Readonly<Record<string, Range>>;
+}
+
+/** A cost that has left its accepted range. */
+export interface Move {
+  readonly metric: string;
+  /** Absent for the metric of a component, and for a sum over all work. */
+  readonly work?: string;
+  readonly before: Range;
+  readonly after: Range;
+}
+
+/** What the results of a row depend on, apart from its conditions. Version 1 of the accepted results has none of these. */
+export interface Settings {
+  /** The version that has measured it. */
+  readonly faultline?: string | undefined;
+  /** See `revisions.ts`. */
+  readonly revision?: number | undefined;
+  readonly timings?: number | undefined;
+  /** Short texts for the scenario's keys `checks` and `margin`; absent for their defaults. */
+  readonly checks?: string | undefined;
+  readonly margin?: string | undefined;
 }
 
 /** What a row is measured under. Costs are comparable only if these are equal. */
@@ -38,16 +71,21 @@ export interface Conditions {
 }
 
 /** A row as the accepted results store it. */
-export interface Cost extends Conditions {
+export interface Cost extends Conditions, Settings {
   /** The ids of its failures. */
   readonly fails: readonly string[];
+  /** By those ids: the number of timings with that failure. */
+  readonly failedTimings?: Readonly<Record<string, number>>;
+  /** The overall values. The accepted results have only those that `byWork` does not imply. */
   readonly metrics: Readonly<Record<string, Range>>;
+  /** By the name of the work. Absent in results of version 0.10. */
+  readonly byWork?: Readonly<Record<string, WorkCost>>;
 }
 
 /** By the names of rows. */
 export type Accepted = ReadonlyMap<string, Cost>;
 
-export interface PlannedRow extends Conditions {
+export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin"> {
   readonly name: string;
   /** With the length and the role: `the leader of worker is paused for 13 s`. */
   readonly title: string;
@@ -86,6 +124,12 @@ export interface RowResult extends PlannedRow {
   readonly change?: Change | undefined;
   /** Such as `unserved 19 → 69 requests (+263%)`. */
   readonly differences: readonly string[];
+  /** The costs behind the change `worse`, from the largest growth. */
+  readonly regressions?: readonly Move[];
+  /** Sentences about what was not compared, or has changed without being better or worse. */
+  readonly notices?: readonly string[];
+  /** Sentences about what would fail the row if the evidence were stronger, or the accepted results newer. */
+  readonly warnings?: readonly string[];
   /** The ids of its failures that are accepted. */
   readonly known: readonly string[];
   readonly exitCode: number;
@@ -109,6 +153,8 @@ export interface SuiteResult {
   /** Reasons why it is inconclusive as a whole, in sentences. */
   readonly doubts: readonly string[];
   readonly notes: readonly string[];
+  /** The notices of all rows, each once. They weaken the comparison, so reporters show them first. Absent in version 0.10. */
+  readonly notices?: readonly string[];
   /** The rules that have judged something. */
   readonly checked: readonly string[];
   readonly exitCode: number;

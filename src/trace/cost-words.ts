@@ -19,8 +19,16 @@ export function describeCosts(metrics: Metrics): CostSentence[] {
   return [
     ...(downtime === undefined ? [] : describeDowntime(downtime).map((text) => ({ metric: "downtime", text }))),
     ...tell("unserved", unserved, describeUnserved),
-    ...tell("wait", wait, (own) => `A client waited ${formatTime(own)} longer than usual for ${own.of ?? "an answer"}.`),
-    ...tell("recovery", recovery, (own) => `After a fault had ended, ${own.of ?? "the work"} needed ${formatTime(own)} to recover.`),
+    ...tell(
+      "wait",
+      wait,
+      (own) => `A client waited ${formatTime(own)} longer than usual for ${own.of ?? "an answer"}.`,
+    ),
+    ...tell(
+      "recovery",
+      recovery,
+      (own) => `After a fault had ended, ${own.of ?? "the work"} needed ${formatTime(own)} to recover.`,
+    ),
     ...tell("extra-delay", delay, (own) => `Accepted work took ${formatTime(own)} longer than usual: ${own.of ?? ""}.`),
   ];
 }
@@ -35,7 +43,9 @@ function describeDowntime(downtime: Measurement): string[] {
     return `${nameWork(work, part)} was down for ${formatTime(part)}.${rhythm}`;
   });
   const others = down.length - sentences.length;
-  return others === 0 ? sentences : [...sentences, `${plural(others, "more kind of work was", "more kinds of work were")} down.`];
+  return others === 0
+    ? sentences
+    : [...sentences, `${plural(others, "more kind of work was", "more kinds of work were")} down.`];
 }
 
 function describeBlindSpot({ byWork = {} }: Measurement): string {

@@ -106,7 +106,9 @@ export function measureByWork(
   parts: readonly (readonly [work: string, WorkMeasurement])[],
   total?: number,
 ): Measurement {
-  const byWork = Object.fromEntries(parts.toSorted(([, a], [, b]) => a.value - b.value).sort(([a], [b]) => byCodeUnit(a, b)));
+  const byWork = Object.fromEntries(
+    parts.toSorted(([, a], [, b]) => a.value - b.value).sort(([a], [b]) => byCodeUnit(a, b)),
+  );
   const [worst] = listCostlyWork({ byWork });
   const value = total ?? worst?.[1].value ?? 0;
   const isOpen = parts.some(([, part]) => part.isOpen);

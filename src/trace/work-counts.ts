@@ -11,6 +11,8 @@ export interface WorkCount {
   readonly check?: string;
   /** One of the ids that were lost or repeated. */
   readonly example?: string;
+  /** True if a different call, such as a reminder, has named a lost unit later. */
+  readonly hasLaterCall?: true;
 }
 
 /** A sentence and a line of YAML, if any of these counts was learned. */

@@ -27,7 +27,14 @@ const seconds = (measured: { value: number } | undefined) => measured!.value / 1
 describe("downtime", () => {
   it("grows smoothly with the cuts of a flap", async () => {
     for (const cut of [0.1, 0.3, 0.6, 1.2, 1.4, 5]) {
-      const flap = { kind: "flap", shape: CUT, down: `${cut}s`, up: "1030ms", at: "2s", for: `${5 * (cut * 1000 + 1030)}ms` };
+      const flap = {
+        kind: "flap",
+        shape: CUT,
+        down: `${cut}s`,
+        up: "1030ms",
+        at: "2s",
+        for: `${5 * (cut * 1000 + 1030)}ms`,
+      };
       const nodes = [STORE, app("worker", { gap: 50, isSerial: false, timeout: 50, keepAlive: false })];
       const { metrics } = await run({ nodes, faults: [flap], duration: `${Math.ceil(5 * cut) + 9}s`, checks: [] });
       // A cut also catches the call that is under way, and the next call comes up to one gap after it.

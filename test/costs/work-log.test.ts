@@ -54,7 +54,10 @@ describe("the log of regular work", () => {
 
   it("keeps as little of a long run as of a short one", () => {
     const measureSize = (turns: number) => {
-      const { history } = follow(turns, (turn) => ({ server: turn % 2 ? "a" : "b", fails: turn % 2 === 1 && turn > 99 }));
+      const { history } = follow(turns, (turn) => ({
+        server: turn % 2 ? "a" : "b",
+        fails: turn % 2 === 1 && turn > 99,
+      }));
       return JSON.stringify([[...history.routes], history.silences]).length;
     };
     expect(measureSize(20_000)).toBeLessThan(1.1 * measureSize(1_000));

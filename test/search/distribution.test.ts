@@ -93,7 +93,7 @@ it("keeps values text in the page and in a spreadsheet", () => {
   ]);
 });
 
-it("leaves a metric of a component out of accepted results, unless the scenario gives it a margin", () => {
+it("compares the metric of a component by default, and by its own margin if it has one", () => {
   const judge = (changes: number, own: Record<string, number>, accepted?: Accepted) => {
     const metrics = {
       downtime: { value: 1_000_000, unit: "us" },
@@ -105,11 +105,11 @@ it("leaves a metric of a component out of accepted results, unless the scenario 
   };
   const accept = ({ cost }: RowResult) => parseAccepted(formatAccepted(new Map([["row", cost!]])), "a.accepted");
   const plain = accept(judge(1, {}));
-  expect(Object.keys(plain.get("row")!.metrics)).toEqual(["downtime"]);
-  expect(judge(9, {}, plain).change).toBe("same");
+  expect(Object.keys(plain.get("row")!.metrics)).toEqual(["downtime", "leader-changes"]);
+  expect(judge(3, {}, plain).change).toBe("same");
+  expect(judge(9, {}, plain).change).toBe("worse");
 
   const margin = { "leader-changes": 1 };
-  expect(judge(9, margin, plain).change).toBe("same");
   expect(judge(2, margin, accept(judge(1, margin))).change).toBe("same");
   expect(judge(3, margin, accept(judge(1, margin))).differences).toEqual(["leader-changes 1 → 3 (+200%)"]);
 });

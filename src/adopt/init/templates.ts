@@ -68,9 +68,9 @@ jobs:
         with:
           node-version: 24
 ${commands.map((command) => `      - run: ${command}`).join("\n")}
-      # This fails if an incident is worse than its accepted result. To accept it: npx faultline run --update
+      # This fails if an incident is worse than its accepted result, or has none. To accept it: npx faultline run --update
       # It also runs the cases in scenarios/corpus, with their own seeds. An open case is expected to fail.
-      - run: npx faultline run --reporter github --output-file.junit=reports/junit.xml
+      - run: npx faultline run --require-accepted --reporter github --output-file.junit=reports/junit.xml
       # Each night, a search for new failures.
       - if: \${{ github.event_name == 'schedule' && !cancelled() }}
         run: npx faultline explore --for 10m --reporter github

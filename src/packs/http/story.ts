@@ -68,7 +68,10 @@ export class HttpStory implements Narrator {
   #count({ request, latencyMs, status, error = "" }: Attempt, { outcome, time }: CompleteRecord): void {
     let figures = this.#steps.get(request);
     if (figures === undefined)
-      this.#steps.set(request, (figures = { answers: new Map(), latencies: new Map(), total: 0, failed: 0, lastFailedAt: 0 }));
+      this.#steps.set(
+        request,
+        (figures = { answers: new Map(), latencies: new Map(), total: 0, failed: 0, lastFailedAt: 0 }),
+      );
     increment(figures.answers, status === undefined ? error : `${status}`);
     increment(figures.latencies, latencyMs);
     figures.total++;
@@ -111,5 +114,9 @@ function formatStep(name: string, { answers, latencies, total, failed }: StepFig
     return sorted.find(([, n]) => (seen += n) >= total * share)?.[0] ?? 0;
   };
   const counts = [...answers].sort(([, a], [, b]) => b - a).map(([answer, n]) => `${n} × ${answer}`);
-  return { name, value: `${counts.join(", ")}; median ${percentile(0.5)} ms, p99 ${percentile(0.99)} ms`, isGood: failed === 0 };
+  return {
+    name,
+    value: `${counts.join(", ")}; median ${percentile(0.5)} ms, p99 ${percentile(0.99)} ms`,
+    isGood: failed === 0,
+  };
 }

@@ -6,7 +6,15 @@ import type { ComponentRow } from "../../lab/pack/page.ts";
 import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
 import { groupBy } from "../../trace/maps.ts";
-import { formatMetrics, listCostlyWork, nameWork, omitUsualDelay, selectOutageMetrics, withoutLabels, type Metrics } from "../../trace/metrics.ts";
+import {
+  formatMetrics,
+  listCostlyWork,
+  nameWork,
+  omitUsualDelay,
+  selectOutageMetrics,
+  withoutLabels,
+  type Metrics,
+} from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration, formatSeconds } from "../../trace/units.ts";
@@ -78,7 +86,9 @@ function outageRows({ result, outage, isBare }: GlanceSources): GlanceRow[] {
   if (Object.keys(metrics).length === 0)
     return reason === undefined ? [] : [createRow([], isBare ? "not measured" : `not measured: ${reason}`)];
   // The line has room for the costs, and not for all that was 0.
-  const costs = Object.entries(omitUsualDelay(metrics)).filter(([name, own]) => name === "downtime" || own?.value !== 0);
+  const costs = Object.entries(omitUsualDelay(metrics)).filter(
+    ([name, own]) => name === "downtime" || own?.value !== 0,
+  );
   const shown: Metrics = Object.fromEntries(costs);
   const caption = formatMetrics(isBare ? withoutLabels(shown) : shown);
   const worst = createRow(metrics["downtime"]?.value === 0 ? [] : (outage?.downtime ?? []), caption);

@@ -5,6 +5,7 @@ import { chartHtml } from "./chart-html.ts";
 import {
   listChangedRows,
   listMetricColumns,
+  WORK_COLUMN,
   type ChangedRow,
   type SuiteIncident,
   type SuiteModel,
@@ -47,9 +48,9 @@ export function changesHtml(model: SuiteModel, isBare: boolean): string {
 export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean): string {
   const sections = scenarios.map(({ name, incidents }) => {
     if (incidents === undefined) return "";
-    const { rows, summary, notes } = incidents;
+    const { rows, summary, notes, notices = [] } = incidents;
     const title = scenarios.length > 1 || kind === "suite" ? `Incidents of ${escapeHtml(name)}` : "Incidents";
-    const columns = listMetricColumns(rows);
+    const columns = listMetricColumns(rows).filter((column) => !isBare || column !== WORK_COLUMN);
     const hasCharts = rows.some(({ chart }) => chart !== undefined);
     const titles = [
       "Incident",
@@ -69,7 +70,7 @@ export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean):
     });
     const table = `<div class="card incidents" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead>${groups.join("")}</table></div>`;
     const remarks = notes.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
-    return `<h2 class="row wrap">${title} <span class="dim">${escapeHtml(summary)}</span>${hasCharts ? LEGEND : ""}</h2>${rows.length === 0 ? "" : table}${remarks}`;
+    return `<h2 class="row wrap">${title} <span class="dim">${escapeHtml(summary)}</span>${hasCharts ? LEGEND : ""}</h2>${isBare ? "" : notices.map(noteHtml).join("")}${rows.length === 0 ? "" : table}${remarks}`;
   });
   return sections.join("");
 }

@@ -108,6 +108,8 @@ export interface IncidentTable {
   readonly summary: string;
   /** Sentences. Further lines of one are YAML to add to the scenario. */
   readonly notes: readonly string[];
+  /** Sentences about what the comparison with the accepted results has left out, or what has changed in its settings. */
+  readonly notices?: readonly string[] | undefined;
 }
 
 /** What one incident did to a service. */
@@ -146,9 +148,12 @@ export interface OutageChart {
   readonly failed: readonly number[];
 }
 
+/** The column that names the work behind the metrics of a row. */
+export const WORK_COLUMN = "work hit most";
+
 export function listMetricColumns(rows: readonly SuiteIncident[]): string[] {
   const fullestFirst = rows.map(({ metrics }) => Object.keys(metrics)).sort((a, b) => b.length - a.length);
-  return [...new Set(fullestFirst.flat())];
+  return [...new Set(fullestFirst.flat())].sort((a, b) => Number(a === WORK_COLUMN) - Number(b === WORK_COLUMN));
 }
 
 export type ChangedRow = SuiteIncident & { readonly change: RowChange };

@@ -291,9 +291,7 @@ function foot(
 ): string[] {
   const { counts } = result;
   const operations =
-    counts.operations === 0
-      ? ""
-      : `, ${plural(counts.operations, "operation")} (${describeOutcomes(counts)})`;
+    counts.operations === 0 ? "" : `, ${plural(counts.operations, "operation")} (${describeOutcomes(counts)})`;
   const traffic = `  ${plural(counts.records, "record")}, ${plural(counts.sent, "message")} (${formatCount(counts.dropped)} dropped)${operations}`;
   const identity = `  ${describeIdentity(result, verification)}  ${pc.dim(`${(wallMs / 1_000).toFixed(2)} s`)}`;
   const lines = isBrief ? [`${identity}  ${pc.dim("run --reporter verbose prints more")}`] : [traffic, identity];

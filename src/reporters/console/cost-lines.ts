@@ -1,4 +1,4 @@
-// The metrics of one run on the console.
+// Prints the metrics of one run.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { describeCosts } from "../../trace/cost-words.ts";
 import { formatMeasurement, listCostlyWork, nameWork, OUTAGE_TITLES, type Measurement } from "../../trace/metrics.ts";
@@ -28,7 +28,9 @@ function formatAllMetrics(result: RunResult): string[] {
     `    ${name.padEnd(nameWidth)}  ${formatMeasurement(own).padStart(valueWidth)}  ${pc.dim(text)}`;
   const rows = measured.flatMap(([name, own]) => [
     formatRow(name, own, definitions?.get(name)?.title ?? OUTAGE_TITLES[name] ?? ""),
-    ...listCostlyWork(own).map(([work, part]) => formatRow("", { ...part, unit: own.unit }, `of ${nameWork(work, part)}`)),
+    ...listCostlyWork(own).map(([work, part]) =>
+      formatRow("", { ...part, unit: own.unit }, `of ${nameWork(work, part)}`),
+    ),
   ]);
   return rows.length === 0 ? [] : ["  All metrics:", ...rows];
 }

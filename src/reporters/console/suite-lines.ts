@@ -26,6 +26,7 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
   );
   const formatRun = (row: SuiteIncident): string[] => (told.includes(row) ? formatStory(row, suite) : []);
   const sections = [
+    formatNotices(result),
     ...changed.map((row) => [
       `${MARKS[row.state]()} ${pc.bold(row.change.title)}`,
       ...[...row.change.details, ...(row.advice ?? [])].map((line) => `  ${line}`),
@@ -47,8 +48,15 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
 }
 
 /** The last line under the story of a run whose written faults are as accepted. */
-export function formatAsAccepted({ rows, accepted = "" }: SuiteResult): string {
-  return `${MARKS.passed()} ${plural(rows[0]?.ran ?? 0, "seed")} within the margins of ${accepted}\n\n`;
+export function formatAsAccepted(suite: SuiteResult): string {
+  const { rows, accepted = "", notices = [] } = suite;
+  const mark = notices.length === 0 ? MARKS.passed() : MARKS.warned();
+  const line = `${mark} ${plural(rows[0]?.ran ?? 0, "seed")} within the margins of ${accepted}`;
+  return `${[line, ...[...notices, ...adviseOnUpdate(suite)].map((text) => `  ${text}`)].join("\n")}\n\n`;
+}
+
+function formatNotices({ notices = [] }: SuiteResult): string[] {
+  return notices.map((text) => `${MARKS.warned()} ${text}`);
 }
 
 function formatHead({ scenario, rows }: SuiteResult): string {
@@ -81,7 +89,10 @@ function formatAcceptedFailures({ update, rows }: SuiteResult): string[] {
 
 function formatFoot({ result, table, page }: EndedSuite): string[] {
   const { scenario, exitCode, doubts, checked } = result;
-  const mark = MARKS[exitCode === 0 ? "passed" : exitCode === exitCodeOf("violated") ? "failed" : "inconclusive"]();
+  const hasWarning =
+    table.rows.some(({ state }) => state === "warned" || state === "known") || Boolean(result.notices?.length);
+  const failure = exitCode === exitCodeOf("violated") ? "failed" : "inconclusive";
+  const mark = MARKS[exitCode === 0 ? (hasWarning ? "warned" : "passed") : failure]();
   const { text, isGeneric } = describeChecked(checked);
   return [
     `${mark} ${pc.bold(`${scenario}: ${table.summary}`)}${exitCode === 0 ? "" : `  ${pc.dim(`exit ${exitCode}`)}`}`,
@@ -94,7 +105,7 @@ function formatFoot({ result, table, page }: EndedSuite): string[] {
   ];
 }
 
-export function adviseOnUpdate({ path, accepted = "", update, rows }: SuiteResult): string[] {
+export function adviseOnUpdate({ path, accepted = "", update, rows, notices = [] }: SuiteResult): string[] {
   if (update !== undefined)
     return [update === "written" ? `Wrote ${accepted}. Commit it.` : `${accepted} is up to date.`];
   const command = commandLine(`run ${shellWord(path)} --update`);
@@ -103,5 +114,6 @@ export function adviseOnUpdate({ path, accepted = "", update, rows }: SuiteResul
     return rows.some(({ cost }) => cost !== undefined)
       ? [`To accept these results, and fail when they get worse: ${command}`]
       : [];
-  return rows.some(({ change = "same" }) => change !== "same") ? [`To accept these changes: ${command}`] : [];
+  const hasChanged = notices.length > 0 || rows.some(({ change = "same", warnings }) => change !== "same" || warnings);
+  return hasChanged ? [`To accept these changes: ${command}`] : [];
 }

@@ -10,13 +10,14 @@ import { commandLine, formatRepeatLine, replayLine, shellWord } from "../../trac
 import type { RunResult } from "../../trace/result.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../trace/warnings.ts";
 import { formatStory } from "../console/failure-lines.ts";
+import { adviseOnUpdate } from "../console/suite-lines.ts";
 import type { ReportedRun } from "../reporter.ts";
 import { casesOf } from "./run-cases.ts";
 import { listSuiteCases } from "./suite-cases.ts";
 import { didFail, type Case, type TestCell, type TestFailure, type TestNote, type TestResult } from "./test-result.ts";
 
 export function fromRun(reported: ReportedRun): TestResult {
-  const { result, reportPath } = reported;
+  const { result, reportPath, asAccepted } = reported;
   const { seed, digest, scenarioName, source, timing, exitCode } = result;
   const replay = replayLine(result);
   const run = { seed, command: replay, report: reportPath?.endsWith(".html") === true ? reportPath : undefined };
@@ -50,6 +51,7 @@ export function fromRun(reported: ReportedRun): TestResult {
     notes: listNotes(result, run),
     statistics,
     doubts: [],
+    notices: asAccepted?.notices?.length ? [...asAccepted.notices, ...adviseOnUpdate(asAccepted)] : [],
     warnings: listWarnings(result).map(formatWarning),
     uncovered: [],
   };

@@ -34,6 +34,7 @@ export function fromSuite({ result, outcome, table, explained, startedAt, wallMs
       hasMovedRow: rows.some(({ change }) => change === "worse" || change === "better"),
     },
     doubts,
+    notices: result.notices ?? [],
     warnings: [],
     uncovered: [],
   };

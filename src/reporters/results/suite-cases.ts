@@ -20,7 +20,9 @@ function createCase(row: RowResult, suite: SuiteResult, explained: readonly RunR
   if (row.exitCode === 0) {
     if (state === "untested" || row.ran < row.timings)
       return { ...base, state: "skipped", kind: row.verdict, message: reason, details: [] };
-    return { ...base, ...PASSED, ...(state === "warned" && row.change !== "same" && { warnings: [reason] }) };
+    const warnings =
+      row.warnings === undefined ? state === "warned" && row.change !== "same" && [reason] : change?.details;
+    return { ...base, ...PASSED, ...(warnings && { warnings }) };
   }
   const shown = explained.find(({ seed }) => seed === run?.seed);
   const { details = [], place } = (shown && casesOf(shown).find(didFail)) ?? {};

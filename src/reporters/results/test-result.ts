@@ -54,6 +54,8 @@ export interface TestResult {
 
   /** Sentences on why it is inconclusive as a whole. */
   readonly doubts: readonly string[];
+  /** Sentences on what the comparison with its accepted results has left out, and how to update those. */
+  readonly notices?: readonly string[];
   /** Each begins with its rule or kind. */
   readonly warnings: readonly string[];
   /** What happened in no run of a sweep, such as `fault cut`. */

@@ -134,7 +134,11 @@ export interface Sim<Node extends string = string> {
    * Await {@link waitForNormal} first, or the outage may still go on.
    */
   metrics(): Promise<
-    Readonly<Partial<Record<"unserved" | "downtime" | "recovery" | "lost" | "repeated" | "delay" | "wait" | "extra-delay", number>>>
+    Readonly<
+      Partial<
+        Record<"unserved" | "downtime" | "recovery" | "lost" | "repeated" | "delay" | "wait" | "extra-delay", number>
+      >
+    >
   >;
   /**
    * Sends an HTTP request from the client `script`. If the host is still starting, it first waits until the host listens.

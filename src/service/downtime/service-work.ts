@@ -21,7 +21,10 @@ export class ServiceWork {
     const { node, time } = record;
     if (record.kind === "sent") this.#log.beginConnection({ caller: node, server: record.to }, time);
     else if (record.kind === "delivered")
-      this.#log.endConnection({ caller: node, server: record.from }, { time, isAccepted: record.type === "tcp.accept" });
+      this.#log.endConnection(
+        { caller: node, server: record.from },
+        { time, isAccepted: record.type === "tcp.accept" },
+      );
     else if (record.kind !== "state") return;
     else if (record.value !== "down" && record.value !== "paused") this.#endBlock(node);
     else if (!this.#blocks.has(node)) {

@@ -40,8 +40,11 @@ function isCorner([timeA, countA]: Candidate, [timeB, countB]: Candidate, [timeC
   return (timeB - timeA) * (countC - countA) > (timeC - timeA) * (countB - countA);
 }
 
-/** What a caller did right after a failure: it turned to another server with the same work, or it did not. */
-export type Reaction = "retried" | "dropped" | "unknown";
+/** How often a caller turned to another server with the same work, right after an attempt had ended. Plain data. */
+export interface Turns {
+  readonly attempts: number;
+  readonly followed: number;
+}
 
 /** Plain data. */
 export interface Evidence {
@@ -49,24 +52,26 @@ export interface Evidence {
   readonly candidates: readonly Candidate[];
   /** The part of the work that the silent route had, from 0 to 1. */
   readonly share: number;
-  readonly reaction: Reaction;
+  readonly afterFailures: Turns;
+  readonly afterSuccesses: Turns;
 }
 
-/** The log-odds of a takeover before the successes are counted. */
-const PRIORS: Readonly<Record<Reaction, number>> = { retried: 3, dropped: -3, unknown: 0 };
+/** A caller that can do the work elsewhere still gives up this share of its failed attempts. */
+const GIVE_UP_SHARE = 0.02;
 
 /** @returns the end of the silence if nobody has taken over. */
 export function findTakeover(
-  { candidates, share, reaction }: Evidence,
+  evidence: Evidence,
   { kind: usual, route }: { readonly kind: Rhythm; readonly route: Rhythm },
 ): Micros {
+  const { candidates, share } = evidence;
   const [[start]] = candidates as [Candidate];
   if (share >= 1 || usual.meanGap === 0) return start;
   const logLikelihood = ([time, count]: Candidate): number =>
     (share * (time - start)) / usual.meanGap + count * Math.log(1 - share);
   const none = candidates.at(-1) as Candidate;
   // The more irregular the work or its choice of a server is, the less a count says.
-  const prior = PRIORS[reaction] * Math.max(measureDispersion(usual), measureDispersion(route));
+  const prior = weighRetries(evidence) * Math.max(measureDispersion(usual), measureDispersion(route));
   // A caller that has retried elsewhere has made up for its first failure already.
   const score = (candidate: Candidate): number => {
     if (candidate === none) return logLikelihood(none);
@@ -75,7 +80,17 @@ export function findTakeover(
   return candidates.reduce((best, next) => (score(next) > score(best) ? next : best))[0];
 }
 
+/** The log-odds that the caller retries its failures elsewhere. One that goes through all servers anyway does so after a success too. */
+function weighRetries({ afterFailures, afterSuccesses }: Evidence): number {
+  const usualShare = (afterSuccesses.followed + 1 / 2) / (afterSuccesses.attempts + 1);
+  const givenUp = afterFailures.attempts - afterFailures.followed;
+  return (
+    afterFailures.followed * Math.log((1 - GIVE_UP_SHARE) / usualShare) +
+    givenUp * Math.log(GIVE_UP_SHARE / (1 - usualShare))
+  );
+}
+
 /** 0 for a timer, and 1 for random arrivals. */
 function measureDispersion({ gap, meanGap }: Rhythm): number {
-  return meanGap === 0 ? 0 : gap / meanGap - 1;
+  return meanGap === 0 ? 0 : Math.max(0, gap / meanGap - 1);
 }

@@ -7,11 +7,9 @@ import type { Micros } from "../../trace/record.ts";
 import { findPauseMax } from "../times.ts";
 import { Backlog, findOnset, PATIENCE_US, type Begun, type Trouble } from "./backlog.ts";
 import { NO_RHYTHM, RhythmTally, type Rhythm } from "./rhythm.ts";
-import { Candidates, type Evidence, type Reaction } from "./takeover.ts";
+import { Candidates, type Evidence } from "./takeover.ts";
 
 const REFUSED = "no connection";
-/** A call that begins this soon after the end of another is taken to follow from it. */
-const REACTION_US: Micros = 1_000;
 
 /** Each is a node, or a cluster for the messages among its own nodes. */
 export interface Ends {
@@ -91,7 +89,7 @@ export class Route {
   calm = NO_RHYTHM;
   heldSince: Micros = Infinity;
   /** Its failures since its last success at which its caller had another server, and those after which the caller turned to one. */
-  failures = { all: 0, followed: 0 };
+  failures = { attempts: 0, followed: 0 };
   /** The successes after which its caller turned to another server. */
   followedSuccesses = 0;
   connectsOnDemand = false;
@@ -112,15 +110,9 @@ export class Route {
       heldSince: this.heldSince,
       share: successes === 0 ? 0 : successes / (last - first + 1),
       candidates: this.candidates.read(end.to),
-      reaction: this.#readReaction(),
+      afterFailures: { ...this.failures },
+      afterSuccesses: { attempts: this.tally.successes, followed: this.followedSuccesses },
     };
-  }
-
-  /** A caller that goes through all servers anyway does not retry. */
-  #readReaction(): Reaction {
-    const { all, followed } = this.failures;
-    if (all === 0) return "unknown";
-    return 2 * followed >= all && 2 * this.followedSuccesses < this.tally.successes ? "retried" : "dropped";
   }
 }
 
@@ -191,7 +183,7 @@ export class WorkLog {
     }
     this.#noteEnd(route, { time, hasFailed: false });
     route.heldSince = Infinity;
-    if (route.failures.all > 0) route.failures = { all: 0, followed: 0 };
+    if (route.failures.attempts > 0) route.failures = { attempts: 0, followed: 0 };
     route.candidates.clear();
     route.tally.addSuccess(begunAt, time);
     kind.tally.addSuccess(begunAt, time);
@@ -284,14 +276,15 @@ export class WorkLog {
   #noteEnd(route: Route, { time, hasFailed }: { readonly time: Micros; readonly hasFailed: boolean }): void {
     if (route.kind.routes.length < 2) return;
     this.#latest.set(route.link.ends.caller, { route, time, hasFailed });
-    const isOtherServer = ({ link }: Route): boolean => link !== route.link && link.ends.caller === route.link.ends.caller;
-    if (hasFailed && route.kind.routes.some(isOtherServer)) route.failures.all++;
+    const isOtherServer = ({ link }: Route): boolean =>
+      link !== route.link && link.ends.caller === route.link.ends.caller;
+    if (hasFailed && route.kind.routes.some(isOtherServer)) route.failures.attempts++;
   }
 
   /** The caller of a link begins to use it. */
   #noteReaction(link: Link, time: Micros): void {
     const latest = this.#latest.get(link.ends.caller);
-    if (latest === undefined || time - latest.time > REACTION_US) return;
+    if (latest === undefined || time - latest.time > PATIENCE_US) return;
     const { route, hasFailed } = latest;
     if (canHoldUp(link, route)) return;
     this.#latest.delete(link.ends.caller);

@@ -9,21 +9,14 @@ import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { listFailing, type FailingRequests } from "../regular/normal.ts";
 import { isPlainService, ROUTINE, type RegularWork } from "../regular/regular-work.ts";
 import { successLog, type SuccessLog, type WorkHistory } from "../regular/success-log.ts";
-import type { LoadHistory } from "../downtime/step-log.ts";
 import { listUnserved, locateOutages, measureTimes, measureUnserved, measureWaits } from "./metrics.ts";
-import { readStepSeries, readWorkSeries } from "./series.ts";
+import { readStepSeries, readWorkSeries, type RequestHistory } from "./series.ts";
 import { requestLog, type RequestLog } from "./requests.ts";
 import { readUsualReplies, USUAL, type UsualReplies } from "./usual.ts";
 import type { Span } from "../regular/tally.ts";
 import { leasesView, type Leases } from "../leases.ts";
 import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
 import type { Annotations } from "../../trace/annotations.ts";
-
-/** Plain data. */
-export interface RequestHistory {
-  readonly loads: readonly LoadHistory[];
-  readonly failing: readonly FailingRequests[];
-}
 
 /** What a scenario does without faults. Without it, the time before the first fault shows what is usual for its clients. */
 export interface MeterBaseline {

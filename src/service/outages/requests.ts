@@ -60,7 +60,8 @@ export class RequestLog implements TraceListener {
     }
     const client = this.#clients.get(node);
     if (client === undefined) return;
-    if (record.kind === "invoke") this.#open.add(record.id, (client.latest = client.load.steps.begin(record.name, time)));
+    if (record.kind === "invoke")
+      this.#open.add(record.id, (client.latest = client.load.steps.begin(record.name, time)));
     else if (record.kind === "complete") this.#onComplete(client, record);
     else if (record.kind === "timer") client.load.demand.beginTurn(node, time);
     else if (record.kind === "state") this.#onState(client, record);

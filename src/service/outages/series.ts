@@ -1,15 +1,21 @@
 // Gives each step of a workload and each kind of regular work its outages, from the histories of a run and what is usual without faults.
 import type { Micros } from "../../trace/record.ts";
 import { joinOutages, listStepOutages, listWorkOutages, type Outage, type UsualStep } from "../downtime/downtime.ts";
-import type { StepHistory, Wait } from "../downtime/step-log.ts";
+import type { LoadHistory, StepHistory, Wait } from "../downtime/step-log.ts";
 import type { KindHistory } from "../downtime/work-log.ts";
+import type { FailingRequests } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import type { WorkHistory } from "../regular/success-log.ts";
 import type { Span } from "../regular/tally.ts";
 import { findPauseMax } from "../times.ts";
 import { nameReply } from "./attempt.ts";
-import type { RequestHistory } from "./meter.ts";
 import type { UsualReplies } from "./usual.ts";
+
+/** Plain data. */
+export interface RequestHistory {
+  readonly loads: readonly LoadHistory[];
+  readonly failing: readonly FailingRequests[];
+}
 
 /** One step of a workload, or one kind of regular work. */
 export interface Series {

@@ -24,6 +24,7 @@ export interface Progress {
   readonly missing: readonly Unit[];
   /** The sites of the unusual writes that have taken units aside, such as a dead-letter list. */
   readonly detours: readonly string[];
+  readonly hasLaterCall: boolean;
   /** See {@link findFront}. It includes later units. */
   readonly front: Micros;
 }
@@ -53,16 +54,28 @@ export class LearnedCounts {
     const open = units.filter((unit) => (unit.ending ?? unit.doubt) === undefined && isUsual(unit.start, flow.answers));
     const missing = new Map(open.map((unit) => [unit.id, unit]));
     const detours = new Set<string>();
+    let hasLaterCall = false;
     const unusual = [...ofServices].filter(([site]) => !flow.sites.has(site));
     for (const [site, writes] of missing.size === 0 ? [] : [...unusual, [flow.to, byShape.get(false) ?? []] as const]) {
       const arrived = writes.filter((write) => write.call.received && effects.find(write).type !== "none");
       const ids = arrived.flatMap(({ request }) => listRequestIds(request));
+      if (!ids.some((id) => missing.has(id))) continue;
       // A call that finished units get as well, such as a reminder an hour later, makes up for nothing.
-      if (isRoutine(arrived, all) || !ids.some((id) => missing.has(id))) continue;
+      if (isRoutine(arrived, all)) {
+        hasLaterCall = true;
+        continue;
+      }
       for (const id of ids) missing.delete(id);
       if (site !== flow.to) detours.add(site);
     }
-    return { flow, units, missing: [...missing.values()], detours: [...detours], front: findFront(all.values()) };
+    return {
+      flow,
+      units,
+      missing: [...missing.values()],
+      detours: [...detours],
+      hasLaterCall,
+      front: findFront(all.values()),
+    };
   }
 
   /** A unit that is younger than its usual delay, and has met no fault, is merely on its way. */
@@ -89,6 +102,7 @@ export class LearnedCounts {
       text: `${share} ${waited === undefined ? `never reached ${to}` : `had not reached ${to} after ${formatRoughly(waited)}`}`,
       check: `{ leads-to: { from: ${quote(flow.from)}, id: ${quote(flow.id)}, call: ${quote(flow.to)}${or} } }`,
       isOpen: lost.length < all.length,
+      ...(progress.hasLaterCall && { hasLaterCall: true }),
       slowest: findSlowest(units),
       usualSlowest: Math.max(flow.slowest, findSlowestBefore(units, this.#faults.effective[0]?.from ?? 0) ?? 0),
     };

@@ -105,7 +105,13 @@ export class WorkMeter implements TraceListener {
     return () => {
       const ofChecks = declared.flatMap((read) => read() ?? []).map((count) => this.#withUsualDelay(count));
       const all = [...ofChecks, ...soFar, ...Object.values(this.#settled ?? {}).flat()];
-      const counts = all.filter(hasIds).map(({ metric, text, check, ids: [example = ""] }) => ({ metric, text, ...(check && { check }), example: truncate(example) }));
+      const counts = all.filter(hasIds).map(({ metric, text, check, hasLaterCall, ids: [example = ""] }) => ({
+        metric,
+        text,
+        ...(hasLaterCall && { hasLaterCall }),
+        ...(check && { check }),
+        example: truncate(example),
+      }));
       return {
         metrics: measureCounts(all),
         counts: this.#learned === undefined && all.length === 0 ? undefined : counts,

@@ -48,8 +48,13 @@ function createOwn(own: OwnIncident, { template }: IncidentBase): Incident {
 }
 
 function matches({ name, target }: Incident, pattern: string): boolean {
+  return pattern === target || matchesName(name, pattern);
+}
+
+/** @param pattern  In it, `*` is any text. */
+export function matchesName(name: string, pattern: string): boolean {
   const parts = pattern.split(/\*+/).map((part) => part.replace(/[^\w ]/g, "\\$&"));
-  return pattern === target || new RegExp(`^${parts.join(".*")}$`).test(name);
+  return new RegExp(`^${parts.join(".*")}$`).test(name);
 }
 
 function checkPatterns({ loaded: { scenario, source } }: IncidentBase, incidents: readonly Incident[]): void {

@@ -1,8 +1,9 @@
 // The verdict and the cost of one timing.
 import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
-import { withoutLabels, type Metrics } from "../../trace/metrics.ts";
+import { maskLabels, type Metrics } from "../../trace/metrics.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../trace/warnings.ts";
@@ -17,6 +18,8 @@ import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
+
+const UNIT_METRICS = ["lost", "repeated", "delay", "extra-delay"];
 
 /** The work came back only in a longer run, or the rules of the scenario leave it open. */
 const NOT_BACK: Judged = {
@@ -37,11 +40,12 @@ export function judgeTiming(
   if (typeof gap === "string") return { verdict: "not-exercised", reason: gap, seed };
   // The result has followed a long outage to its end, but it also counts the faults that the scenario lists.
   const isAlone = result.faults.every(({ id }) => faultIds.includes(id));
-  const { unserved } = cost.metrics ?? {};
-  const whole = { ...withoutLabels(result.metrics ?? {}), ...(unserved?.isOpen && { unserved }) };
-  const { lost, repeated, delay } = whole as Metrics;
-  const ofWork = { ...(lost && { lost }), ...(repeated && { repeated }), ...(delay && { delay }) };
-  const metrics = isAlone ? whole : { ...(cost.metrics ?? whole), ...ofWork };
+  const mask = createMask({ result });
+  const own = cost.metrics && maskLabels(cost.metrics, (text) => mask(maskSecrets(text)));
+  const { unserved } = own ?? {};
+  const whole: Metrics = { ...result.metrics, ...(unserved?.isOpen && { unserved }) };
+  const ofUnits = Object.entries(whole).filter(([metric]) => UNIT_METRICS.includes(metric));
+  const metrics = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries(ofUnits) };
   const { workCounts } = result;
   const verdict = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";

@@ -24,7 +24,6 @@ import type { Incident } from "./incident.ts";
 import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import { outageMeter, type MeterBaseline } from "../../service/outages/meter.ts";
 import { requestLog } from "../../service/outages/requests.ts";
-import { withoutLabels } from "../../trace/metrics.ts";
 import { formatDuration } from "../../trace/units.ts";
 import type { Aim } from "./timings.ts";
 
@@ -253,7 +252,7 @@ export class IncidentPlayer {
     return {
       ...(loads.length > 0 && { requests: counts.attempts - before.attempts, failed: counts.failed - before.failed }),
       ...(abnormalFor === undefined ? normalAfter !== undefined && { normalAfter } : { abnormalFor }),
-      metrics: withoutLabels(metrics),
+      metrics,
     };
   }
 

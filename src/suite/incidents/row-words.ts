@@ -1,8 +1,9 @@
 // The words of a row that the table of a search and that of a suite share.
 import { formatRoughly } from "../../service/recovery/words.ts";
-import type { SuiteIncident } from "../../report/suite/suite-model.ts";
+import { WORK_COLUMN, type SuiteIncident } from "../../report/suite/suite-model.ts";
 import { groupBy } from "../../trace/maps.ts";
-import type { Measurement, MetricUnit } from "../../trace/metrics.ts";
+import { truncate } from "../../trace/decoder.ts";
+import { omitUsualDelay, type Measurement, type MetricUnit } from "../../trace/metrics.ts";
 import { formatCount, listWords, plural } from "../../trace/words.ts";
 import { adviseOnCounts, WORK_METRICS } from "../../trace/work-counts.ts";
 import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../runner/failures/incident-outcome.ts";
@@ -22,6 +23,10 @@ export const VERDICT_WORDS: Readonly<Record<IncidentVerdict, Pick<SuiteIncident,
 export const KNOWN_WORDS = { state: "known", verdictText: "known failure" } as const;
 
 const NOT_COUNTED = "not counted";
+/** The last column names the work of the first of these metrics that is above 0. */
+const WORK_ORDER = ["downtime", "unserved", "wait", "lost", "repeated", "extra-delay"];
+const WORK_LENGTH_MAX = 40;
+const NAMES_MAX = 8;
 
 type Counted = Pick<IncidentOutcome, "verdict" | "workCounts"> & { readonly reason?: string | undefined };
 
@@ -52,6 +57,27 @@ export function adviseOnWork(rows: readonly Pick<IncidentOutcome, "metrics" | "w
   ];
 }
 
+/** What the metrics of a table are about, so that a 0 says something. */
+export function listMeasuredWork(rows: readonly Pick<IncidentOutcome, "metrics">[]): string[] {
+  const describe = (metric: string, subject: string): string[] => {
+    const names = [...new Set(rows.flatMap(({ metrics }) => Object.keys(metrics?.[metric]?.byWork ?? {})))];
+    const more = names.length - NAMES_MAX;
+    return names.length === 0
+      ? []
+      : [`${subject}: ${names.slice(0, NAMES_MAX).join("; ")}${more > 0 ? `; and ${more} more` : ""}.`];
+  };
+  const hasRun = rows.some(({ metrics }) => metrics !== undefined);
+  const downtime = describe("downtime", "Downtime is measured for");
+  const isUnmeasured = hasRun && rows.every(({ metrics }) => metrics?.["downtime"] === undefined);
+  return [
+    ...(isUnmeasured
+      ? ["Downtime was not measured: no workload sends requests at a rate, and no call is regular."]
+      : downtime),
+    ...describe("lost", "Lost work is counted for"),
+    ...describe("repeated", "Repeated work is counted for"),
+  ];
+}
+
 /** An empty cell beside counted rows would look like a zero. */
 function markUncounted(rows: readonly SuiteIncident[]): SuiteIncident[] {
   const columns = WORK_METRICS.filter((name) => rows.some(({ metrics }) => name in metrics));
@@ -76,8 +102,13 @@ export function describeCost({
   abnormalFor,
 }: IncidentCost): SuiteIncident["metrics"] {
   const cells: Record<string, string> = {};
-  for (const [name, { value, unit, isOpen }] of Object.entries(metrics ?? {}) as [string, Measurement][])
+  for (const [name, { value, unit, isOpen }] of Object.entries(omitUsualDelay(metrics ?? {})) as [
+    string,
+    Measurement,
+  ][])
     cells[name] = `${isOpen === true ? "≥ " : ""}${formatAmount(value, unit)}`;
+  const work = WORK_ORDER.map((name) => metrics?.[name]?.of).find((name) => name !== undefined);
+  if (work !== undefined) cells[WORK_COLUMN] = truncate(work, WORK_LENGTH_MAX);
   if (metrics !== undefined) return cells;
   // A search of version 0.9 has no metrics.
   if (requests !== undefined) cells["failed requests"] = `${formatCount(failed)} of ${formatCount(requests)}`;

@@ -6,7 +6,8 @@ let turn = 0;
 
 async function takeOrder() {
   // The answer is as good without the cache.
-  if (shape === "api-fallback" && !isBenched("side") && !(await call("side", "/cache", { method: "GET" }))) bench("side");
+  if (shape === "api-fallback" && !isBenched("side") && !(await call("side", "/cache", { method: "GET" })))
+    bench("side");
   const host = hosts[turn++ % hosts.length];
   if (isBenched(host)) return false;
   const isGood = await call(host, "/rows", { isBlocking: isSerial });

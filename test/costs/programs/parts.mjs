@@ -61,6 +61,8 @@ export function bench(host) {
 export function watch(what, isOn) {
   let was;
   setInterval(() => {
-    if (isOn() !== was) console.log(`${(was = isOn()) ? "on" : "off"} ${what}`);
+    if (isOn() === was) return;
+    was = isOn();
+    console.log(`${was ? "on" : "off"} ${what}`);
   }, 20);
 }

@@ -7,7 +7,10 @@ const waiting = [];
 const send = (user, subject) =>
   fetch("http://store/mails", { method: "POST", body: JSON.stringify({ user, subject }) }).catch(() => {});
 
-setInterval(() => waiting.splice(0).forEach((user) => void send(user, `Welcome, ${user}`)), Number(process.env.FLUSH_MS));
+setInterval(
+  () => waiting.splice(0).forEach((user) => void send(user, `Welcome, ${user}`)),
+  Number(process.env.FLUSH_MS),
+);
 setTimeout(() => {
   const users = existsSync("/tmp/users") ? readFileSync("/tmp/users", "utf8").trim().split("\n") : [];
   for (const user of users) void send(user, `Your trial has begun, ${user}`);

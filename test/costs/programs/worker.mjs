@@ -33,5 +33,6 @@ const jobs = {
 
 console.log("started");
 if (shape === "rare-job") void repeat({ arrival: "regular", gap: 12_000 }, () => call("side", "/report"));
-if (shape === "side-loop") void repeat({ arrival: "regular", gap: 500 }, () => call("side", "/flags", { method: "GET" }));
+if (shape === "side-loop")
+  void repeat({ arrival: "regular", gap: 500 }, () => call("side", "/flags", { method: "GET" }));
 await repeat(config, jobs[shape] ?? (() => write(hosts[0])));

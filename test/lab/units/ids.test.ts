@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HttpCallReader } from "../../../src/packs/http/call-reader.ts";
-import { compareCosts, createRange } from "../../../src/suite/compare.ts";
+import { compareCosts } from "../../../src/suite/compare.ts";
+import { createRange } from "../../../src/suite/ranges.ts";
 import { findId, isDistinctive, listDistinctive, listIdWords } from "../../../src/trace/calls/id-words.ts";
 import { listJsonPaths, readJsonPath } from "../../../src/trace/calls/json-path.ts";
 
@@ -55,6 +56,9 @@ describe("accepted counts", () => {
     ["the first unit that any row loses", NONE, [0, 0, 0, 1], ["lost"], "worse"],
     ["a rare loss that another row has too", NONE, [0, 0, 0, 1], [], "same"],
     ["a loss at most timings", NONE, [0, 1, 1, 1], [], "worse"],
+    ["ten lost orders in place of one", [0, 1, 1, 1], [0, 4, 6, 10], [], "worse"],
+    ["one more at every timing", [1, 1, 1, 1], [2, 2, 2, 2], [], "worse"],
+    ["one more at some timings", [0, 0, 1, 1], [0, 1, 1, 2], [], "same"],
     ["a loss that has ended", [1, 1, 1, 1], NONE, [], "better"],
     ["a file without the metric", undefined, [9, 9, 9, 9], ["lost"], "same"],
   ])("%s", (_, accepted, now, neverSeen, change) => {

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatAccepted, parseAccepted } from "../../../src/suite/accepted-file.ts";
-import { compareCosts, createRange } from "../../../src/suite/compare.ts";
+import { compareCosts } from "../../../src/suite/compare.ts";
+import { createRange } from "../../../src/suite/ranges.ts";
 import { describeFaults } from "../../../src/suite/conditions.ts";
 import { findRenames } from "../../../src/suite/renames.ts";
 import { incidentsSchema } from "../../../src/lab/scenario/suite-schema.ts";
@@ -38,9 +39,11 @@ const cost = (seconds: number[], more = {}) => ({
 
 describe("the file of accepted results", () => {
   it.each([VERSION_1, VERSION_1.replaceAll("\n", "\r\n"), VERSION_1.trimEnd()])(
-    "is written again as it was (%#)",
+    "keeps all of version 1 when it is written again (%#)",
     (text) => {
-      expect(formatAccepted(parseAccepted(text, "a"))).toBe(VERSION_1);
+      const rows = parseAccepted(text, "a");
+      expect(rows.get("api is killed")).toMatchObject({ length: 5e6, metrics: { unserved: { typical: 10.2 } } });
+      expect(parseAccepted(formatAccepted(rows), "a")).toEqual(parseAccepted(VERSION_1, "a"));
     },
   );
 
@@ -64,7 +67,7 @@ describe("the file of accepted results", () => {
 
   it.each([
     [VERSION_1.replace("    length", "<<<<<<< HEAD\n    length"), /a:7:1[^]*merge conflict/],
-    [VERSION_1.replace("version: 1", "version: 2"), /later release/],
+    [VERSION_1.replace("version: 1", "version: 3"), /later release/],
     [VERSION_1.replace("version: 1", 'version: "1"'), /without quotes[^]*Expected 1; got "1"\.$/],
     [VERSION_1.replace("5.09s", "9s"), /a:10:[^]*damaged[^]*three rising/],
     ["", /damaged/],

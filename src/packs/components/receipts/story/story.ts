@@ -168,9 +168,13 @@ export class ReceiptStory implements Narrator {
     this.#isNews = false;
     const left = this.#waitingFor(String(by), String(key));
     const waiting = `${left} pending ${left === 1 ? "receipt" : "receipts"}`;
-    this.#log.add(record, `${String(by)} holds the lock and sends ${waiting} (fencing token ${formatShortToken(String(fencing))}).`, {
-      weight: 1,
-    });
+    this.#log.add(
+      record,
+      `${String(by)} holds the lock and sends ${waiting} (fencing token ${formatShortToken(String(fencing))}).`,
+      {
+        weight: 1,
+      },
+    );
   }
 
   /** Receipts that wait for this sender: the one it begins with, whatever the OFD has of it, and those that the OFD lacks. */

@@ -1,0 +1,29 @@
+// What each release of Faultline has changed about the rows of a suite. An upgrade alone must not turn a build red, so accepted results
+// store the revision that measured them, and whatever has changed since then only warns until `--update`.
+import { matchesName } from "./incidents/choose-incidents.ts";
+import type { PlannedRow } from "./suite.ts";
+
+export interface Revision {
+  /** The metrics that it adds, or whose definition or timing it changes. */
+  readonly metrics: readonly string[];
+  /** The names of the built-in incidents that it adds or changes, in which `*` is any text. */
+  readonly incidents: readonly string[];
+}
+
+/** Append an entry for each such change. Version 1 of the accepted results has revision 0, which precedes them all. */
+export const REVISIONS: readonly Revision[] = [
+  { metrics: ["downtime", "recovery", "wait", "extra-delay", "failed-calls"], incidents: [] },
+];
+
+export const REVISION = REVISIONS.length;
+
+/** The metrics that two revisions measure in different ways. */
+export function listRedefinedMetrics(first = 0, second = 0, revisions = REVISIONS): string[] {
+  return revisions.slice(Math.min(first, second), Math.max(first, second)).flatMap(({ metrics }) => metrics);
+}
+
+/** True for a built-in incident that was added or changed after this revision. */
+export function isRevisedSince({ name, faults }: PlannedRow, revision: number, revisions = REVISIONS): boolean {
+  const patterns = revisions.slice(revision).flatMap(({ incidents }) => incidents);
+  return faults === undefined && patterns.some((pattern) => matchesName(name, pattern));
+}

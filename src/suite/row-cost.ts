@@ -1,0 +1,132 @@
+// Sums up the timings of a row as its cost, and says how `--update` stores that cost.
+import { toolVersion } from "../lab/run/tool-version.ts";
+import { groupBy } from "../trace/maps.ts";
+import type { Measurement, MetricUnit, WorkMeasurement } from "../trace/metrics.ts";
+import type { Micros } from "../trace/record.ts";
+import { createRange } from "./ranges.ts";
+import { findWorkRenames } from "./renames.ts";
+import { REVISION } from "./revisions.ts";
+import type { Cost, Margins, PlannedRow, Range, TimingOutcome, WorkCost } from "./suite.ts";
+
+/** A shorter time is stored as no cost, unless the scenario gives its metric a margin. */
+const NOTABLE_US: Micros = 100_000;
+
+/** One metric in one timing, overall or for one kind of work. */
+interface Sample extends WorkMeasurement {
+  readonly metric: string;
+  readonly unit: MetricUnit;
+  readonly work?: string;
+  readonly hasFailed: boolean;
+}
+
+/** @param outcomes  The timings that have decided the row. */
+export function measureCost(row: PlannedRow, outcomes: readonly TimingOutcome[]): Cost {
+  const { length, load, faults, timings, checks, margin } = row;
+  const samples = groupBy(outcomes.flatMap(listSamples), ({ work }) => work);
+  const byWork = [...samples].flatMap(([work, own]): [string, WorkCost][] => {
+    const gap = own.find((sample) => sample.gap !== undefined)?.gap;
+    return work === undefined ? [] : [[work, { ...(gap && { gap: Number(gap.toPrecision(2)) }), metrics: sumUp(own) }]];
+  });
+  const failures = outcomes.flatMap((outcome) => [...new Set(outcome.failures.map(({ id }) => id))]);
+  const failedTimings = [...groupBy(failures, (id) => id)].map(([id, own]) => [id, own.length] as const);
+  return {
+    length,
+    load,
+    faults,
+    fails: [...new Set(failures)],
+    metrics: sumUp(samples.get(undefined) ?? []),
+    byWork: Object.fromEntries(byWork),
+    failedTimings: Object.fromEntries(failedTimings),
+    faultline: toolVersion(),
+    revision: REVISION,
+    timings,
+    checks,
+    margin,
+  };
+}
+
+function listSamples({ metrics = {}, verdict }: TimingOutcome): Sample[] {
+  const hasFailed = verdict === "failed";
+  return (Object.entries(metrics) as [string, Measurement][]).flatMap(([metric, { byWork = {}, ...overall }]) => [
+    { ...overall, metric, hasFailed },
+    ...Object.entries(byWork).map(([work, part]) => ({ ...part, metric, unit: overall.unit, work, hasFailed })),
+  ]);
+}
+
+function sumUp(samples: readonly Sample[]): Record<string, Range> {
+  const byMetric = [...groupBy(samples, ({ metric }) => metric)];
+  return Object.fromEntries(byMetric.map(([metric, own]) => [metric, toRange(own)]));
+}
+
+/**
+ * A timing that fails never lowers a range. Where its work has stopped for good, its value only says how long the run has waited, so it
+ * counts as the greatest value that did end. Any other failed timing counts at least as a typical one.
+ */
+function toRange(samples: readonly Sample[]): Range {
+  const [{ unit }] = samples as [Sample];
+  const isEndless = ({ isOpen, hasFailed }: Sample): boolean => isOpen === true && hasFailed && unit === "us";
+  const listValues = (some: readonly Sample[]): number[] => some.map(({ value }) => value);
+  const [server, ...otherServers] = new Set(samples.flatMap((sample) => (sample.value > 0 ? [sample.server] : [])));
+  const place = server !== undefined && otherServers.length === 0 && { server };
+  const ended = samples.filter((sample) => !isEndless(sample));
+  if (ended.length === 0) return { ...createRange(listValues(samples), unit), isOpen: true, ...place };
+
+  const passed = samples.filter(({ hasFailed }) => !hasFailed);
+  const typical = passed.length === 0 ? 0 : createRange(listValues(passed), unit).typical;
+  const most = Math.max(...listValues(ended));
+  const values = samples.map((sample) => {
+    if (isEndless(sample)) return most;
+    return sample.hasFailed ? Math.max(sample.value, typical) : sample.value;
+  });
+  return { ...createRange(values, unit), ...place };
+}
+
+/**
+ * The cost to store for a row. One that is within its margins keeps its numbers, so that small steps cannot add up unseen.
+ *
+ * @param options.hasMoved  True if the row is not within its margins, or its conditions have changed.
+ */
+export function updateCost(
+  old: Cost | undefined,
+  measured: Cost,
+  { hasMoved, margins }: { readonly hasMoved: boolean; readonly margins: Margins },
+): Cost {
+  const cost = omitNoise(measured, margins);
+  if (old?.byWork === undefined || hasMoved || old.revision !== cost.revision || old.load !== cost.load) return cost;
+  const renames = findWorkRenames(old.byWork, cost.byWork ?? {});
+  const kept = new Map(Object.entries(old.byWork).map(([work, own]) => [renames.get(work) ?? work, own]));
+  const keep = (ranges: Cost["metrics"], earlier: Cost["metrics"] = {}): Cost["metrics"] =>
+    Object.fromEntries(Object.entries(ranges).map(([metric, range]) => [metric, earlier[metric] ?? range]));
+  const byWork = Object.entries(cost.byWork ?? {}).map(([work, own]): [string, WorkCost] => [
+    work,
+    { ...own, ...kept.get(work), metrics: keep(own.metrics, kept.get(work)?.metrics) },
+  ]);
+  const failedTimings = Object.entries(cost.failedTimings ?? {}).map(([id, count]): [string, number] => [
+    id,
+    (old.timings === cost.timings ? old.failedTimings?.[id] : undefined) ?? count,
+  ]);
+  return {
+    ...cost,
+    faultline: old.faultline,
+    metrics: keep(cost.metrics, old.metrics),
+    byWork: Object.fromEntries(byWork),
+    failedTimings: Object.fromEntries(failedTimings),
+  };
+}
+
+/** `delay` includes the time that the work takes anyway, and `extra-delay` replaces it. */
+function omitNoise(cost: Cost, { own }: Margins): Cost {
+  const clean = (ranges: Cost["metrics"]): Cost["metrics"] => {
+    const entries = Object.entries(ranges).flatMap(([metric, range]): [string, Range][] => {
+      if (own[metric] !== undefined) return [[metric, range]];
+      if (metric === "delay" && "extra-delay" in ranges) return [];
+      return [[metric, range.unit === "us" && range.most < NOTABLE_US ? createRange([0], "us") : range]];
+    });
+    return Object.fromEntries(entries);
+  };
+  const byWork = Object.entries(cost.byWork ?? {}).map(([work, part]): [string, WorkCost] => [
+    work,
+    { ...part, metrics: clean(part.metrics) },
+  ]);
+  return { ...cost, metrics: clean(cost.metrics), byWork: Object.fromEntries(byWork) };
+}

@@ -1,0 +1,183 @@
+// What a change of a row comes to, from its timings through the file of accepted results.
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { formatAccepted, parseAccepted } from "../../../src/suite/accepted-file.ts";
+import { judgeRow } from "../../../src/suite/judge-row.ts";
+import { REVISIONS } from "../../../src/suite/revisions.ts";
+import { updateCost } from "../../../src/suite/row-cost.ts";
+import type { Accepted, TimingOutcome } from "../../../src/suite/suite.ts";
+import { measureByWork } from "../../../src/trace/metrics.ts";
+
+const STALL = "work-resumes: w -> billing POST /usage";
+const MARGINS = { own: {}, requestRate: 10 };
+const ROW = { name: "billing is down", title: "billing is down", target: "billing", timings: 8 };
+
+/** A timing with the seconds of downtime of each kind of work. */
+function timing(down: Record<string, number>, more: object = {}): TimingOutcome {
+  const parts = Object.entries(down).map(([work, seconds]) => [work, { value: seconds * 1e6, gap: 1e6 }] as const);
+  const metrics = parts.length === 0 ? {} : { downtime: measureByWork("us", parts) };
+  return { verdict: "passed", seed: "1", failures: [], judged: [], metrics, ...more };
+}
+
+const stalled = (known = [STALL]) =>
+  timing(
+    {},
+    {
+      verdict: "failed",
+      failures: [{ rule: "work-resumes", id: STALL, known }],
+      metrics: { downtime: measureByWork("us", [["POST /usage to billing", { value: 1_300e6, isOpen: true }]]) },
+    },
+  );
+const usage = (seconds: number) => timing({ "POST /usage to billing": seconds });
+const eight = (outcome: TimingOutcome, first: TimingOutcome[] = []) => [
+  ...first,
+  ...Array<TimingOutcome>(8 - first.length).fill(outcome),
+];
+
+function judge(outcomes: TimingOutcome[], accepted?: Accepted, { row = {}, context = {} } = {}) {
+  return judgeRow({ ...ROW, ...row }, outcomes, {
+    accepted,
+    margins: MARGINS,
+    isStrict: false,
+    isUpdate: false,
+    ...context,
+  });
+}
+
+function accept(outcomes: TimingOutcome[], row = {}): Accepted {
+  const cost = updateCost(undefined, judge(outcomes, undefined, { row }).cost!, { hasMoved: true, margins: MARGINS });
+  return parseAccepted(formatAccepted(new Map([[ROW.name, cost]])), "a.accepted");
+}
+
+describe("kinds of work", () => {
+  const accepted = accept(eight(timing({ "POST /usage to billing": 3, "GET /plans to billing": 0 })));
+
+  it("lists a new job, and still compares the old work", () => {
+    const withJob = (seconds: number) =>
+      judge(
+        eight(timing({ "POST /usage to billing": seconds, "GET /plans to billing": 0, "PUT /report to mail": 60 })),
+        accepted,
+      );
+    expect(withJob(3)).toMatchObject({ exitCode: 0, notices: [expect.stringMatching(/^New work.*PUT \/report/)] });
+    expect(withJob(9).differences).toEqual(["downtime 3 s → 9 s (+200%) for POST /usage to billing"]);
+  });
+
+  it("knows that work which the file does not list in a row has cost nothing there", () => {
+    expect(formatAccepted(accepted).split("rows:")[1]).not.toContain("/plans");
+    const row = judge(eight(timing({ "POST /usage to billing": 3, "GET /plans to billing": 2 })), accepted);
+    expect(row.regressions).toMatchObject([{ metric: "downtime", work: "GET /plans to billing" }]);
+  });
+
+  it("follows a rename", () => {
+    const row = judge(eight(timing({ "POST /v2/usage to billing": 9, "GET /plans to billing": 0 })), accepted);
+    expect(row).toMatchObject({ change: "worse", notices: [expect.stringMatching(/taken to be the renamed/)] });
+  });
+
+  it("lists a removal, and is inconclusive without any of its work", () => {
+    expect(judge(eight(usage(3)), accepted)).toMatchObject({
+      exitCode: 0,
+      notices: ["No longer measured: GET /plans to billing."],
+    });
+    expect(judge(eight(timing({})), accepted)).toMatchObject({ change: "incomparable", exitCode: 3 });
+  });
+
+  it("still compares a row whose workload has another step", () => {
+    const before = accept(eight(usage(3)), { load: "http 2/s, 1 client, POST, retries 2" });
+    expect(judge(eight(usage(9)), before, { row: { load: "http 2/s, 1 client, GET POST×2, retries 2" } }).change).toBe(
+      "worse",
+    );
+    expect(judge(eight(usage(9)), before, { row: { load: "http 4/s, 1 client, POST, retries 2" } }).change).toBe(
+      "incomparable",
+    );
+  });
+});
+
+describe("failures", () => {
+  it("that only another row has accepted warn at one timing, and are worse at two", () => {
+    const accepted = accept(eight(usage(3)));
+    expect(judge(eight(usage(3), [stalled()]), accepted)).toMatchObject({
+      exitCode: 0,
+      warnings: [expect.stringContaining(STALL)],
+    });
+    expect(judge(eight(usage(3), [stalled(), stalled()]), accepted)).toMatchObject({ exitCode: 1, change: "worse" });
+  });
+
+  it("are worse once they have spread to half of the timings more", () => {
+    const accepted = accept(eight(usage(3), [stalled([])]));
+    const at = (count: number) => judge(eight(usage(3), Array<TimingOutcome>(count).fill(stalled())), accepted);
+    expect(at(4).change).toBe("same");
+    expect(at(5).differences).toEqual([`known failure at 5 of 8 timings, and at 1 of 8 before: ${STALL}`]);
+  });
+
+  it("never make a cost look lower", () => {
+    const accepted = accept(eight(usage(0), [usage(60), usage(60), usage(60), usage(60)]));
+    const row = judge(eight(usage(0), Array<TimingOutcome>(4).fill(stalled([]))), accepted);
+    expect(row.differences).toEqual([`new failure: ${STALL}`]);
+  });
+});
+
+it("a row shows the failing timing that has lost most", () => {
+  const losing = (value: number) => ({ ...stalled([]), metrics: { lost: { value, unit: "count" as const } } });
+  expect(judge(eight(losing(1), [losing(1), losing(10)])).worst).toMatchObject({ timing: 2 });
+});
+
+it.each([
+  [{ margin: "downtime 1h" }, "The margins changed from the default to downtime 1h."],
+  [{ checks: "all" }, "The checks changed from the default to all."],
+  [{ timings: 2 }, "The timings changed from 8 to 2."],
+  [{ faults: "reset at 1s" }, 'The faults changed from "none" to "reset at 1s".'],
+])("says that %j is new", (row, notice) => {
+  const outcomes = eight(usage(3)).slice(0, "timings" in row ? 2 : 8);
+  expect(judge(outcomes, accept(eight(usage(3))), { row }).notices).toEqual([notice]);
+});
+
+it("a row without an accepted result is inconclusive if those are required", () => {
+  const context = { requiresAccepted: true };
+  expect(judge(eight(usage(3)), undefined, { context }).exitCode).toBe(3);
+  expect(judge(eight(usage(3)), new Map(), { context }).exitCode).toBe(3);
+  expect(judge(eight(usage(3)), accept(eight(usage(3))), { context }).exitCode).toBe(0);
+});
+
+describe("an upgrade", () => {
+  const version1 = (name: string) =>
+    parseAccepted(
+      `version: 1\nrows:\n  ${name}:\n    fails: ["${STALL}"]\n    metrics: { downtime: [1s, 1s, 1s] }`,
+      "a",
+    );
+
+  it("keeps the known failures of version 1, and does not compare a redefined metric", () => {
+    expect(judge(eight(usage(20), [stalled(), stalled()]), version1(ROW.name))).toMatchObject({
+      exitCode: 0,
+      notices: [expect.stringMatching(/not compared: downtime\.$/)],
+    });
+  });
+
+  it("only warns of an incident that was added since", () => {
+    const failing = eight(stalled([]));
+    const revisions = [{ ...REVISIONS[0]!, incidents: ["* is down"] }];
+    expect(judge(failing, version1("other")).exitCode).toBe(1);
+    expect(judge(failing, version1("other"), { context: { revisions } })).toMatchObject({
+      exitCode: 0,
+      warnings: [expect.any(String)],
+    });
+    expect(judge(failing, accept(eight(usage(3))), { context: { revisions } }).exitCode).toBe(1);
+  });
+});
+
+it("the file gives each row back its work, its zeros and its settings, whatever the other rows have", () => {
+  const work = fc.constantFrom("POST /a", "007", "a: b #c", "fails", "x".repeat(1_100), 'SELECT "a" FROM b to db');
+  const row = fc.tuple(
+    fc.dictionary(work, fc.nat(3), { minKeys: 1 }),
+    fc.constantFrom({}, { margin: "lost 1" }, { checks: "all" }),
+  );
+  fc.assert(
+    fc.property(fc.array(row, { minLength: 1, maxLength: 4 }), (rows) => {
+      const costs = rows.map(([down, settings]) => judge(eight(timing(down)), undefined, { row: settings }).cost!);
+      const text = formatAccepted(new Map(costs.map((cost, i) => [`row ${i}`, cost])));
+      const read = [...parseAccepted(text, "a").values()];
+      expect(read).toEqual(costs.map((cost) => ({ ...cost, metrics: {} })));
+      expect(formatAccepted(parseAccepted(text, "a"))).toBe(text);
+    }),
+    { numRuns: 30 },
+  );
+});
