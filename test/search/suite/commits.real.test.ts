@@ -14,12 +14,16 @@ describe("a suite", () => {
   it("passes harmless commits, and fails a regression with its old and its new cost", async () => {
     const { path, run, read, edit } = createFolder(SHOP);
     expect(run("run shop.yaml --update")).toMatchObject(ends(0, /Wrote shop.accepted/));
-    const accepted = read("shop.accepted");
+    const first = read("shop.accepted");
     renameSync(join(path, "api.mjs"), join(path, "main.mjs"));
     edit("shop.yaml", "./api.mjs", "./main.mjs, env: { ZONE: a }");
     edit("shop.yaml", "/price", "/v2/price");
     edit("main.mjs", '/rate"', '/v2/rate?" + Math.random()');
-    expect(run("run shop.yaml --update")).toMatchObject(ends(0, /2 unchanged[^]*up to date/));
+    expect(run("run shop.yaml")).toMatchObject(ends(0, /GET \/v2\/price is taken to be the renamed[^]*2 unchanged/));
+    expect(run("run shop.yaml --update")).toMatchObject(ends(0, /2 unchanged/));
+    // The costs are within their margins, so only the name changes.
+    const accepted = read("shop.accepted");
+    expect(accepted).toBe(first.replaceAll("/price", "/v2/price"));
 
     for (const file of ["shop.yaml", "main.mjs"]) edit(file, "tax", "vat");
     edit("main.mjs", "28000", "2800");
