@@ -154,8 +154,9 @@ function pairWork(
   });
   // A round with fewer steps sends each of them more often.
   const [step] = kept.filter(({ old }) => "unserved" in old.metrics);
-  const speedUp =
-    step === undefined || findGapChange(step.old, step.own) === 0 ? 1 : (step.old.gap ?? 1) / (step.own.gap ?? 1);
+  const isRescaled =
+    step !== undefined && areSameLoads(accepted.load, now.load) && findGapChange(step.old, step.own) > 0;
+  const speedUp = isRescaled ? (step.old.gap ?? 1) / (step.own.gap ?? 1) : 1;
   const pairs = kept.flatMap(({ work, old, own }) => {
     const subject = { work, margins, gap: own.gap, gapChange: findGapChange(old, own) };
     return pairRanges(old.metrics, own.metrics, subject).map((pair) =>

@@ -189,7 +189,9 @@ it.each([2, 3])("a breaker opens after %d failed calls, and stays open for the r
   const openedAt = 1_000 + threshold * 1_000 + 500;
   expectBetween(read("stayed-open"), openedAt + 10_000 - 6_000, openedAt + 10_000 - 6_000 + 50);
   expectBetween(read("receipt-delay"), 15_000 - 50, 15_000 + 50);
-  expect(consoleReport({ result })).toMatch(/receipt-delay 1\d.*failed-calls \d, stayed-open \d/);
+  expect(consoleReport({ result, isVerbose: true })).toMatch(
+    /receipt-delay +1\d[^]*failed-calls +\d[^]*stayed-open +\d.* a breaker stayed open/,
+  );
 });
 
 it.each([

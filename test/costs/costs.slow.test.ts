@@ -26,7 +26,8 @@ const seconds = (measured: { value: number } | undefined) => measured!.value / 1
 
 describe("downtime", () => {
   it("grows smoothly with the cuts of a flap", async () => {
-    for (const cut of [0.1, 0.3, 0.6, 1.2, 1.4, 5]) {
+    let previous = 0;
+    for (const cut of [0.1, 0.2, 0.3, 0.6, 1.2, 1.4, 5]) {
       const flap = {
         kind: "flap",
         shape: CUT,
@@ -37,10 +38,11 @@ describe("downtime", () => {
       };
       const nodes = [STORE, app("worker", { gap: 50, isSerial: false, timeout: 50, keepAlive: false })];
       const { metrics } = await run({ nodes, faults: [flap], duration: `${Math.ceil(5 * cut) + 9}s`, checks: [] });
-      // A cut also catches the call that is under way, and the next call comes up to one gap after it.
-      const excess = seconds(metrics!["downtime"]) / 5 - cut;
-      expect(excess, `cuts of ${cut} s`).toBeGreaterThan(0);
-      expect(excess, `cuts of ${cut} s`).toBeLessThan(0.1);
+      // A delay of up to 100 ms is no outage, and the next call comes up to one gap after a cut.
+      const perCut = seconds(metrics!["downtime"]) / 5;
+      expect(Math.abs(perCut - cut), `cuts of ${cut} s`).toBeLessThan(0.1);
+      expect(perCut).toBeGreaterThan(previous);
+      previous = perCut;
     }
   });
 
