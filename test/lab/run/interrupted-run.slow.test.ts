@@ -7,6 +7,7 @@ import { project } from "../../lab/stack/project.ts";
 const { load } = project({
   // After an error it pauses for so long that the rules first assume it to be back soon, and then find that they were wrong.
   "worker.mjs": `
+    if (process.env.TICKS) setInterval(() => {}, 1);
     for (;;) {
       const { ok } = await fetch("http://api/jobs", { method: "POST" });
       await new Promise((resolve) => setTimeout(resolve, ok ? 200 : 200_000));
@@ -40,6 +41,7 @@ it.each([
 it("reports the progress of further runs", async () => {
   const interruption = new AbortController();
   const options = { seed: "3", signal: interruption.signal, onFurtherTime: () => interruption.abort(130) };
-  await runScenario(await load(SCENARIO), options);
+  // Progress is reported between batches. The ticks fill a batch, however fast the machine is.
+  await runScenario(await load(SCENARIO.replace("./worker.mjs", "./worker.mjs, env: { TICKS: on }")), options);
   expect(interruption.signal.aborted).toBe(true);
 });
