@@ -155,10 +155,10 @@ function pairWork(
   // A round with fewer steps sends each of them more often.
   const [step] = kept.filter(({ old }) => "unserved" in old.metrics);
   const isRescaled =
-    step !== undefined && areSameLoads(accepted.load, now.load) && findGapChange(step.old, step.own) > 0;
+    step !== undefined && areSameLoads(accepted.load, now.load) && findChangedGap(step.old, step.own) > 0;
   const speedUp = isRescaled ? (step.old.gap ?? 1) / (step.own.gap ?? 1) : 1;
   const pairs = kept.flatMap(({ work, old, own }) => {
-    const subject = { work, margins, gap: own.gap, gapChange: findGapChange(old, own) };
+    const subject = { work, margins, gap: own.gap, changedGap: findChangedGap(old, own) };
     return pairRanges(old.metrics, own.metrics, subject).map((pair) =>
       pair.before.unit === "us" || speedUp === 1
         ? pair
@@ -176,9 +176,8 @@ function pairWork(
   return { pairs, notices, hasLostAll: kept.length === 0 && removed.length > 0 };
 }
 
-function findGapChange({ gap: before = 0 }: WorkCost, { gap: after = 0 }: WorkCost): number {
-  const change = Math.abs(after - before);
-  return change > GAP_TOLERANCE * before ? change : 0;
+function findChangedGap({ gap: before = 0 }: WorkCost, { gap: after = 0 }: WorkCost): number {
+  return Math.abs(after - before) > GAP_TOLERANCE * before ? Math.max(before, after) : 0;
 }
 
 /** A slower load leaves the accepted counts as they are, since a timer may drive the work. */

@@ -14,8 +14,8 @@ export interface Subject {
   readonly margins: Margins;
   /** For the cost of one kind of work: the usual time between two of its successes. */
   readonly gap?: Micros | undefined;
-  /** By how much that gap has changed. A time is only known to one gap, so it may move by as much. */
-  readonly gapChange?: Micros;
+  /** The longer of the old and the new gap, if they differ. The work then meets the fault at other moments, so a time may move by a gap. */
+  readonly changedGap?: Micros;
 }
 
 export function createRange(values: readonly number[], unit: MetricUnit): Range {
@@ -28,9 +28,9 @@ export function createRange(values: readonly number[], unit: MetricUnit): Range 
 }
 
 /** The smallest change of a metric that counts. */
-export function findFloor(unit: MetricUnit, { metric, margins, gap, gapChange = 0 }: Subject): number {
+export function findFloor(unit: MetricUnit, { metric, margins, gap, changedGap = 0 }: Subject): number {
   if (WORK_METRICS.includes(metric)) return 1;
-  if (unit === "us") return FLOOR.us + gapChange;
+  if (unit === "us") return FLOOR.us + changedGap;
   if (unit === "count") return FLOOR.count;
   return Math.max(FLOOR.count, gap === undefined || gap === 0 ? margins.requestRate : FLOOR.us / gap);
 }

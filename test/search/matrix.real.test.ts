@@ -56,7 +56,7 @@ describe("a matrix of two election timeouts", () => {
       const [, command] = /faultline (.*)/.exec(await page.locator(".run code").innerText())!;
       expect(command).toContain("--variant electionTimeout=1s");
       const { stdout } = await run(`${command} --reporter verbose --verify --no-report`);
-      expect(stdout).toContain(`failover ${time}`);
+      expect(stdout).toMatch(new RegExp(`failover +${time}`));
       expect(stdout).toContain("the same in a second process");
     } finally {
       await browser.close();

@@ -68,6 +68,20 @@ describe("kinds of work", () => {
     expect(row.regressions).toMatchObject([{ metric: "downtime", work: "GET /plans to billing" }]);
   });
 
+  it("lets a time move by one gap, if the rhythm of the work has changed", () => {
+    const at = (seconds: number, gap: number) =>
+      eight(
+        timing(
+          {},
+          { metrics: { downtime: measureByWork("us", [["POST /a", { value: seconds * 1e6, gap: gap * 1e6 }]]) } },
+        ),
+      );
+    const before = accept(at(2, 4));
+    expect(judge(at(6, 4), before).change).toBe("worse");
+    expect(judge(at(6, 5), before).change).toBe("same");
+    expect(judge(at(9, 5), before).change).toBe("worse");
+  });
+
   it("follows a rename", () => {
     const row = judge(eight(timing({ "POST /v2/usage to billing": 9, "GET /plans to billing": 0 })), accepted);
     expect(row).toMatchObject({ change: "worse", notices: [expect.stringMatching(/taken to be the renamed/)] });
