@@ -79,7 +79,7 @@ describe("faultline run of several scenarios", () => {
   it("runs the three receipt scenarios with their figures", () => {
     const scenarios = fileURLToPath(new URL("../../scenarios/poc-5", import.meta.url));
     const { code, stdout, stderr } = faultline(folder.path, ["run", scenarios, "--seed", "1", "--no-report"]);
-    expect(stderr).toBe("");
+    expect(stderr).toMatch(/^(With --seed, \S+ runs once, and is not compared with its accepted results\.\n){2}$/);
     expect(lastLine(stdout)).toBe("3/3 scenarios PASS");
     expect(code).toBe(0);
     expect(stdout.match(/receipts created +10/g)).toHaveLength(3);

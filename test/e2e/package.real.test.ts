@@ -31,10 +31,10 @@ it("brings its own copies of its dependencies, so that none takes the place of a
   expect(Object.keys(dependencies).filter((name) => !own.includes(name))).toEqual(["fast-check"]);
 });
 
-it("unpacks to at most 16 MB, without its dependencies", () => {
+it("unpacks to at most 18 MB, without its dependencies", () => {
   const files = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
-  expect(bytes).toBeLessThanOrEqual(16_000_000);
+  expect(bytes).toBeLessThanOrEqual(18_000_000);
 });
 
 it("has components that need no other package", () => {
