@@ -139,7 +139,9 @@ const CLIENTS = {
       sql`UPDATE t SET v = ${7}`,
       sql`SELECT pg_is_in_recovery()`,
     ];
-    await Promise.all(pipeline.map((query, i) => print(`pipeline ${i}`, async () => [...(await query)])));
+    // The order in which the promises settle depends on how the answers are split into packets.
+    await Promise.allSettled(pipeline);
+    for (const [i, query] of pipeline.entries()) await print(`pipeline ${i}`, async () => [...(await query)]);
     await sql.end();
   },
   async mysql2() {
