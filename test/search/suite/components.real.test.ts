@@ -11,7 +11,7 @@ it.each([
     "fence",
     "ha-node",
     FIVE_NODES,
-    'count: 5, config: { leases: "off", durability: async } }',
+    'count: 5, config: { leases: "off", durability: async, promotion: immediate } }',
     "is.isolated",
     "two-writers",
   ],
