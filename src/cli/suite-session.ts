@@ -64,5 +64,5 @@ function describeProgress(suites: readonly SuiteRun[]): string {
   const sum = (count: (row: RowRun) => number): string =>
     formatCount(rows.reduce((total, row) => total + count(row), 0));
   if (rows.length === 0) return "running without faults";
-  return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ planned }) => planned.timings)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows`;
+  return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows`;
 }

@@ -13,6 +13,7 @@
 //           downtime: [5s, 5.2s, 6s]
 //
 // This row has also measured `unserved`, as 0. A row that could not measure it would have `unmeasured: [unserved]`.
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { durationSchema } from "../sim/faults/units.ts";
 import { groupBy } from "../trace/maps.ts";
@@ -24,7 +25,7 @@ import type { Accepted, Cost, Range, Settings, WorkCost } from "./suite.ts";
 
 const ENDLESS = "never ends";
 const RANGE_TEXT = "three rising counts or durations, such as [1s, 1.5s, 4s]";
-const SETTINGS = ["faultline", "revision", "timings", "checks", "margin"] as const;
+const SETTINGS = ["faultline", "revision", "timings", "checks", "margin", "nodes"] as const;
 /** A row has this in place of a setting that the head has and the row lacks. */
 const DEFAULT = "default";
 
@@ -39,6 +40,7 @@ const settings = {
   timings: z.int().min(1).optional(),
   checks: z.string().optional(),
   margin: z.string().optional(),
+  nodes: z.record(z.string(), z.int().min(0)).or(z.literal(DEFAULT)).optional(),
 };
 
 export const version1Schema = z.strictObject({
@@ -171,7 +173,9 @@ function layOutRow(cost: Cost, head: { readonly shared: Settings; readonly slots
   };
   if (byWork === undefined) return { version: 1, ...common, metrics: formatRanges(Object.entries(metrics)) };
 
-  const own = SETTINGS.flatMap((key) => (cost[key] === head.shared[key] ? [] : [[key, cost[key] ?? DEFAULT] as const]));
+  const own = SETTINGS.flatMap((key) =>
+    isDeepStrictEqual(cost[key], head.shared[key]) ? [] : [[key, cost[key] ?? DEFAULT] as const],
+  );
   const hasCost = ([, { most, isOpen }]: [string, Range]): boolean => most > 0 || isOpen === true;
   const costly = Object.entries(byWork).flatMap(([work, part]): [string, Map<string, unknown>][] => {
     const ranges = formatRanges(Object.entries(part.metrics).filter(hasCost));
@@ -242,8 +246,6 @@ function omitAbsent<Fields extends object>(fields: Fields): Partial<Fields> {
 
 /** Of several that are as common, the first by its text, so that the order of the rows does not matter. */
 function findCommonest<Value>(values: readonly Value[]): Value | undefined {
-  const groups = [...groupBy(values, (value) => value)];
-  return groups.sort(
-    ([a, some], [b, others]) => others.length - some.length || byCodeUnit(String(a), String(b)),
-  )[0]?.[0];
+  const groups = [...groupBy(values, (value) => JSON.stringify([value]))];
+  return groups.sort(([a, some], [b, others]) => others.length - some.length || byCodeUnit(a, b))[0]?.[1][0];
 }

@@ -1,22 +1,27 @@
 // Compares the cost of a row with its accepted cost: its failures, the metrics of each kind of work, and those of the components.
-import { nameWork } from "../trace/metrics.ts";
+import { METRIC_UNITS, nameWork } from "../trace/metrics.ts";
 import { listWords } from "../trace/words.ts";
-import { areSameFaults, areSameLoads } from "./conditions.ts";
+import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
 import { formatAmount } from "./incidents/row-words.ts";
 import { exceeds, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { listRedefinedMetrics } from "./revisions.ts";
 import type { Change, Cost, Margins, Move, Range, WorkCost } from "./suite.ts";
+import { WORK_METRICS } from "../trace/work-counts.ts";
 
 /** Gaps that differ by less are those of the same work. */
 const GAP_TOLERANCE = 0.05;
+/** A cost that stays within this multiple of its margin is *narrow*. */
+const NARROW_SLACK = 2;
 
 export interface Comparison {
   readonly change: Extract<Change, "worse" | "incomparable" | "better" | "same">;
   readonly differences: readonly string[];
   /** The costs that are beyond their margins, from the largest growth. */
   readonly regressions: readonly Move[];
+  /** The ids of the failures that are new, or have spread. */
+  readonly worseFailures: readonly string[];
   /** Sentences about what was not compared, or has changed without being better or worse. Other rows may have the same. */
   readonly notices: readonly string[];
 }
@@ -31,15 +36,18 @@ export interface CompareOptions {
 /** An accepted range, and the one that has taken its place. */
 interface Pair extends Subject {
   readonly work?: string;
+  readonly formerWork?: string;
   readonly before: Range;
   readonly after: Range | undefined;
   /** True if the work now comes at another rate, so that a lower count is no gain. */
   readonly isRescaled?: boolean;
+  /** The factor by which further replicas may raise the cost. */
+  readonly growth?: number;
 }
 
 export function compareCosts(accepted: Cost, now: Cost, margins: Margins, options: CompareOptions = {}): Comparison {
   const redefined = [...listRedefinedMetrics(accepted.revision, now.revision), ...(options.redefined ?? [])];
-  const fresh = now.fails.filter((id) => !accepted.fails.includes(id)).map((id) => `new failure: ${id}`);
+  const fresh = now.fails.filter((id) => !accepted.fails.includes(id));
   const spread = listSpreadFailures(accepted, now);
   const resolved = accepted.fails.filter((id) => !now.fails.includes(id)).map((id) => `no longer fails: ${id}`);
   const conditions = listChangedConditions(accepted, now);
@@ -47,7 +55,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const work = pairWork(accepted, now, margins);
   const pairs = [...work.pairs, ...pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 })];
   const compared = pairs.filter(({ metric }) => !redefined.includes(metric));
-  const regressions = listMoves(compared, (pair, after) => exceeds(after, pair.before, pair));
+  const regressions = listMoves(compared, (pair, after) => exceeds(after, scale(pair.before, pair.growth ?? 1), pair));
   const gains = listMoves(compared, (pair, after) => isGain(pair, after, options));
   // Work that has stopped for good has no downtime to measure.
   const lacking = now.fails.length > 0 ? [] : compared.filter(({ after }) => after === undefined);
@@ -57,8 +65,8 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   ];
 
   const differences = [
-    ...fresh,
-    ...spread,
+    ...fresh.map((id) => `new failure: ${id}`),
+    ...spread.map(({ text }) => text),
     ...conditions,
     ...regressions.map(describeMove),
     ...missing,
@@ -74,11 +82,15 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const notices = [
     ...conditions.map((text) => `${text.replace(/^t/, "T")}.`),
     ...listChangedSettings(accepted, now),
+    ...listResizedGroups(accepted, now).map(
+      ({ group, before, after }) => `The replicas of ${group} changed from ${before} to ${after}.`,
+    ),
     ...describeUncompared(accepted, now, redefined),
     ...work.notices,
     ...lacking.filter((pair) => !isDemanded(pair)).map(({ metric }) => `No longer measured: ${metric}.`),
   ];
-  return { change: decide(), differences, regressions, notices };
+  const worseFailures = [...fresh, ...spread.map(({ id }) => id)];
+  return { change: decide(), differences, regressions, worseFailures, notices };
 }
 
 /** A component may be removed on purpose, so the loss of its metric is only listed, unless a margin names the metric. */
@@ -97,9 +109,12 @@ function isGain(pair: Pair, after: Range, { isDoubtful = false }: CompareOptions
 
 function listMoves(pairs: readonly Pair[], hasMoved: (pair: Pair, after: Range) => boolean): Move[] {
   const moves = pairs.flatMap((pair): Move[] => {
-    const { metric, work, before, after } = pair;
+    const { metric, work, formerWork, before, after, slack = 1 } = pair;
     if (after === undefined || !hasMoved(pair, after)) return [];
-    return [{ metric, ...(work !== undefined && { work }), before: { ...before, unit: after.unit }, after }];
+    // A unit that was lost or repeated is a fact, however few timings show it.
+    const isNarrow = !WORK_METRICS.includes(metric) && !hasMoved({ ...pair, slack: slack * NARROW_SLACK }, after);
+    const names = { metric, ...(work !== undefined && { work }), ...(formerWork !== undefined && { formerWork }) };
+    return [{ ...names, before: { ...before, unit: after.unit }, after, ...(isNarrow && { isNarrow }) }];
   });
   return moves.sort((a, b) => weighMove(b) - weighMove(a));
 }
@@ -133,10 +148,15 @@ function pairOverall(
 ): Pair[] {
   const { margins, hasSameWork } = options;
   const parts = accepted.byWork && now.byWork ? Object.values(accepted.byWork) : [];
-  return pairRanges(accepted.metrics, now.metrics, { margins }).filter(({ metric }) => {
+  const pairs = pairRanges(accepted.metrics, now.metrics, { margins }).filter(({ metric }) => {
     const count = parts.filter(({ metrics }) => metric in metrics).length;
     return count === 0 || (metric === "unserved" && count > 1 && hasSameWork);
   });
+  // The metric of a component is a sum or a maximum over the nodes, so a third replica may raise it by half. It also changes which
+  // replica meets the fault at which moment, and no further timing evens that out.
+  const growth = Math.max(1, ...listResizedGroups(accepted, now).map(({ before, after }) => after / before));
+  if (growth === 1) return pairs;
+  return pairs.map((pair) => (pair.metric in METRIC_UNITS ? pair : { ...pair, growth, slack: NARROW_SLACK }));
 }
 
 function pairWork(
@@ -150,15 +170,21 @@ function pairWork(
   const renames = findWorkRenames(before, after);
   const kept = Object.entries(before).flatMap(([name, old]) => {
     const work = renames.get(name) ?? name;
-    return Object.hasOwn(after, work) ? { work, old, own: after[work] as WorkCost } : [];
+    return Object.hasOwn(after, work) ? { work, name, old, own: after[work] as WorkCost } : [];
   });
   // A round with fewer steps sends each of them more often.
   const [step] = kept.filter(({ old }) => "unserved" in old.metrics);
   const isRescaled =
     step !== undefined && areSameLoads(accepted.load, now.load) && findChangedGap(step.old, step.own) > 0;
   const speedUp = isRescaled ? (step.old.gap ?? 1) / (step.own.gap ?? 1) : 1;
-  const pairs = kept.flatMap(({ work, old, own }) => {
-    const subject = { work, margins, gap: own.gap, changedGap: findChangedGap(old, own) };
+  const pairs = kept.flatMap(({ work, name, old, own }) => {
+    const subject = {
+      work,
+      ...(name !== work && { formerWork: name }),
+      margins,
+      gap: own.gap,
+      changedGap: findChangedGap(old, own),
+    };
     return pairRanges(old.metrics, own.metrics, subject).map((pair) =>
       pair.before.unit === "us" || speedUp === 1
         ? pair
@@ -187,14 +213,14 @@ function scale(range: Range, speedUp: number): Range {
 }
 
 /** The known failures that at least half of the timings more than before have. */
-function listSpreadFailures(accepted: Cost, now: Cost): string[] {
+function listSpreadFailures(accepted: Cost, now: Cost): { readonly id: string; readonly text: string }[] {
   const { timings: oldTimings = 1 } = accepted;
   const { timings = 1 } = now;
   return Object.entries(accepted.failedTimings ?? {}).flatMap(([id, before]) => {
     const after = now.failedTimings?.[id] ?? 0;
     const hasSpread = 2 * (after * oldTimings - before * timings) >= timings * oldTimings;
     return hasSpread
-      ? `known failure at ${after} of ${timings} timings, and at ${before} of ${oldTimings} before: ${id}`
+      ? { id, text: `known failure at ${after} of ${timings} timings, and at ${before} of ${oldTimings} before: ${id}` }
       : [];
   });
 }

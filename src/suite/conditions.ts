@@ -44,7 +44,7 @@ export function areSameLoads(first: string | undefined, second: string | undefin
 }
 
 /** `all, leads-to #3fa9c2` and `downtime 2s`. The arguments of a check may have a secret, so a hash stands for them. */
-export function describeSettings({ input }: LoadedScenario): Pick<Settings, "checks" | "margin"> {
+export function describeSettings({ input, scenario }: LoadedScenario): Pick<Settings, "checks" | "margin" | "nodes"> {
   const nameCheck = (check: unknown): string => {
     if (typeof check !== "object" || check === null) return typeof check === "string" ? check : "a function";
     const hash = createHash("sha256").update(JSON.stringify(check)).digest("hex");
@@ -56,6 +56,7 @@ export function describeSettings({ input }: LoadedScenario): Pick<Settings, "che
   return {
     checks: input.checks === undefined ? undefined : [input.checks].flat().map(nameCheck).sort().join(", ") || "none",
     margin: margins.length === 0 ? undefined : margins.sort().join(", "),
+    nodes: Object.fromEntries(scenario.nodeList.groups.map(({ label, ids }) => [label, ids.length])),
   };
 }
 
@@ -78,6 +79,17 @@ export function areSameFaults(first: string | undefined, second: string | undefi
   const withoutShapes = (text: string): string => text.replace(/(?<=^|; )flap [a-z-]+/g, FLAP_WITHOUT_SHAPE);
   const lacksShapes = first.includes(FLAP_WITHOUT_SHAPE) || second.includes(FLAP_WITHOUT_SHAPE);
   return lacksShapes ? withoutShapes(first) === withoutShapes(second) : first === second;
+}
+
+/** The groups of nodes that have more or fewer replicas than before. */
+export function listResizedGroups(
+  { nodes: old = {} }: Settings,
+  { nodes = {} }: Settings,
+): { readonly group: string; readonly before: number; readonly after: number }[] {
+  return Object.entries(nodes).flatMap(([group, after]) => {
+    const before = Object.hasOwn(old, group) ? (old[group] as number) : after;
+    return before === after ? [] : { group, before, after };
+  });
 }
 
 export function findMargins({ margin = {}, workload }: Scenario): Margins {

@@ -40,18 +40,22 @@ interface SortedFailures {
   readonly strays: readonly IdentifiedFailure[];
 }
 
-/** @param outcomes  The timings so far, in their order. */
-export function judgeRow(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): RowResult {
+/** @param all  The timings so far, in their order. */
+export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context: RowContext): RowResult {
   const { accepted, margins, isStrict, isUpdate, requiresAccepted = false } = context;
   const old = accepted?.get(row.name);
+  // Further timings only refine the costs. The accepted results have not met their failures, and `--update` could not accept those.
+  const outcomes = all.slice(0, row.timings);
   const judged = decideVerdict(row, outcomes);
   const failures = sortFailures(outcomes, old);
   const refusals = outcomes.flatMap(({ exitCode }) => exitCode ?? []);
   const isMeasured = outcomes.length === row.timings && isDecided(judged) && refusals.length === 0;
-  const cost = isMeasured ? measureCost(row, outcomes.filter(isDecided)) : undefined;
+  const cost = isMeasured
+    ? measureCost(row, outcomes.filter(isDecided), all.slice(row.timings).filter(isDecided))
+    : undefined;
 
   const comparison = compareRow({ row, outcomes, judged, failures, cost }, context);
-  const { change, differences = [], regressions = [], notices = [] } = comparison;
+  const { change, differences = [], regressions = [], worseFailures = [], notices = [] } = comparison;
   const isRevised = accepted !== undefined && isRevisedSince(row, findRevision(old, accepted), context.revisions);
   const isUnaccepted = requiresAccepted && old === undefined && isDecided(judged);
   const acceptable = worstExitCode([
@@ -74,7 +78,7 @@ export function judgeRow(row: PlannedRow, outcomes: readonly TimingOutcome[], co
     ...row,
     verdict: judged.verdict,
     reason: judged.verdict === "failed" ? (worst?.reason ?? judged.reason) : judged.reason,
-    ran: outcomes.length,
+    ran: all.length,
     failed: outcomes.filter(({ verdict }) => verdict === "failed").length,
     worst,
     workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
@@ -82,11 +86,24 @@ export function judgeRow(row: PlannedRow, outcomes: readonly TimingOutcome[], co
     change,
     differences,
     ...(regressions.length > 0 && { regressions }),
+    ...(worseFailures.length > 0 && { worseFailures }),
     ...(notices.length > 0 && { notices }),
     ...(warnings.length > 0 && { warnings }),
     known: listIds(failures.all.filter((failure) => !failures.fresh.includes(failure))),
     exitCode: isExcused ? 0 : exitCode,
   };
+}
+
+/**
+ * The number of timings that a row needs. If its planned timings make it worse only by narrow costs, it gets as many again, and the
+ * costs of all decide. Fewer than three timings have no typical value that further ones could refine.
+ */
+export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): number {
+  const { timings } = row;
+  if (outcomes.length < timings || timings < 3) return timings;
+  const { exitCode, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
+  const isNarrow = regressions.length > 0 && regressions.every((move) => move.isNarrow) && worseFailures === undefined;
+  return exitCode === FAILED && isNarrow ? 2 * timings : timings;
 }
 
 /** That of the row, or for a new row the oldest of the file. */

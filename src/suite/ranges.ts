@@ -16,6 +16,8 @@ export interface Subject {
   readonly gap?: Micros | undefined;
   /** The longer of the old and the new gap, if they differ. The work then meets the fault at other moments, so a time may move by a gap. */
   readonly changedGap?: Micros;
+  /** Multiplies every margin. Default: 1. */
+  readonly slack?: number;
 }
 
 export function createRange(values: readonly number[], unit: MetricUnit): Range {
@@ -43,21 +45,21 @@ export function findFloor(unit: MetricUnit, { metric, margins, gap, changedGap =
  * accepted such a count, another row is worse only if about half of its timings have one.
  */
 export function exceeds(now: Range, old: Range, subject: Subject): boolean {
-  const { metric, margins } = subject;
+  const { metric, margins, slack = 1 } = subject;
   // An outage that never ends has only the length of the run.
   if (old.isOpen === true) return false;
   if (now.isOpen === true && now.typical > old.most) return true;
   const growth = now.typical - old.typical;
   const own = parseMargin(margins.own[metric] ?? "", now.unit);
-  if (own !== undefined) return growth > ("share" in own ? own.share * old.typical : own.amount);
+  if (own !== undefined) return growth > slack * ("share" in own ? own.share * old.typical : own.amount);
   const isCount = WORK_METRICS.includes(metric);
   if (isCount && old.most === 0)
     return now.typical >= 1 / 2 || (now.most > 0 && margins.neverSeen?.includes(metric) === true);
-  const margin = Math.max(findFloor(now.unit, subject), SHARE * old.typical);
+  const margin = slack * Math.max(findFloor(now.unit, subject), SHARE * old.typical);
   // One more lost order is a whole step.
   const isBeyond = (change: number, limit: number): boolean => (isCount ? change >= limit : change > limit);
   const hasMoved = isBeyond(now.most - old.most, margin) || isBeyond(now.least - old.least, margin);
-  return hasMoved && isBeyond(growth, Math.max(margin, (old.most - old.least) / 2));
+  return hasMoved && isBeyond(growth, Math.max(margin, (slack * (old.most - old.least)) / 2));
 }
 
 /** The counts of work that no row has accepted. */

@@ -7,6 +7,7 @@ import { createRange } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { REVISION } from "./revisions.ts";
 import type { Cost, Margins, PlannedRow, Range, TimingOutcome, WorkCost } from "./suite.ts";
+import { listResizedGroups } from "./conditions.ts";
 
 /** A shorter time is stored as no cost, unless the scenario gives its metric a margin. */
 const NOTABLE_US: Micros = 100_000;
@@ -19,10 +20,17 @@ interface Sample extends WorkMeasurement {
   readonly hasFailed: boolean;
 }
 
-/** @param outcomes  The timings that have decided the row. */
-export function measureCost(row: PlannedRow, outcomes: readonly TimingOutcome[]): Cost {
-  const { length, load, faults, timings, checks, margin } = row;
-  const samples = groupBy(outcomes.flatMap(listSamples), ({ work }) => work);
+/**
+ * @param outcomes  The timings that have decided the row.
+ * @param further  Timings of which only the metrics count.
+ */
+export function measureCost(
+  row: PlannedRow,
+  outcomes: readonly TimingOutcome[],
+  further: readonly TimingOutcome[] = [],
+): Cost {
+  const { length, load, faults, timings, checks, margin, nodes } = row;
+  const samples = groupBy([...outcomes, ...further].flatMap(listSamples), ({ work }) => work);
   const byWork = [...samples].flatMap(([work, own]): [string, WorkCost][] => {
     const gap = own.find((sample) => sample.gap !== undefined)?.gap;
     return work === undefined ? [] : [[work, { ...(gap && { gap: Number(gap.toPrecision(2)) }), metrics: sumUp(own) }]];
@@ -42,6 +50,7 @@ export function measureCost(row: PlannedRow, outcomes: readonly TimingOutcome[])
     timings,
     checks,
     margin,
+    nodes,
   };
 }
 
@@ -93,6 +102,7 @@ export function updateCost(
 ): Cost {
   const cost = omitNoise(measured, margins);
   if (old?.byWork === undefined || hasMoved || old.revision !== cost.revision || old.load !== cost.load) return cost;
+  if (listResizedGroups(old, cost).length > 0) return cost;
   const renames = findWorkRenames(old.byWork, cost.byWork ?? {});
   const kept = new Map(Object.entries(old.byWork).map(([work, own]) => [renames.get(work) ?? work, own]));
   const keep = (ranges: Cost["metrics"], earlier: Cost["metrics"] = {}): Cost["metrics"] =>

@@ -2,7 +2,7 @@
 // choice of rows give a row the same result.
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import type { Survey } from "../runner/survey/survey.ts";
-import { judgeRow, type RowContext } from "./judge-row.ts";
+import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, ExplainedTiming, PlayedTiming, TimelineJob } from "./suite-jobs.ts";
 import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 
@@ -17,17 +17,20 @@ export class RowRun {
   explained: ExplainedTiming | undefined;
   firstResult: PlayedTiming["result"];
   readonly planned: PlannedRow;
+  /** The number of timings to run, which grows if a narrow result must be confirmed. */
+  needed: number;
   readonly #settings: RowSettings;
   /** By seed, until the row has ended. */
   readonly #written = new Map<string, ScenarioInput>();
 
   constructor(planned: PlannedRow, settings: RowSettings) {
     this.planned = planned;
+    this.needed = planned.timings;
     this.#settings = settings;
   }
 
   get isDone(): boolean {
-    return this.outcomes.length >= this.planned.timings;
+    return this.outcomes.length >= this.needed;
   }
 
   judge(): RowResult {
@@ -51,6 +54,7 @@ export class RowRun {
     this.firstResult ??= played.result;
     this.outcomes.push(played.outcome);
     this.#written.set(played.outcome.seed, played.written);
+    this.needed = countNeededTimings(this.planned, this.outcomes, this.#settings);
     return true;
   }
 

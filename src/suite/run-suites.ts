@@ -75,6 +75,8 @@ function playRows(suites: readonly SuiteRun[], session: SuiteSession, bail: numb
   const states = new Map<RowRun, SuiteIncident["state"]>();
   const failed = new Set<RowRun>();
   const onTiming = (run: RowRun): boolean => {
+    // A narrow result is no news until it is confirmed.
+    if (run.needed > run.planned.timings && !run.isDone) return true;
     const suite = owners.get(run) as SuiteRun;
     const row = describeRow(run.judge(), { scenario: suite.loaded.scenario.name, path: "", flags: {} });
     if (row.state === "failed") failed.add(run);

@@ -104,7 +104,7 @@ export class SuiteRun {
     const { margins, notes, faultless } = this.plan;
     const rows = this.chosen.map((run) => run.judge());
     const checked = [...new Set(this.chosen.flatMap(({ outcomes }) => outcomes.flatMap(({ judged }) => judged)))];
-    const isOpen = rows.every(({ exitCode, ran, timings }) => exitCode === 0 && ran === timings);
+    const isOpen = rows.every(({ exitCode, ran, timings }) => exitCode === 0 && ran >= timings);
     const doubts = isOpen ? this.#listDoubts(rows, { isShard, checked }) : [];
     const usual =
       faultless === undefined ? [] : listWarnings(faultless).filter(({ kind }) => kind !== "nothing-checked");

@@ -107,7 +107,8 @@ function findState(row: RowResult): SuiteIncident["state"] {
 function describeVerdict(row: RowResult): string {
   const { verdict, change, exitCode, failed, ran, timings } = row;
   const { verdictText } = describeOutcome(row);
-  if (verdict === "failed") return `${exitCode === 0 ? "known failure," : verdictText} ${failed} of ${ran}`;
+  if (verdict === "failed")
+    return `${exitCode === 0 ? "known failure," : verdictText} ${failed} of ${Math.min(ran, timings)}`;
   if (change !== undefined && change !== "same" && change !== "new") return CHANGE_WORDS[change];
   return ran > 0 && ran < timings ? `${verdictText}, ${timings - ran} to go` : verdictText;
 }

@@ -45,8 +45,12 @@ export interface Move {
   readonly metric: string;
   /** Absent for the metric of a component, and for a sum over all work. */
   readonly work?: string;
+  /** The name of that work in the accepted results, if it was renamed. */
+  readonly formerWork?: string;
   readonly before: Range;
   readonly after: Range;
+  /** True if it is within twice its margin, so that a few unlucky timings may explain it. */
+  readonly isNarrow?: true;
 }
 
 /** What the results of a row depend on, apart from its conditions. Version 1 of the accepted results has none of these. */
@@ -59,6 +63,8 @@ export interface Settings {
   /** Short texts for the scenario's keys `checks` and `margin`; absent for their defaults. */
   readonly checks?: string | undefined;
   readonly margin?: string | undefined;
+  /** The number of nodes in each group. */
+  readonly nodes?: Readonly<Record<string, number>> | undefined;
 }
 
 /** What a row is measured under. Costs are comparable only if these are equal. */
@@ -85,7 +91,7 @@ export interface Cost extends Conditions, Settings {
 /** By the names of rows. */
 export type Accepted = ReadonlyMap<string, Cost>;
 
-export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin"> {
+export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin" | "nodes"> {
   readonly name: string;
   /** With the length and the role: `the leader of worker is paused for 13 s`. */
   readonly title: string;
@@ -112,6 +118,7 @@ export interface RowResult extends PlannedRow {
   /** By the rules alone. */
   readonly verdict: IncidentVerdict;
   readonly reason?: string | undefined;
+  /** More than `timings` if a narrow result had to be confirmed. */
   readonly ran: number;
   readonly failed: number;
   /** The timing that shows the row best: a new failure, or what has become worse, or the highest cost. */
@@ -126,6 +133,8 @@ export interface RowResult extends PlannedRow {
   readonly differences: readonly string[];
   /** The costs behind the change `worse`, from the largest growth. */
   readonly regressions?: readonly Move[];
+  /** The ids of the failures behind the change `worse`: the new ones, and the known ones that have spread. */
+  readonly worseFailures?: readonly string[];
   /** Sentences about what was not compared, or has changed without being better or worse. */
   readonly notices?: readonly string[];
   /** Sentences about what would fail the row if the evidence were stronger, or the accepted results newer. */

@@ -61,7 +61,7 @@ function formatNotices({ notices = [] }: SuiteResult): string[] {
 
 function formatHead({ scenario, rows }: SuiteResult): string {
   if (rows.every(({ ran }) => ran < 2)) return pc.bold(scenario);
-  return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran }) => ran)), "timing")}`)}`;
+  return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran, timings }) => Math.min(ran, timings))), "timing")}`)}`;
 }
 
 function formatCommands({ run, state }: SuiteIncident): string[] {

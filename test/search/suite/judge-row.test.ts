@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatAccepted, parseAccepted } from "../../../src/suite/accepted-file.ts";
-import { judgeRow } from "../../../src/suite/judge-row.ts";
+import { countNeededTimings, judgeRow } from "../../../src/suite/judge-row.ts";
 import { REVISIONS } from "../../../src/suite/revisions.ts";
 import { updateCost } from "../../../src/suite/row-cost.ts";
 import type { Accepted, TimingOutcome } from "../../../src/suite/suite.ts";
@@ -104,6 +104,29 @@ describe("kinds of work", () => {
       "incomparable",
     );
   });
+});
+
+describe("a narrow result", () => {
+  const accepted = accept(eight(usage(3)));
+  const context = { accepted, margins: MARGINS, isStrict: false, isUpdate: false };
+
+  it("gets as many timings again, unlike a clear one", () => {
+    expect([3.5, 4.5, 9].map((seconds) => countNeededTimings(ROW, eight(usage(seconds)), context))).toEqual([8, 16, 8]);
+  });
+
+  it("is worse only if the further timings confirm it", () => {
+    expect(judge([...eight(usage(4.5)), ...eight(usage(4.5))], accepted).change).toBe("worse");
+    expect(judge([...eight(usage(4.5)), ...eight(usage(3))], accepted).change).toBe("same");
+  });
+});
+
+it("a further replica may add its share to the metric of a component, and no more", () => {
+  const calls = (value: number) => eight(timing({}, { metrics: { "failed-calls": { value, unit: "count" } } }));
+  const accepted = accept(calls(34), { nodes: { w: 2 } });
+  const at = (value: number, w: number) => judge(calls(value), accepted, { row: { nodes: { w } } });
+  expect(at(51, 2).change).toBe("worse");
+  expect(at(51, 3)).toMatchObject({ change: "same", notices: ["The replicas of w changed from 2 to 3."] });
+  expect(at(90, 3).differences).toEqual(["failed-calls 34 → 90 (+165%)"]);
 });
 
 describe("failures", () => {
