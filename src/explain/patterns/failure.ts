@@ -9,6 +9,7 @@ import { RELEVANCE } from "../relevance.ts";
 import { formatLength, REQUESTS_MAX, type RunEvidence, type CodeEvent, type Diagnosis } from "../diagnosis.ts";
 import { diagnoseBusyLock } from "./busy-lock.ts";
 import { findLocker } from "./transactions.ts";
+import { diagnoseEarlyError, findLateListener } from "./early-error.ts";
 
 /** The name of the column of an error that belongs to no known request. */
 const OUTSIDE = "code outside any request";
@@ -19,18 +20,20 @@ const CONNECTION = /^(client|ClientRequest|IncomingMessage|\w*Socket|\w*Connecti
 
 /** The uncaught error as a note of the work that threw it. */
 export function findErrorNote({
-  damage: { error },
+  damage,
   origins,
   log,
   requests,
 }: Pick<RunEvidence, "damage" | "origins" | "log" | "requests">): CodeEvent | undefined {
+  const { error } = damage;
   if (error === undefined) return undefined;
   const { node, time, record, message } = error;
   const { stack = [], emitter = error.emitter } = origins.errors?.find((one) => one.record === record) ?? {};
   const ofProcess: LoggedRequest = { kind: "start", name: OUTSIDE, node, time, record, steps: [] };
   const [firstLine = ""] = message.split("\n", 1);
-  if (emitter !== undefined)
-    return { request: ofProcess, time, stack, text: `its ${emitter} emits ${firstLine}`, isBad: true };
+  const text = emitter === undefined ? `throws ${firstLine}` : `its ${emitter} emits ${firstLine}`;
+  if (emitter !== undefined && findLateListener({ damage, origins }) === undefined)
+    return { request: ofProcess, time, stack, text, isBad: true };
   const isInStack = (frames: readonly SourceLine[]): boolean =>
     frames.some((frame) => stack.some((one) => isSameLine(frame, one)));
   const asker = origins.leases?.findLast(
@@ -49,7 +52,7 @@ export function findErrorNote({
     );
   });
   const request = log.requests[asker?.task ?? -1] ?? thrower ?? ofProcess;
-  return { request, time, stack, text: `throws ${firstLine}`, isBad: true };
+  return { request, time, stack, text, isBad: true };
 }
 
 /** The requests that a failed one was waiting for, across services, and the moment of the failure. */
@@ -208,6 +211,9 @@ function adviseListener(emitter: string): string {
 export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
   const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
   const error = findErrorNote(evidence);
+  const listener = findLateListener(evidence);
+  if (error !== undefined && listener !== undefined)
+    return diagnoseEarlyError(error, { listener, isInRequest: error.request.name !== OUTSIDE });
   if (error?.request.name === OUTSIDE) return diagnoseStrayError(evidence, error);
   const request = chain.at(-1) ?? error?.request;
   if (request === undefined) return undefined;
