@@ -27,6 +27,8 @@ const STANDINGS: Readonly<Record<Standing, string>> = {
   spare: "is no longer a member.",
 };
 
+const PARTLY_HEALED = "One partition heals, and another remains.";
+
 interface StoryOptions {
   /** Clients that run entries of `finally`; the story has their verdicts and not their attempts. */
   readonly finals: readonly string[];
@@ -99,8 +101,15 @@ export class Story implements TraceListener {
     const isOneOfSeveral =
       incident.fault.kind === "partition" &&
       this.#log.incidents.some(({ fault, stoppedAt }) => fault.kind === "partition" && stoppedAt < 0);
-    const text = isOneOfSeveral ? "One partition heals, and another remains." : ending(incident.fault, this.#kinds);
-    if (text !== "") incident.endLine = this.#log.add(record, text + more.join(""), { since: -1 });
+    const text = isOneOfSeveral ? PARTLY_HEALED : ending(incident.fault, this.#kinds);
+    // Partitions that end at one moment share their line.
+    const shared = this.#log.incidents.find(
+      ({ endLine }) => endLine?.time === record.time && endLine.text.startsWith(PARTLY_HEALED),
+    )?.endLine;
+    if (shared !== undefined && incident.fault.kind === "partition") {
+      shared.text = text + shared.text.slice(PARTLY_HEALED.length) + more.join("");
+      incident.endLine = shared;
+    } else if (text !== "") incident.endLine = this.#log.add(record, text + more.join(""), { since: -1 });
   }
 
   #changeMembers(record: StateRecord): void {

@@ -58,7 +58,15 @@ function faultWords(fault: FaultOutcome): string {
   return shorten([fault.kind, describeTarget(fault), until].filter((part) => part !== "").join(", "), 120);
 }
 
+/** Its nodes, and the share or the time by which it acts on their messages. */
 function describeTarget(fault: FaultOutcome): string {
+  const { rate, by } = (fault.spec ?? {}) as Readonly<Record<string, unknown>>;
+  const amount = fault.kind === "delay" ? by : rate;
+  const isWritten = typeof amount === "string" || typeof amount === "number";
+  return [describeNodes(fault), isWritten ? String(amount) : ""].filter((part) => part !== "").join(", ");
+}
+
+function describeNodes(fault: FaultOutcome): string {
   const { offset, links, both } = (fault.spec ?? {}) as Readonly<Record<string, unknown>>;
   const shape = shapeOf(fault);
   const groups = fault.groups.map(groupWords);

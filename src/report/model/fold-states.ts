@@ -121,11 +121,12 @@ export class NodeStates {
         change.value === "down" && next?.value === "up" && incarnation !== undefined
           ? `incarnation ${String(incarnation)}`
           : "";
+      const isFinished = next === undefined && change.fields["reason"] === "exit" && change.fields["code"] === 0;
       spans.push({
         from: change.time,
         to,
         kind: change.value,
-        words: `${change.value} ${formatSeconds(to - change.time)}`,
+        words: isFinished ? "finished with exit code 0" : `${change.value} ${formatSeconds(to - change.time)}`,
         after,
         record: change.record,
       });

@@ -22,7 +22,7 @@ export function createHeadline(
       if (warning !== undefined && !isOnlyUnchecked(result))
         return { headline: describePass(result), lede: formatWarning(warning).replace(/\.?$/, ".") };
       return hasJudged(result)
-        ? { headline: own.headline ?? describePass(result), lede: heldLede(result, own) }
+        ? { headline: own.headline ?? describePass(result) + describeUnserved(result), lede: heldLede(result, own) }
         : {
             headline: "Nothing was checked",
             lede: "No rule had anything to check in this run. Add a workload, or a rule under checks or finally.",
@@ -68,6 +68,12 @@ export function createHeadline(
         ),
       };
   }
+}
+
+/** No rule forbids failed requests during a fault, so a pass alone would hide them. */
+function describeUnserved({ metrics }: RunResult): string {
+  const count = Math.round(metrics?.["unserved"]?.value ?? 0);
+  return count === 0 ? "" : `, but ${plural(count, "request")} went unserved`;
 }
 
 function violatedHeadline(result: RunResult, own: Headline): { readonly headline: string; readonly lede: string } {

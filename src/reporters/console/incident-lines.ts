@@ -38,7 +38,11 @@ export function formatIncidents({ rows, notes }: Omit<IncidentTable, "summary">)
     const line = `  ${MARKS[row.state]()} ${align(listCells(row))}`;
     // One bug often fails several rows.
     const advice = (row.advice ?? []).filter((text) => rows.find((other) => other.advice?.includes(text)) === row);
-    const reason = row.reason === undefined ? [] : [pc.dim(`      ${truncate(row.reason, REASON_MAX)}`)];
+    // A failure is told in full further down, but a warning only here.
+    const reason =
+      row.reason === undefined
+        ? []
+        : [pc.dim(`      ${row.state === "warned" ? row.reason : truncate(row.reason, REASON_MAX)}`)];
     return [line, ...reason, ...advice.map((text) => `      ${text}`)];
   });
   const command =

@@ -184,6 +184,14 @@ class RequestsEnd implements CheckerFold {
     });
   }
 
+  /** The first call that the node sent as it began the request, and that was still open at the deadline. */
+  #findHungCall({ node, begin }: Handled, deadline: Micros): Call | undefined {
+    return [...this.#longCalls].find(({ from, request, sent, returned, closed }) => {
+      const isOwn = from === node && sent.time >= begin.time && sent.time < begin.time + PROMPT;
+      return isOwn && request.mayWait !== true && ((returned ?? closed)?.time ?? Infinity) >= deadline;
+    });
+  }
+
   /** Names the moment from which the bound counted. */
   #nameStart(start: Micros, begunAt: Micros): string {
     if (start <= begunAt) return "it began";
@@ -200,12 +208,16 @@ class RequestsEnd implements CheckerFold {
       endedAt === undefined
         ? `still had no answer at ${formatSeconds(deadline)}, ${bound} after ${since}`
         : `was answered late: at ${formatSeconds(endedAt)}, more than ${bound} after ${since}`;
+    const hung = this.#findHungCall(request, deadline);
+    const waiting = hung === undefined ? "" : `, while ${truncate(hung.request.kind, 60)} to ${hung.to} hung`;
     this.#context.judged();
     this.#context.violated({
       record: begin.record,
       time: deadline,
       nodes: [node],
       message: `${formatRequest(request)} ${what}${client}`,
+      headline: `${truncate(request.operation, 60)} was not answered in time${waiting}`,
+      ...(hung && { facts: { server: hung.to } }),
       expected: `an answer within ${bound}`,
       observed,
       related: hangUp === undefined ? [] : [hangUp.record],

@@ -22,7 +22,7 @@ export async function judgeIdle(
   const last = log.callers.get(idle.replica)?.latest;
   const start = last === undefined ? "made no call" : `stopped making calls after ${formatSeconds(last.time)}`;
   const message =
-    `${idle.replica} ${start}, and was still idle ${describeMoment(until, endTime)}. Other replicas do its work, so the next ` +
+    `${idle.replica} ${start}, and was still idle ${describeMoment(until, endTime)}. Only other replicas still make calls, so the next ` +
     `such fault may stop the service. Without faults, each replica makes a call at least every ${formatRoughly(idle.gapMax)}`;
   return { type: "warning", message };
 }

@@ -14,6 +14,6 @@ export const delay = defineFault({
   fields: { by: durationSchema({ min: 1 }).describe("Additional delay.") },
   start: (fault) => affectLinks(fault, { extraLatency: () => fault.spec.by }),
   disturbs: ({ by }) => ({ whom: "everybody", messagesLateBy: by }),
-  begins: ({ ofWhom }) => `Messages ${ofWhom} begin to arrive late.`,
+  begins: ({ ofWhom, field }) => `Messages ${ofWhom} begin to arrive ${field("by")} late.`,
   draws: { fields: ({ ms }) => ({ by: ms(5, 400) }) },
 });

@@ -14,6 +14,6 @@ export const loss = defineFault({
   fields: { rate: shareSchema().describe("Share of the messages.") },
   start: (fault) => affectLinks(fault, { lossPpm: fault.spec.rate }),
   disturbs: ({ rate }) => ({ whom: "everybody", lostPpm: rate }),
-  begins: ({ ofWhom }) => `Messages ${ofWhom} begin to get lost.`,
+  begins: ({ ofWhom, field }) => `Messages ${ofWhom} begin to get lost, at a rate of ${field("rate")}.`,
   draws: { fields: ({ percent }) => ({ rate: percent(1, 60) }) },
 });

@@ -8,6 +8,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 
+const BARS_MIN = 5;
 const BARS_MAX = 40;
 const SECOND: Micros = 1_000_000;
 const TICK: Micros = 100_000;
@@ -66,8 +67,15 @@ export class ChartRecorder {
     if (this.#counts === undefined || start >= to) return undefined;
     const { served, failed, calls } = this.#counts;
     const length = Math.min(to, (to - start) / (1 - LEAD_SHARE));
-    // Bars of whole seconds draw a steady load as level.
-    const barLength = Math.ceil(length / BARS_MAX / SECOND) * SECOND;
+    // Bars of whole rounds draw a steady load as level. Rarer work shows as single turns.
+    const gap = Math.max(
+      0,
+      ...Object.keys(metrics?.["unserved"]?.byWork ?? {}).map(
+        (step) => metrics?.["downtime"]?.byWork?.[step]?.gap ?? 0,
+      ),
+    );
+    const round = gap > SECOND && gap <= length / BARS_MIN ? gap : SECOND;
+    const barLength = Math.ceil(length / BARS_MAX / round) * round;
     const barCount = Math.ceil(length / barLength);
     const from = to - barCount * barLength;
     const place = (time: Micros): number => Math.round((1_000 * (Math.min(time, to) - from)) / (to - from)) / 1_000;

@@ -135,7 +135,7 @@ it.each([
 ])("names only the links %s of a fault (both: %s)", (text, both, words) => {
   const links = text.split(" ").map((link) => link.split(">"));
   const groups = links.flat().map((node) => [node]);
-  expect(beginning(told("delay", groups, { links, both }), BUILT_IN_FAULTS)).toBe(
-    `Messages ${words} begin to arrive late.`,
+  expect(beginning(told("delay", groups, { links, both, by: "80ms" }), BUILT_IN_FAULTS)).toBe(
+    `Messages ${words} begin to arrive 80ms late.`,
   );
 });

@@ -264,6 +264,16 @@ describe("the story of a run", () => {
     expect(lines.slice(-2)).toEqual(["20 One partition heals, and another remains.", "30 The network heals."]);
   });
 
+  it("has one line for two partitions that end at the same moment", () => {
+    const lines = tell((at) => {
+      at(10).fault("start", "one", split);
+      at(11).fault("start", "other", split);
+      at(20).fault("stop", "one", { touched: 3 });
+      at(20).fault("stop", "other", { touched: 3 });
+    });
+    expect(lines.slice(2)).toEqual(["20 The network heals."]);
+  });
+
   it("tells faults of other kinds, and processes that died", () => {
     const fault = (kind: string, node: string) => ({ kind, spec: "{}", groups: JSON.stringify([[node]]), roles: "{}" });
     const lines = tell((at) => {

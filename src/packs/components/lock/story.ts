@@ -4,6 +4,7 @@ import type { StoryLog } from "../../../lab/pack/story-log.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { isRelease } from "./reactions.ts";
+import { formatSeconds } from "../../../trace/units.ts";
 
 /** The name of the lock on a page. */
 export const LOCK = "Distributed lock";
@@ -27,6 +28,8 @@ export class LockStory implements Narrator {
   readonly #holders = new Map<string, { readonly node: string; readonly key: string; readonly token: string }>();
   /** The node whose grant of each lock ran out, until another one holds the lock. */
   readonly #expired = new Map<string, string>();
+  /** When the last holder stopped using each lock. Its server may keep the lock for longer. */
+  readonly #givenUpAt = new Map<string, number>();
   /** Locks whose server records their grants. */
   readonly #recorded = new Set<string>();
   /** The holder of each lock, until it releases it. */
@@ -55,15 +58,22 @@ export class LockStory implements Narrator {
     const id = `${this.#clusters.get(node) ?? ""} ${key}`;
     const held = this.#unreleased.get(id);
     if (held !== undefined && isRelease(record, held)) this.#unreleased.delete(id);
-    if (record.value !== "held") return;
+    const holder = this.#holders.get(id);
+    if (record.value !== "held") {
+      if (holder?.node === node && !this.#givenUpAt.has(id)) this.#givenUpAt.set(id, record.time);
+      return;
+    }
+    const givenUpAt = this.#givenUpAt.get(id);
+    this.#givenUpAt.delete(id);
     const before = this.#recorded.has(key) ? this.#expired.get(id) : held?.node;
     this.#expired.delete(id);
     this.#unreleased.set(id, record);
     this.#holders.set(id, { node, key, token: textOf(fields["token"]) });
     if (before === undefined || before === node) return;
     const lock = this.#holders.size > 1 ? `lock "${key}"` : "lock";
+    const idle = givenUpAt === undefined ? "" : ` Nobody has used it since ${formatSeconds(givenUpAt)}.`;
     const text = this.#recorded.has(key)
-      ? `${before}'s ${lock} expires and changes hands: ${node} holds it.`
+      ? `${before}'s ${lock} expires and changes hands: ${node} holds it.${idle}`
       : `${node} gets the lock "${key}", which ${before} has not released.`;
     this.#log.addFew(`lock ${key}`, record, text, { weight: 2, component: LOCK });
   }

@@ -88,6 +88,7 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProg
       if (order.type === "workload.resume") rounds?.resume();
       if (order.type === "workload.rest") rounds?.rest();
       if (order.type === "workload.lull") isResting = order["isResting"] === true;
+      if (isResting) team.hadLull = true;
     },
   };
 }
@@ -284,7 +285,7 @@ class Rounds {
     ended.busyMs += this.#busyMs;
     ended.missedRounds += this.#lateMs / this.#periodMs;
     ended.unsentRounds += fields.rounds === undefined ? 0 : fields.rounds - this.#begun + this.#early;
-    if (++ended.clients === clients) reportShortfall(this.#env, this.#config, ended);
+    if (++ended.clients === clients) reportShortfall(this.#env, this.#config, team);
     this.#env.observer.state("workload", "done");
   }
 }

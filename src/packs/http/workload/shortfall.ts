@@ -13,7 +13,7 @@ const TOLERANCE = 0.1;
 
 type Config = Omit<ClientConfig, "fields"> & { readonly fields: WorkloadFields };
 
-export function reportShortfall({ observer }: NodeEnv, config: Config, ended: Team["ended"]): void {
+export function reportShortfall({ observer }: NodeEnv, config: Config, { ended, hadLull }: Team): void {
   const { clients, intervalMs, target, fields } = config;
   const { rounds, missedRounds, unsentRounds, busyMs } = ended;
   const report = (text: string): void =>
@@ -24,7 +24,7 @@ export function reportShortfall({ observer }: NodeEnv, config: Config, ended: Te
       `${UNSENT} ${asked - unsentRounds} of its ${asked} rounds, because it reached "until" or the end of the run.`,
     );
   }
-  if (missedRounds < Math.max(1, TOLERANCE * (rounds + missedRounds))) return;
+  if (hadLull || missedRounds < Math.max(1, TOLERANCE * (rounds + missedRounds))) return;
   const roundMs = Math.round(busyMs / rounds);
   const asked = (clients * 1_000) / intervalMs;
   const reached = (asked * rounds) / (rounds + missedRounds);

@@ -12,6 +12,8 @@ export interface Team {
   lockstep?: Lockstep;
   /** For steps that read and write a register. */
   guard?: RoundGuard;
+  /** True once a fault has made the clients rest. Their rate then says nothing about their number. */
+  hadLull?: true;
   /** Sums over the clients that have ended. */
   readonly ended: { clients: number; rounds: number; missedRounds: number; busyMs: number; unsentRounds: number };
 }

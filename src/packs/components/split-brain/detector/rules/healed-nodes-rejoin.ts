@@ -110,7 +110,8 @@ class HealedNodesRejoin implements CheckerFold {
     const role = this.#claims.value(member, "role");
     if (role !== "follower" && role !== "leader") return `role=${role}`;
     const coordinator = this.#claims.value(member, "coordinator");
-    if (coordinator !== "healthy" && coordinator !== "") return `coordinator=${coordinator}`;
+    if (coordinator !== "healthy" && coordinator !== "")
+      return `a split-brain detector whose coordinator is still "${coordinator}" instead of "healthy"`;
     const commit = this.#logs.commit(member);
     return commit < this.#target ? `commit index ${commit} of ${this.#target}` : undefined;
   }
