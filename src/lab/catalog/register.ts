@@ -85,6 +85,7 @@ function validate(input: unknown): void {
     caveats: list,
     meters: list,
     protocols: named,
+    clientLibraries: named,
     page: any,
     notes: any,
     story: any,

@@ -30,10 +30,24 @@ export interface IncidentRemedies {
   readonly stuck?: string;
   /** A process has ended with an error. */
   readonly crashed?: string;
+  /** That error was an unhandled rejection. Default: `crashed`. */
+  readonly rejected?: string;
   /** An effect has happened twice. */
   readonly repeated?: string;
-  /** A kind of fault. The remedies fit only if such a fault had an effect. */
+  /** A kind of fault. The remedies fit only if such a fault had an effect, and in a suite only if the failure needs it. */
   readonly onlyAfter?: string;
+  /** The sentence of a {@link ClientLibrary} that follows the remedy `stuck`, if one library owns the connection. */
+  readonly librarySetting?: keyof ClientLibrary["settings"];
+}
+
+/** How one client library does what a remedy asks for. */
+export interface ClientLibrary {
+  /** The name of its package. */
+  readonly name: string;
+  /** The servers that it connects to. */
+  readonly programs: readonly string[];
+  /** A sentence each: how to drop a connection that has become read-only, and how to keep an idle one from being dropped. */
+  readonly settings: { readonly readOnly?: string; readonly idle?: string };
 }
 
 /** Something that happens to a dependency in production. `faultline run` and `faultline explore` make it a row of their tables. */

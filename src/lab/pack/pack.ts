@@ -10,7 +10,7 @@ import type { KnownFields } from "../scenario/check-stack.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { Workload } from "./workload.ts";
 import type { Drafted, IncidentDrawing } from "./incident.ts";
-import type { PackIncident } from "./incident-kind.ts";
+import type { ClientLibrary, PackIncident } from "./incident-kind.ts";
 import type { NodeEnv } from "../../system/ports/node.ts";
 import type { StandardStreams } from "../../system/ports/streams.ts";
 import type { Probe } from "./probe.ts";
@@ -47,6 +47,8 @@ export interface Pack {
   readonly protocols?: readonly StreamProtocol[];
   /** Loads the adapters for client libraries, with which an explaining run finds the request and the line of a call. */
   readonly drivers?: () => Promise<readonly Driver[]>;
+  /** @internal For the remedies of failed incidents. */
+  readonly clientLibraries?: readonly ClientLibrary[];
   readonly page?: PackPage;
   /** Events that the user should see although no rule fails for them, by name. */
   readonly notes?: Readonly<Record<string, NoteWriter>>;

@@ -1,12 +1,13 @@
 // What a row that has failed or warned tells its reader to do.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import type { IncidentRemedies } from "../../lab/pack/incident-kind.ts";
+import type { ClientLibrary, IncidentRemedies } from "../../lab/pack/incident-kind.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { listWarnings } from "../../trace/warnings.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { Incident } from "./incident.ts";
+import { findEarliestViolated } from "../../trace/headline.ts";
 
-type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter">;
+type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter" | "librarySetting">;
 
 /** The rules that are not in the catalog, by the first word of their names. */
 const SYMPTOMS: ReadonlyMap<string, Symptom> = new Map([
@@ -16,7 +17,22 @@ const SYMPTOMS: ReadonlyMap<string, Symptom> = new Map([
 ]);
 
 /** @returns its lines. */
-export function adviseOnIncident({ name, remedies = [], unless }: Incident, result: RunResult): string[] {
+export function adviseOnIncident(incident: Incident, result: RunResult): string[] {
+  const { name, unless, target } = incident;
+  const { text, librarySetting } = chooseRemedy(incident, result) ?? {};
+  const setting = librarySetting && findLibrary(result, target)?.settings[librarySetting];
+  return [
+    ...(text === undefined ? [] : [`Usual remedy: ${text}${setting === undefined ? "" : ` ${setting}`}`]),
+    ...(unless === undefined
+      ? []
+      : [`If ${unless}, leave this row out: incidents: { skip: [${JSON.stringify(name)}] }`]),
+  ];
+}
+
+export function chooseRemedy(
+  { remedies = [] }: Incident,
+  result: RunResult,
+): { text: string; onlyAfter: string | undefined; librarySetting: IncidentRemedies["librarySetting"] } | undefined {
   const [rule = ""] =
     result.outcome === "violated"
       ? findReason(result).what
@@ -26,17 +42,37 @@ export function adviseOnIncident({ name, remedies = [], unless }: Incident, resu
     ({ onlyAfter }) =>
       onlyAfter === undefined || result.faults.some(({ kind, touched }) => kind === onlyAfter && touched > 0),
   );
-  const [remedy] = fitting.flatMap((own) => (symptom && own[symptom]) ?? []);
-  return [
-    ...(remedy === undefined ? [] : [`Usual remedy: ${remedy}`]),
-    ...(unless === undefined
-      ? []
-      : [`If ${unless}, leave this row out: incidents: { skip: [${JSON.stringify(name)}] }`]),
-  ];
+  const [remedy] = fitting.flatMap((own) => {
+    const text = symptom && (own[symptom] ?? (symptom === "rejected" ? own.crashed : undefined));
+    const librarySetting = symptom === "stuck" ? own.librarySetting : undefined;
+    return text === undefined ? [] : { text, onlyAfter: own.onlyAfter, librarySetting };
+  });
+  return remedy;
+}
+
+/** The only loaded library that can own the connection: to the incident's target, or else to the server of the call that failed. */
+function findLibrary(result: RunResult, target: string): ClientLibrary | undefined {
+  const all = findRunCatalog(result).packs.flatMap(({ clientLibraries = [] }) => clientLibraries);
+  const listOwners = (server: string): ClientLibrary[] =>
+    all.filter(({ programs }) =>
+      result.nodes.some(({ id, group, program }) => [id, group].includes(server) && programs.includes(program)),
+    );
+  const { calls, server } = findEarliestViolated(result)?.violation?.facts ?? {};
+  const callee = String(server ?? / -> (\S+)/.exec(String(calls))?.[1] ?? "");
+  // A failed request of a client names only the service itself, so any of its stores may be the one.
+  const ofCall =
+    callee === "" || callee === target ? result.nodes.flatMap(({ id }) => listOwners(id)) : listOwners(callee);
+  const owners = listOwners(target).length > 0 ? listOwners(target) : ofCall;
+  const files = Object.keys(result.files ?? {});
+  const [only, ...others] = [...new Set(owners)].filter(({ name }) =>
+    files.some((file) => file.includes(`node_modules/${name}/`)),
+  );
+  return others.length === 0 ? only : undefined;
 }
 
 /** A rule of the user's own may fail for any reason, and has none. */
 function findSymptom(rule: string, result: RunResult): Symptom | undefined {
+  if (SYMPTOMS.get(rule) === "crashed" && result.errors?.[0]?.isRejection === true) return "rejected";
   const checker = findRunCatalog(result).checkers.find(({ name }) => name === rule);
   return checker?.isAboutStoppedWork === true ? "stuck" : SYMPTOMS.get(rule);
 }

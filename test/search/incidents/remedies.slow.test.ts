@@ -14,6 +14,7 @@ const CHARGES = {
 
 it.each([
   ["db fails over", "read-only redis", REDIS, { workload: LOAD }, /reconnectOnError[^]*skip: \["db fails over"\]/],
+  ["db fails over", "read-only node-redis", REDIS, { workload: LOAD }, /`READONLY`\. node-redis has no option/],
   // It repeats its call without a pause, so the long run must slow it down.
   ["db fails over", "spins", REDIS, {}, /reconnectOnError/],
   ["db restarts", "loading", REDIS, {}, /Retry a command that fails with `LOADING`/],

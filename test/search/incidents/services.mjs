@@ -46,6 +46,15 @@ const SERVICES = {
     const redis = await connectRedis(FIXED && { reconnectOnError: (error) => error.message.includes("READONLY") });
     serve(() => redis.incr("visits"));
   },
+  async "read-only node-redis"() {
+    const client = await (await import("redis")).createClient({ url: "redis://db" }).on("error", ignore).connect();
+    serve(() =>
+      client.incr("visits").catch(async (error) => {
+        if (FIXED && error.message.includes("READONLY")) await client.disconnect().then(() => client.connect());
+        throw error;
+      }),
+    );
+  },
   async spins() {
     const redis = await connectRedis(FIXED && { reconnectOnError: (error) => error.message.includes("READONLY") });
     for (;;) await redis.incr("ticks").then(() => sleep(1_000), ignore);

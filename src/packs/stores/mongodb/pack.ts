@@ -74,6 +74,13 @@ export const mongodb: Pack = {
   finals: [finalMongosh],
   faults: [mongodbStepDown, mongodbStalls],
   decoders: [mongodbDecoder],
+  clientLibraries: [
+    {
+      name: "mongodb",
+      programs: ["mongodb"],
+      settings: { idle: "In the MongoDB driver and in mongoose: `maxIdleTimeMS: 120000`." },
+    },
+  ],
   drivers: async () => (await import("./drivers.ts")).MONGODB_DRIVERS,
   notes: {
     "mongodb.rollback": ({ node, fields }) =>

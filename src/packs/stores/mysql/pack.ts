@@ -64,13 +64,17 @@ export const mysql: Pack = {
   programs: PROGRAMS.map(defineProgram),
   faults: [mysqlTerminate, mariadbTerminate, mysqlStalls, mariadbStalls, mysqlDemote, mariadbDemote],
   incidents: PROGRAMS.map((program) =>
-    defineFailoverIncident(
-      program,
-      "Close a connection after the error 1290, and do not return it to its pool. In mysql2: `connection.destroy()`.",
-    ),
+    defineFailoverIncident(program, "Close a connection after the error 1290, and do not return it to its pool."),
   ),
   decoders: [mysqlDecoder],
   leases: [createNamedLocks],
+  clientLibraries: [
+    {
+      name: "mysql2",
+      programs: ["mysql", "mariadb"],
+      settings: { readOnly: "In mysql2: `connection.destroy()`.", idle: "In mysql2: `keepAliveInitialDelay: 30000`." },
+    },
+  ],
   drivers: async () => (await import("./drivers.ts")).MYSQL_DRIVERS,
   notes: { "mysql.error": describeRefusal },
   story: async ({ log, nodes }) => {

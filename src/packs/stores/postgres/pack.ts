@@ -62,11 +62,22 @@ export const postgres: Pack = {
   incidents: [
     defineFailoverIncident(
       "postgres",
-      "Close a connection after the SQLSTATE 25006, and do not return it to its pool. In pg: `client.release(error)`.",
+      "Close a connection after the SQLSTATE 25006, and do not return it to its pool.",
     ),
   ],
   decoders: [postgresDecoder],
   leases: [createAdvisoryLocks],
+  clientLibraries: [
+    {
+      name: "pg",
+      programs: ["postgres"],
+      settings: {
+        readOnly: "In pg: `client.release(error)`.",
+        idle: "In pg: `keepAlive: true, keepAliveInitialDelayMillis: 30000`.",
+      },
+    },
+    { name: "postgres", programs: ["postgres"], settings: { idle: "In Postgres.js: `idle_timeout: 120`." } },
+  ],
   drivers: async () => (await import("./drivers.ts")).POSTGRES_DRIVERS,
   notes: {
     "postgres.ignored": ({ node, fields }) => describeIgnored(node, String(fields["setting"])),

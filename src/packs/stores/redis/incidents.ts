@@ -33,8 +33,8 @@ export const REDIS_INCIDENTS: readonly PackIncident[] = [
     faults: ({ victim }) => [{ kind: "redis-demote", node: victim, connections: "open" }],
     needsConnections: true,
     remedies: {
-      stuck:
-        'Connect again after `READONLY`. In ioredis: `reconnectOnError: (error) => error.message.includes("READONLY")`.',
+      stuck: "Connect again after `READONLY`.",
+      librarySetting: "readOnly",
     },
     unless: "{target} has no replica to fail over to",
   },

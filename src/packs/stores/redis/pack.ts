@@ -48,6 +48,25 @@ export const redis: Pack = {
   incidents: REDIS_INCIDENTS,
   decoders: [respDecoder],
   leases: [() => new KeyLocks()],
+  clientLibraries: [
+    {
+      name: "ioredis",
+      programs: ["redis"],
+      settings: {
+        readOnly: 'In ioredis: `reconnectOnError: (error) => error.message.includes("READONLY")`.',
+        idle: "In ioredis: `keepAlive: 30000`.",
+      },
+    },
+    {
+      name: "@redis/client",
+      programs: ["redis"],
+      settings: {
+        readOnly:
+          "node-redis has no option for that: catch the error, and call `await client.disconnect()` and `await client.connect()`.",
+        idle: "In node-redis: `pingInterval: 30000`.",
+      },
+    },
+  ],
   drivers: async () => (await import("./drivers.ts")).REDIS_DRIVERS,
   notes: REDIS_NOTES,
   story: async ({ log, nodes }) =>

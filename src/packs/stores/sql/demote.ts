@@ -32,7 +32,7 @@ export function defineDemote<const Name extends string>(program: Name, error: st
   });
 }
 
-/** @param remedy  The way to drop such a connection in the usual driver. */
+/** @param remedy  Names the error after which to drop a connection. */
 export function defineFailoverIncident(program: string, remedy: string): PackIncident {
   return {
     programs: [program],
@@ -43,7 +43,7 @@ export function defineFailoverIncident(program: string, remedy: string): PackInc
     length: "none",
     faults: ({ victim }) => [{ kind: `${program}-demote`, node: victim }],
     needsConnections: true,
-    remedies: { stuck: remedy },
+    remedies: { stuck: remedy, librarySetting: "readOnly" },
     unless: "{target} has no replica to fail over to",
   };
 }

@@ -13,7 +13,8 @@ const FAILED_START = 7_000_000;
 const LOST_CONNECTION = {
   stuck:
     "Let the client reconnect without a limit, and plan the next attempt after an error too, as in a `finally` block.",
-  crashed: "Add a listener for the `error` event of the client or pool, and catch its rejected calls.",
+  crashed: "Add a listener for the `error` event of the client or pool.",
+  rejected: "A failed call was left unhandled. Await it inside a `try` block, or give it a `.catch`.",
   repeated: REPEATED,
 };
 
@@ -141,6 +142,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     restartsUsers: true,
     aim: "any-time",
     remedies: {
+      onlyAfter: "refuse",
       stuck:
         "Retry the first connection until it succeeds, or exit with an error so that a supervisor starts the service again.",
     },

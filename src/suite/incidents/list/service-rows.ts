@@ -94,8 +94,8 @@ export const SERVICE_ROWS: readonly Row<Service>[] = [
     // After minutes without work, the moment of the start makes no difference.
     timingsMax: 1,
     remedies: {
-      stuck:
-        "Switch on TCP keepalive with a delay below 4 minutes, as by `keepAlive: 30000` in ioredis, or let the pool close idle connections.",
+      stuck: "Switch on TCP keepalive with a delay below 4 minutes, or let the pool close idle connections.",
+      librarySetting: "idle",
     },
     unless: "no NAT or load balancer lies between {target} and its dependencies",
   },
