@@ -23,6 +23,9 @@ inputs:
   shard:
     description: Part of the work that this job runs, as 2/4.
     default: ""
+  base:
+    description: For run, the branch or commit since which to look for the lines that made an incident worse. auto takes the base of a pull request, and deepens a shallow clone for it. Nothing is looked for when it is empty.
+    default: auto
   reporters:
     description: Reporters, with commas; junit goes to junit.xml in the folder for reports. auto takes those of the config file, or else github,junit.
     default: auto
@@ -63,6 +66,8 @@ runs:
         IN_SEED: ${{ inputs.seed }}
         IN_SEEDS: ${{ inputs.seeds }}
         IN_SHARD: ${{ inputs.shard }}
+        IN_BASE: ${{ inputs.base }}
+        PULL_BASE: ${{ github.event.pull_request.base.sha }}
         IN_REPORTERS: ${{ inputs.reporters }}
         IN_CONFIG: ${{ inputs.config }}
         IN_REPORTS: ${{ inputs.reports }}
@@ -111,6 +116,14 @@ runs:
         case ",$IN_REPORTERS," in
           *,junit,*) args+=("--output-file.junit=$IN_REPORTS/junit.xml") ;;
         esac
+        if [ "$IN_COMMAND" = run ] && [ "$IN_BASE" = auto ]; then
+          IN_BASE=$PULL_BASE
+          if [ -n "$IN_BASE" ] && ! git merge-base HEAD "$IN_BASE" > /dev/null 2>&1; then
+            # If this fails, the command still gives its verdict, and says which history it lacks.
+            git fetch --quiet --no-tags --depth=200 origin "$(git rev-parse HEAD)" "$IN_BASE" || true
+          fi
+        fi
+        if [ "$IN_COMMAND" = run ] && [ -n "$IN_BASE" ]; then args+=(--base "$IN_BASE"); fi
         code=0
         npx --no-install faultline "${args[@]}" || code=$?
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"

@@ -1,10 +1,19 @@
 // Writes the committed samples of reports, reports/samples/*, with their pictures for README and gallery.
 // Usage: npm run build && npm run samples [-- NAME..]. The pictures need a Chromium; CHROMIUM says where it is.
 // The sample etcd-lost-write needs etcd 3.4.16, whose installation FAULTLINE_COMMANDS names. Without that variable it stays as it is.
-// The name maelstrom stands for the picture of docs/reference/maelstrom.md. The manual's other pictures have commands of their own:
+// The names maelstrom and regression stand for the pictures in docs/reference. The manual's other pictures have commands of their own:
 // scripts/build-plots.mjs for the plots of "Choose your timeouts", and bench/bugs/save.mjs NAME for each bug of a real system.
-import { spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { execSync, spawnSync } from "node:child_process";
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -59,6 +68,7 @@ try {
     if (asked.length === 0 || asked.includes(name)) await sample(name, scenario);
   }
   if (asked.length === 0 || asked.includes("maelstrom")) await photographMaelstrom();
+  if (asked.length === 0 || asked.includes("regression")) await photographRegression();
 } finally {
   rmSync(reports, { recursive: true, force: true });
 }
@@ -86,4 +96,30 @@ async function photographMaelstrom() {
   const folder = join(reports, "explore-broadcast");
   const page = readdirSync(folder, { recursive: true }).find((path) => path.endsWith("timeline.html"));
   await photograph(join(folder, page), join(root, "docs/reference/maelstrom.png"), { last: ".account ol" });
+}
+
+/** Gives the tutorial's worker, with its timer fixed, a pull request that lengthens its lock among harmless edits. */
+async function photographRegression() {
+  const cwd = join(reports, "rates");
+  const read = (name) => readFileSync(join(root, "examples/rates", name), "utf8");
+  const run = (...flags) =>
+    spawnSync(process.execPath, [join(root, "dist/cli/main.js"), "run", "rates.yaml", ...flags], {
+      cwd,
+      stdio: "inherit",
+    });
+  const worker = read("worker.js").replace(/ {2}( +setTimeout.*\n)([^]*?\n {2}\}\n)/, "$2$1");
+  const [nodes] = /^nodes:\n(?: .*\n)+/m.exec(read("stalled.yaml"));
+  mkdirSync(cwd);
+  symlinkSync(join(root, "node_modules"), join(reports, "node_modules"));
+  writeFileSync(join(cwd, "worker.js"), worker);
+  writeFileSync(join(cwd, "rates.yaml"), `${nodes}incidents: { only: [worker is killed] }\nduration: 4m\n`);
+  run("--update", "--no-report");
+  execSync("git init -qb main && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm main", {
+    cwd,
+  });
+  const edited = worker.replace("30_000", "300_000").replace("Redis: ", "Redis failed: ");
+  writeFileSync(join(cwd, "worker.js"), `${edited}console.log("started");\n`);
+  if (run("--base", "main").status !== 1) throw new Error("The longer lock has not made its row worse.");
+  const page = readdirSync(cwd, { recursive: true }).find((path) => path.endsWith("timeline.html"));
+  await photograph(join(cwd, page), join(root, "docs/reference/regression.png"), { last: ".worse" });
 }

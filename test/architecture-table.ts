@@ -62,7 +62,7 @@ const RUNNER = ["runner", SURVEY, PLANS, STEERING];
 /** What the suite and the search share: how a failure is identified, and which faults may be generated. */
 const FAILURES = "runner/failures";
 const GENERATED_FAULTS = "runner/faults";
-const SUITE = [FAILURES, GENERATED_FAULTS, "suite/incidents", "suite"];
+const SUITE = [FAILURES, GENERATED_FAULTS, "suite/incidents", "suite", "suite/blame"];
 /** A folder of `search` may import those to its left. */
 const SEARCH_LEFT_TO_RIGHT = [
   "search/findings",

@@ -15,8 +15,8 @@ import { formatLicences } from "./licences.mjs";
 import { listRequireEntries } from "./require-entries.mjs";
 import { failOnWarning } from "./warnings.mjs";
 
-/** Packages that most commands load. All others stay imports. */
-const BUNDLED = /^(d3-node|d3-scale|d3-shape|picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
+/** Packages that most commands load, or of which we use a small part. All others stay imports. */
+const BUNDLED = /^(d3-node|d3-scale|d3-shape|diff|picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
 /** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
 const PROGRAM = /^system\/(?!programs\/define-program\.)/;
 /** Entry points that every run loads. */

@@ -109,6 +109,11 @@ export const RUN = table({
     describe: "accept the results of incidents and faults, in a file beside each scenario",
   },
   "require-accepted": { ...SWITCH, describe: "exit with 3 if a scenario or an incident has no accepted result" },
+  base: text(
+    "<ref>",
+    "if an incident got worse, find the lines that caused it among the changes since this git branch",
+  ),
+  "base-timeout": { ...text("<duration>", "time limit for the search of --base"), default: "10m" },
   logs: {
     type: "boolean",
     describe: "print the output of programs to stderr",

@@ -30,7 +30,7 @@ import { loadPacksOnDemand } from "../lab/catalog/built-in-packs.ts";
 import { runsForeignCode } from "../lab/catalog/lookups.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
 import { NOT_REPEATABLE } from "../trace/live-words.ts";
-import { UsageError } from "./usage.ts";
+import { parseRealTime, UsageError } from "./usage.ts";
 import { join } from "../trace/paths.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 
@@ -38,6 +38,7 @@ import { resolveTimingSeed } from "./timing-seed.ts";
 const REPORT_MAX = 8_000_000;
 /** Records of which a report takes so long that one wonders. */
 const LONG_REPORT = 1_000_000;
+const BASE_TIMEOUT_MS = { min: 1, max: 86_400_000 } as const;
 
 type Flags = FlagsOf<typeof RUN>;
 
@@ -72,6 +73,9 @@ export async function run(flags: Flags): Promise<number> {
 
 async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoice): Promise<number> {
   const { grep, shard, update: isUpdate, "require-accepted": requiresAccepted } = flags;
+  // A workflow passes an empty base outside a pull request.
+  const limitMs = parseRealTime("--base-timeout", flags["base-timeout"], BASE_TIMEOUT_MS);
+  const base = flags.base ? { ref: flags.base, limitMs } : undefined;
   const planned = await planRuns(flags, settings);
   if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
@@ -89,6 +93,7 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
       return (await import("./suite-session.ts")).openSuiteSession(suites, {
         ...settings,
         shard,
+        base,
         isUpdate,
         requiresAccepted,
       });

@@ -20,9 +20,11 @@ import type { EndedSuite, ReadyTest, SingleTest, SuiteTest } from "../suite/test
 import { join } from "../trace/paths.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
+import type { BaseChoice } from "./blame-session.ts";
 
 export interface SuiteSettings extends VerbSettings {
   readonly shard?: string | undefined;
+  readonly base?: BaseChoice | undefined;
   readonly isUpdate: boolean;
   readonly requiresAccepted: boolean;
 }

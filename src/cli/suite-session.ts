@@ -26,8 +26,9 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
   const startedAtMs = Date.now();
   let wallMs = 0;
   let running: readonly SuiteRun[] = [];
+  let search: string | undefined;
   const endHeartbeat = line.keepAlive(
-    () => `${describeProgress(running)}  ${Math.round((Date.now() - startedAtMs) / 1_000)} s`,
+    () => `${search ?? describeProgress(running)}  ${Math.round((Date.now() - startedAtMs) / 1_000)} s`,
   );
   return {
     workers,
@@ -45,6 +46,13 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
     onRowNews({ loaded, hasAccepted }, name, row) {
       // Beside accepted results, only a row that fails is worth a line.
       if (!hasAccepted || row.state === "failed") line.say(formatRowNews(nameTest(loaded.scenario.name, name), row));
+    },
+    async blame(suites) {
+      const { base } = settings;
+      if (base === undefined) return;
+      line.say(`Looking for the cause among the changes since ${base.ref}. Press Ctrl-C to skip that.`);
+      const { blameSuites } = await import("./blame-session.ts");
+      await blameSuites(suites, { ...base, settings, interruption: signal, onProgress: (text) => (search = text) });
     },
     async close() {
       endHeartbeat();
@@ -64,5 +72,6 @@ function describeProgress(suites: readonly SuiteRun[]): string {
   const sum = (count: (row: RowRun) => number): string =>
     formatCount(rows.reduce((total, row) => total + count(row), 0));
   if (rows.length === 0) return "running without faults";
+  if (rows.every(({ isDone }) => isDone)) return "explaining the rows that failed";
   return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows`;
 }

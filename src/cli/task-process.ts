@@ -14,6 +14,7 @@ import type { SweepSource } from "../search/sweep/run-batch.ts";
 import type { SentJob } from "./suite-workers.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 import { findByName } from "../runner/plans/matrix-variants.ts";
+import type { VersionJob } from "./version-jobs.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
@@ -22,9 +23,11 @@ else await runTask(JSON.parse(task) as RunTask);
 
 async function doSuiteJob(
   { scenarios }: SweepSource,
-  { scenario, type, job }: SentJob,
+  sent: SentJob | VersionJob,
   signal: AbortSignal,
 ): Promise<unknown> {
+  if ("origin" in sent) return (await import("./version-jobs.ts")).doVersionJob(sent, signal);
+  const { scenario, type, job } = sent;
   const { createLocalJobs } = await import("../suite/suite-jobs.ts");
   return createLocalJobs(scenarios[scenario] as LoadedScenario, signal)(type, job);
 }

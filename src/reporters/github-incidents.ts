@@ -1,5 +1,6 @@
 // Tables of incidents, and their changes, as Markdown for the summary of a job.
 import {
+  formatCause,
   listChangedRows,
   listMetricColumns,
   type IncidentTable,
@@ -8,6 +9,7 @@ import {
 import { plural } from "../trace/words.ts";
 import { cell, ENTRIES_SHOWN, escapeHtml, formatParagraphs, formatRow } from "./github-text.ts";
 import { didFail, type TestResult } from "./results/test-result.ts";
+import { shown } from "./console/output.ts";
 
 const MARKS: Partial<Record<SuiteIncident["state"], string>> = { failed: "❌", inconclusive: "⚠️" };
 const TWO_VALUES = "The table shows the worst timing of each row. The changes above compare typical values.\n\n";
@@ -46,9 +48,12 @@ function formatRest(count: number, noun: string): string {
 
 export function formatChanges(suites: readonly TestResult[]): string {
   const changed = listChangedRows(suites.flatMap(({ incidents }) => incidents?.table.rows ?? []));
-  const items = changed.slice(0, ENTRIES_SHOWN).map(({ state, change: { title, details }, run }) => {
+  const items = changed.slice(0, ENTRIES_SHOWN).map(({ state, change, run }) => {
+    const { title, details } = change;
+    // An indented block is code, whatever its lines contain.
+    const cause = formatCause(change).map((line) => `      ${shown(line).replace(/[\r\n]/g, " ")}\n`);
     const command = run === undefined || state !== "failed" ? "" : `<br><code>${cell(run.command)}</code>`;
-    return `- ${MARKS[state] ?? "✅"} **${cell(title)}**${details.length === 0 ? "" : `: ${cell(details.join("; "))}`}${command}\n`;
+    return `- ${MARKS[state] ?? "✅"} **${cell(title)}**${details.length === 0 ? "" : `: ${cell(details.join("; "))}`}${command}\n${cause.length === 0 ? "" : `\n${cause.join("")}\n`}`;
   });
   return items.length === 0 ? "" : `${items.join("")}\n${formatRest(changed.length - items.length, "change")}`;
 }

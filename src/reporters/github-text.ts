@@ -34,7 +34,16 @@ export function listAnnotations(
     };
     return { level, line: formatAnnotation(level, about, [...lines, ...facts].join("\n")) };
   };
-  const errors = cases.filter(didFail).map((failed) => annotate("error", failed, [failed.message, ...failed.details]));
+  const failures = cases.filter((judged) => didFail(judged) && judged.isRepeat !== true);
+  const errors = [
+    ...failures.map((failed) => annotate("error", failed, [failed.message, ...failed.details])),
+    ...failures.flatMap(
+      (failed) =>
+        failed.otherPlaces?.map((place) =>
+          annotate("error", { ...failed, place }, [failed.message, "This line is a part of the cause."]),
+        ) ?? [],
+    ),
+  ];
   const warnings = cases.flatMap((warned) => warned.warnings?.map((text) => annotate("warning", warned, [text])) ?? []);
   return [...errors, ...warnings];
 }

@@ -161,8 +161,9 @@ function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) =
 }
 
 function withWorkCounts(result: RunResult, counts: RunResult["workCounts"], mask: (text: string) => string): RunResult {
-  const workCounts = counts?.map(({ metric, text, check, example, hasLaterCall }) => ({
+  const workCounts = counts?.map(({ metric, work, text, check, example, hasLaterCall }) => ({
     metric,
+    ...(work !== undefined && { work: mask(maskSecrets(work)) }),
     ...(hasLaterCall && { hasLaterCall }),
     text: mask(maskSecrets(text)),
     ...(check !== undefined && { check: mask(maskSecrets(check)) }),

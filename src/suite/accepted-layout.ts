@@ -55,6 +55,7 @@ export const version2Schema = z.strictObject({
   version: z.literal(2),
   ...settings,
   metrics: z.array(z.string()).default([]),
+  faultless: rangesSchema.optional(),
   work: z
     .record(z.string(), z.strictObject({ every: durationSchema().optional(), metrics: z.array(z.string()) }))
     .default({}),
@@ -110,6 +111,7 @@ function readRow(row: File["rows"][string], head: File): Cost {
     ...common,
     ...(omitAbsent(Object.fromEntries(own)) as Settings),
     metrics: withZeros(head.metrics, row.metrics),
+    ...(head.faultless && { faultless: parseRanges(head.faultless) }),
     byWork: Object.fromEntries(byWork),
     failedTimings: Object.fromEntries(counts),
   };
@@ -158,6 +160,7 @@ export function layOutVersion2(accepted: Accepted): object {
     version: 2,
     ...shared,
     metrics: omitEmpty(listMetrics(undefined)),
+    faultless: formatRanges(Object.entries(findCommonest(current.map((cost) => cost.faultless)) ?? {})),
     work: toSortedMap(work),
     rows: toSortedMap([...accepted].map(([name, cost]) => [name, layOutRow(cost, { shared, slots })])) ?? {},
   };

@@ -4,7 +4,7 @@ import { listWords } from "../trace/words.ts";
 import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
 import { formatAmount } from "./incidents/row-words.ts";
-import { exceeds, type Subject } from "./ranges.ts";
+import { exceeds, findFloor, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { listRedefinedMetrics } from "./revisions.ts";
 import type { Change, Cost, Margins, Move, Range, WorkCost } from "./suite.ts";
@@ -55,7 +55,10 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const work = pairWork(accepted, now, margins);
   const pairs = [...work.pairs, ...pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 })];
   const compared = pairs.filter(({ metric }) => !redefined.includes(metric));
-  const regressions = listMoves(compared, (pair, after) => exceeds(after, scale(pair.before, pair.growth ?? 1), pair));
+  const regressions = listMoves(
+    compared,
+    (pair, after) => exceeds(after, scale(pair.before, pair.growth ?? 1), pair) && !isShifted(pair, compared),
+  );
   const gains = listMoves(compared, (pair, after) => isGain(pair, after, options));
   // Work that has stopped for good has no downtime to measure.
   const lacking = now.fails.length > 0 ? [] : compared.filter(({ after }) => after === undefined);
@@ -100,6 +103,18 @@ function isDemanded({ metric, work, margins }: Pair): boolean {
     margins.own[metric] !== undefined ||
     ["unserved", "lost", "repeated", "delay"].includes(metric)
   );
+}
+
+/**
+ * The recovery is the part of the downtime that follows the fault. Under a flapping link, luck decides whether a pause after an error
+ * falls before or after the last cut. So a longer recovery counts only if the work is also down for longer than luck explains.
+ */
+function isShifted({ metric, work, margins }: Pair, all: readonly Pair[]): boolean {
+  if (metric !== "recovery" || margins.own[metric] !== undefined) return false;
+  const downtime = all.find((other) => other.metric === "downtime" && other.work === work);
+  if (work === undefined || downtime?.after === undefined) return false;
+  const { least, typical, most } = downtime.before;
+  return downtime.after.typical - typical <= Math.max(findFloor("us", downtime), (most - least) / 2);
 }
 
 function isGain(pair: Pair, after: Range, { isDoubtful = false }: CompareOptions): boolean {
@@ -183,7 +198,7 @@ function pairWork(
       ...(name !== work && { formerWork: name }),
       margins,
       gap: own.gap,
-      changedGap: findChangedGap(old, own),
+      drift: findDrift(old, own),
     };
     return pairRanges(old.metrics, own.metrics, subject).map((pair) =>
       pair.before.unit === "us" || speedUp === 1
@@ -200,6 +215,11 @@ function pairWork(
     ...(now.fails.length > 0 ? [] : removed).map((work) => `No longer measured: ${work}.`),
   ];
   return { pairs, notices, hasLostAll: kept.length === 0 && removed.length > 0 };
+}
+
+/** Work with a new rhythm may be a whole gap later, and work that comes at random as much as its gaps vary. */
+function findDrift(old: WorkCost, now: WorkCost): number {
+  return Math.max(findChangedGap(old, now), Math.min(now.jitter ?? 0, now.gap ?? 0));
 }
 
 function findChangedGap({ gap: before = 0 }: WorkCost, { gap: after = 0 }: WorkCost): number {
@@ -231,9 +251,7 @@ export function describeMove(move: Move): string {
   const subject = work === undefined ? "" : ` for ${nameWork(work, after)}`;
   if (before.isOpen === true || after.isOpen === true)
     return `${metric} ${formatTypical(before)} → ${formatTypical(after)}${subject}`;
-  const isAtWorst = before.typical === after.typical;
-  const from = isAtWorst ? before.most : before.typical;
-  const to = isAtWorst ? after.most : after.typical;
+  const { from, to, isAtWorst } = findShownValues(move);
   // A multiple of a value near zero says nothing.
   const share =
     from === 0 || to > 100 * from
@@ -242,6 +260,14 @@ export function describeMove(move: Move): string {
   const amounts = `${formatAmount(from, after.unit)} → ${formatAmount(to, after.unit)}`;
   const unit = after.unit === "requests" ? " requests" : "";
   return `${metric} ${amounts}${unit}${share}${isAtWorst ? " at its worst timing" : ""}${subject}`;
+}
+
+/** The typical values, unless only the greatest value has moved, or a typical timing has only a fraction of a lost unit. */
+export function findShownValues({ before, after }: Move): { from: number; to: number; isAtWorst: boolean } {
+  const isFraction =
+    after.unit === "count" && Math.max(before.typical, after.typical) < 1 && before.most !== after.most;
+  const key = before.typical === after.typical || isFraction ? "most" : "typical";
+  return { from: before[key], to: after[key], isAtWorst: key === "most" };
 }
 
 function formatTypical({ typical, unit, isOpen }: Range): string {

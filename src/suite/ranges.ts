@@ -14,8 +14,8 @@ export interface Subject {
   readonly margins: Margins;
   /** For the cost of one kind of work: the usual time between two of its successes. */
   readonly gap?: Micros | undefined;
-  /** The longer of the old and the new gap, if they differ. The work then meets the fault at other moments, so a time may move by a gap. */
-  readonly changedGap?: Micros;
+  /** By how much a time may move only because the work meets the fault at other moments. */
+  readonly drift?: Micros;
   /** Multiplies every margin. Default: 1. */
   readonly slack?: number;
 }
@@ -30,9 +30,9 @@ export function createRange(values: readonly number[], unit: MetricUnit): Range 
 }
 
 /** The smallest change of a metric that counts. */
-export function findFloor(unit: MetricUnit, { metric, margins, gap, changedGap = 0 }: Subject): number {
+export function findFloor(unit: MetricUnit, { metric, margins, gap, drift = 0 }: Subject): number {
   if (WORK_METRICS.includes(metric)) return 1;
-  if (unit === "us") return FLOOR.us + changedGap;
+  if (unit === "us") return FLOOR.us + drift;
   if (unit === "count") return FLOOR.count;
   return Math.max(FLOOR.count, gap === undefined || gap === 0 ? margins.requestRate : FLOOR.us / gap);
 }

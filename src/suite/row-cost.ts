@@ -32,8 +32,10 @@ export function measureCost(
   const { length, load, faults, timings, checks, margin, nodes } = row;
   const samples = groupBy([...outcomes, ...further].flatMap(listSamples), ({ work }) => work);
   const byWork = [...samples].flatMap(([work, own]): [string, WorkCost][] => {
-    const gap = own.find((sample) => sample.gap !== undefined)?.gap;
-    return work === undefined ? [] : [[work, { ...(gap && { gap: Number(gap.toPrecision(2)) }), metrics: sumUp(own) }]];
+    const { gap, jitter } = own.find((sample) => sample.gap !== undefined) ?? {};
+    return work === undefined
+      ? []
+      : [[work, { ...(gap && { gap: Number(gap.toPrecision(2)) }), ...(jitter && { jitter }), metrics: sumUp(own) }]];
   });
   const failures = outcomes.flatMap((outcome) => [...new Set(outcome.failures.map(({ id }) => id))]);
   const failedTimings = [...groupBy(failures, (id) => id)].map(([id, own]) => [id, own.length] as const);

@@ -1,10 +1,12 @@
 // Runs the timings of rows. Those of one row follow each other and depend on nothing else, so any number of workers, any shard and any
 // choice of rows give a row the same result.
-import type { ScenarioInput } from "../lab/scenario/model.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
-import type { DoJob, ExplainedTiming, PlayedTiming, TimelineJob } from "./suite-jobs.ts";
+import type { DoJob, PlayedTiming } from "./suite-jobs.ts";
+import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
 import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
+import type { Blame, Regression } from "../trace/regression.ts";
+import { listGrownCounts } from "./causes.ts";
 
 export interface RowSettings extends RowContext, Pick<TimelineJob, "output"> {
   readonly survey: Survey | undefined;
@@ -12,21 +14,33 @@ export interface RowSettings extends RowContext, Pick<TimelineJob, "output"> {
 }
 
 export class RowRun {
-  readonly outcomes: TimingOutcome[] = [];
+  readonly played: PlayedTiming[] = [];
   /** The worst timing of a row that does not pass. */
   explained: ExplainedTiming | undefined;
+  blame: Blame | undefined;
   firstResult: PlayedTiming["result"];
   readonly planned: PlannedRow;
   /** The number of timings to run, which grows if a narrow result must be confirmed. */
   needed: number;
   readonly #settings: RowSettings;
-  /** By seed, until the row has ended. */
-  readonly #written = new Map<string, ScenarioInput>();
 
   constructor(planned: PlannedRow, settings: RowSettings) {
     this.planned = planned;
     this.needed = planned.timings;
     this.#settings = settings;
+  }
+
+  get outcomes(): TimingOutcome[] {
+    return this.played.map(({ outcome }) => outcome);
+  }
+
+  get context(): RowContext {
+    return this.#settings;
+  }
+
+  /** The ids of the failures that any row has accepted. */
+  get known(): string[] {
+    return [...new Set([...(this.#settings.accepted?.values() ?? [])].flatMap(({ fails }) => fails))];
   }
 
   get isDone(): boolean {
@@ -41,35 +55,44 @@ export class RowRun {
   /** @returns false after an interruption. */
   async runNext(): Promise<boolean> {
     const { doJob, survey, accepted } = this.#settings;
-    const known = [...new Set([...(accepted?.values() ?? [])].flatMap(({ fails }) => fails))];
     const confirmed = this.outcomes.flatMap(({ failures }) => failures);
     const played = await doJob("timing", {
       row: this.planned,
       timing: this.outcomes.length + 1,
       survey,
-      known,
+      known: this.known,
+      isAccepted: accepted?.has(this.planned.name) === true,
       confirmed,
     });
     if (played === undefined) return false;
     this.firstResult ??= played.result;
-    this.outcomes.push(played.outcome);
-    this.#written.set(played.outcome.seed, played.written);
+    this.played.push(played);
     this.needed = countNeededTimings(this.planned, this.outcomes, this.#settings);
     return true;
   }
 
   /** Writes the timeline of a row that has failed, as soon as that is certain. */
   async explain(): Promise<void> {
-    const { doJob, output } = this.#settings;
-    const { worst, exitCode, verdict, change, title, differences } = this.judge();
-    const written = worst && this.#written.get(worst.seed);
-    if (this.isDone) this.#written.clear();
-    const isWanted = exitCode !== 0 && (verdict === "failed" || change === "worse");
-    if (worst === undefined || written === undefined || !isWanted || this.explained?.result.seed === worst.seed) return;
+    const { worst, exitCode, verdict, change, worseFailures } = this.judge();
+    // Rows that only cost more share one page, once all rows have run.
+    const isWanted = exitCode !== 0 && verdict === "failed" && (change !== "worse" || worseFailures !== undefined);
+    if (!isWanted || this.explained?.result.seed === worst?.seed) return;
     // A later timing may be worse still.
-    if (this.explained !== undefined && !this.isDone) return;
+    if (this.explained === undefined || this.isDone) await this.writeTimeline();
+  }
+
+  async writeTimeline(regression?: Regression): Promise<void> {
+    const { doJob, output } = this.#settings;
+    const row = this.judge();
+    const { worst, change, title, differences } = row;
+    const written = worst && this.played[worst.timing - 1]?.written;
+    if (worst === undefined || written === undefined) return;
+    const check = regression && listGrownCounts(row)[0]?.check;
+    // Without a page, a run that breaks no rule has nothing to add.
+    if (regression !== undefined && check === undefined && output === undefined) return;
     const about = change === "worse" ? `"${title}" is worse than accepted: ${differences.join("; ")}` : title;
-    this.explained = await doJob("timeline", { written: { ...written, about }, seed: worst.seed, output });
+    const job = { written: { ...written, about }, seed: worst.seed, output, regression, check };
+    this.explained = await doJob("timeline", job);
   }
 }
 

@@ -18,6 +18,8 @@ export interface SuiteSession {
   onChosen(suites: readonly SuiteRun[]): void;
   /** A row has news: its first timing has ended, or its state has changed. */
   onRowNews(suite: SuiteRun, name: string, row: SuiteIncident): void;
+  /** Looks for the changed lines behind the rows that have got worse, if the command has a base. */
+  blame(suites: readonly SuiteRun[]): Promise<void>;
   /** Ends the workers. */
   close(): Promise<void>;
   /** Writes the files of a suite. @returns what is still to be run or reported for it. */
@@ -39,15 +41,20 @@ export async function runSuites(
   const session = await openSession(suiteTests);
   let suites: ReadonlyMap<PlannedTest, SuiteRun>;
   let chosen: readonly PlannedTest[];
+  let signalExitCode = 0;
   try {
     suites = await planSuites(suiteTests, session);
     chosen = session.signal.aborted ? [] : chooseTests(planned, suites, options);
     session.onChosen([...suites.values()]);
     await playRows([...suites.values()], session, options.bail ?? 0);
+    const pages = [...suites.values()].flatMap((suite) => suite.listWorstRows().map((run) => suite.explainCosts(run)));
+    await Promise.all(pages);
+    if (session.signal.aborted) signalExitCode = Number(session.signal.reason);
+    // The verdict is certain by now, so a signal ends only this search.
+    else if (pages.length > 0) await session.blame([...suites.values()]);
   } finally {
     await session.close();
   }
-  const signalExitCode = session.signal.aborted ? Number(session.signal.reason) : 0;
   const ready: ReadyTest[] = [];
   for (const test of chosen) {
     const suite = suites.get(test);

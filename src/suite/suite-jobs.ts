@@ -4,14 +4,11 @@ import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
-import { maskRun } from "../lab/secrets/find-secrets.ts";
-import { writeRun } from "../report/write-run.ts";
-import { explainRun } from "../runner/explain-run.ts";
 import { isStartOrder } from "../lab/scenario/start-order.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { runAlone, runExclusively } from "../runner/run-alone.ts";
-import { surveyScenario } from "../runner/run-scenario.ts";
+import { runWritten, surveyScenario } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { nearest } from "../trace/nearest.ts";
 import type { RunResult } from "../trace/result.ts";
@@ -28,6 +25,9 @@ import { readAccepted } from "./accepted-file.ts";
 import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
 import { applyRenames, findRenames } from "./renames.ts";
 import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
+import { sketchTiming, writeTimeline, type WrittenTiming } from "./timeline-jobs.ts";
+import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
+import { chooseRemedy } from "./incidents/remedy.ts";
 
 const NO_INCIDENTS =
   "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
@@ -48,6 +48,8 @@ export interface TimingJob {
   readonly survey: Survey | undefined;
   /** The ids of the accepted failures. */
   readonly known: readonly string[];
+  /** True if the row has an accepted result. A failure is then no reason to leave it out. */
+  readonly isAccepted?: boolean;
   /** The failures of the row's earlier timings, which need no second proof. */
   readonly confirmed: readonly { readonly rule: string; readonly id: string }[];
 }
@@ -56,34 +58,28 @@ export interface PlayedTiming {
   readonly outcome: TimingOutcome;
   /** The run as an ordinary scenario. */
   readonly written: ScenarioInput;
+  /** The files of the project that it has loaded, without those of packages. */
+  readonly files: readonly string[];
   /** Of the first timing of written faults. */
   readonly result?: RunResult;
 }
 
-export interface TimelineJob {
-  readonly written: ScenarioInput;
-  readonly seed: string;
-  /** Absent without a report. */
-  readonly output:
-    | { readonly reports: string; readonly name: string | undefined; readonly isBare: boolean }
-    | undefined;
-}
-
-export interface ExplainedTiming {
-  /** Masked. */
-  readonly result: RunResult;
-  readonly report: string | undefined;
-}
-
-const SUITE_JOBS = { plan: planSuite, timing: runTiming, timeline: writeTimeline };
+const SUITE_JOBS = {
+  plan: planSuite,
+  timing: runTiming,
+  replay: replayTiming,
+  timeline: writeTimeline,
+  sketch: sketchTiming,
+  input: readInput,
+};
 
 type Jobs = typeof SUITE_JOBS;
 
+export type JobOf<Type extends keyof Jobs> = Parameters<Jobs[Type]>[1];
+export type AnswerOf<Type extends keyof Jobs> = Awaited<ReturnType<Jobs[Type]>>;
+
 /** Has a job done, here or in a worker. @returns `undefined` after an interruption. */
-export type DoJob = <Type extends keyof Jobs>(
-  type: Type,
-  job: Parameters<Jobs[Type]>[1],
-) => Promise<Awaited<ReturnType<Jobs[Type]>> | undefined>;
+export type DoJob = <Type extends keyof Jobs>(type: Type, job: JobOf<Type>) => Promise<AnswerOf<Type> | undefined>;
 
 export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): DoJob {
   return async (type, job) => {
@@ -175,7 +171,8 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortS
   const base = row.name === WRITTEN_ROW ? undefined : findIncidentBase(loaded, survey as Survey);
   const incident =
     base && chooseIncidents(base, new Map([[row.name, row.length]])).find(({ name }) => name === row.name);
-  const subject = base && incident && { base, incident };
+  const subject = base &&
+    incident && { base, incident: job.isAccepted === true ? { ...incident, unless: undefined } : incident };
   const seed = subject ? nameTimingSeed(row.name, timing) : String(timing);
   // Freezing every message costs a third of a run, and one timing shows whether a program changes them.
   const options = {
@@ -190,10 +187,12 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortS
   const { result } = run.trial;
   const written = run.trial.written();
   const judged = result.verdicts.flatMap(({ checker, judged: count }) => (count > 0 ? checker : []));
-  const outcome: TimingOutcome = { ...judgeTiming(run, subject), failures: [], judged };
+  const advised = subject && { ...subject, incident: await omitUnfoundedRemedy(subject.incident, run.trial, options) };
+  const outcome: TimingOutcome = { ...judgeTiming(run, advised), failures: [], judged };
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
     outcome: { ...outcome, ...more },
     written: written.input,
+    files: Object.keys(result.files ?? {}).filter((file) => !file.includes("node_modules/")),
     ...(base === undefined && timing === 1 && { result }),
   });
   if (outcome.verdict !== "failed" || signal?.aborted === true) return finish({});
@@ -214,22 +213,45 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortS
   });
 }
 
+/** An incident may have two faults, such as a refusal and a restart. The remedy for one is wrong if the other alone gives the failure. */
+async function omitUnfoundedRemedy(
+  incident: Incident,
+  { result, written }: Trial,
+  options: TrialOptions,
+): Promise<Incident> {
+  const kind = result.outcome === "violated" ? chooseRemedy(incident, result)?.onlyAfter : undefined;
+  const ids = result.faults.flatMap((fault) => (fault.kind === kind ? fault.id : []));
+  const rest = ids.length === 0 ? undefined : withoutFaults(written(), ids);
+  if (rest === undefined) return incident;
+  const { what } = findReason(result);
+  const other = await runExclusively(() => runWritten(rest, { ...options, strict: false, confirmedRules: what }));
+  if (other.result.outcome !== "violated" || !findReason(other.result).what.some((rule) => what.includes(rule)))
+    return incident;
+  return { ...incident, remedies: (incident.remedies ?? []).filter(({ onlyAfter }) => onlyAfter !== kind) };
+}
+
 async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRun): Promise<boolean> {
   const calm = withoutFaults(loaded, "all");
   const other = calm && (await runAlone(calm, { seed: result.seed })).result;
   return other?.outcome === "violated" && findReason(other).what.some((rule) => findReason(result).what.includes(rule));
 }
 
-async function writeTimeline(
+/** Runs a timing that another version of the code has written out. */
+async function replayTiming(
   loaded: LoadedScenario,
-  { written, seed, output }: TimelineJob,
+  { written: input, seed, known, confirmed }: WrittenTiming & Pick<TimingJob, "known" | "confirmed">,
   signal?: AbortSignal,
-): Promise<ExplainedTiming> {
-  const detail = { isForPage: output !== undefined, ...(signal && { signal }) };
-  const run = await explainRun(await runAlone(recheck(loaded, written), { ...detail, seed, keepTrace: true }), detail);
-  const files =
-    output && signal?.aborted !== true ? await writeRun(output.reports, run.result, run.trace, output) : undefined;
-  return { result: maskRun(run).result, report: files?.html };
+): Promise<TimingOutcome> {
+  const written = recheck(loaded, input);
+  const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), ...(signal && { signal }) };
+  const run = await runExclusively(() => playWritten(written, options));
+  const outcome = judgeTiming(run);
+  const failures = outcome.verdict === "failed" ? await identifyFailures(run.trial, { written, known, signal }) : [];
+  return { ...outcome, failures, judged: [] };
+}
+
+function readInput({ input }: LoadedScenario, _job: object): Promise<ScenarioInput> {
+  return Promise.resolve(input);
 }
 
 /** The ordinary scenario for which the seed of a timing stands. @throws {ScenarioError} `SEED` if it names no incident that can run. */

@@ -15,10 +15,22 @@ import { updateCost } from "./row-cost.ts";
 import { applyRenames } from "./renames.ts";
 import { RowRun, type RowSettings } from "./run-rows.ts";
 import { createLocalJobs, planSuite, type SuitePlan } from "./suite-jobs.ts";
-import { SUITE_VERSION, type Accepted, type Cost, type PlannedRow, type RowResult, type SuiteResult } from "./suite.ts";
+import {
+  SUITE_VERSION,
+  type Accepted,
+  type Cause,
+  type Cost,
+  type PlannedRow,
+  type RowResult,
+  type SuiteResult,
+} from "./suite.ts";
 import { withoutPlan } from "../runner/plans/generate-plan.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
+import type { Regression } from "../trace/regression.ts";
+import { commandLine, shellWord } from "../trace/replay-line.ts";
+import { describeRegression, listCauses, type CauseContext } from "./causes.ts";
+import { describeFaultless, measureFaultless, updateFaultless } from "./faultless.ts";
 
 export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted">;
 
@@ -82,6 +94,43 @@ export class SuiteRun {
     return this.#accepted !== undefined;
   }
 
+  get #faultlessCosts(): Cost["metrics"] {
+    return this.plan.faultless === undefined ? {} : measureFaultless(this.plan.faultless);
+  }
+
+  get #causeContext(): CauseContext {
+    const { margins } = this.plan;
+    return {
+      definitions: this.loaded.scenario.catalog.names.metrics ?? new Map(),
+      describeFaultless: (row) =>
+        describeFaultless(row, { accepted: this.#accepted?.get(row.name), now: this.#faultlessCosts, margins }),
+    };
+  }
+
+  #findWorstRow({ rows }: Cause): RowRun {
+    return this.chosen.find(({ planned }) => planned.name === rows[0]) as RowRun;
+  }
+
+  /** For each cause, the row that stands for it. */
+  listWorstRows(): RowRun[] {
+    const rows = this.chosen.map((run) => run.judge());
+    return listCauses(rows, this.#causeContext).map((cause) => this.#findWorstRow(cause));
+  }
+
+  describeRegression(run: RowRun): Regression {
+    const { scenario, source } = this.loaded;
+    const updateCommand = commandLine(`run ${shellWord(source?.path ?? "")} --update`);
+    const sources = { ...this.#causeContext, scenario: scenario.name, outcomes: run.outcomes, updateCommand };
+    return describeRegression(run.judge(), sources);
+  }
+
+  /** Writes the page of a row whose costs have grown. A row with a new failure already has the page of that failure. */
+  async explainCosts(run: RowRun): Promise<void> {
+    const { change, exitCode, worseFailures } = run.judge();
+    if (change === "worse" && exitCode !== 0 && worseFailures === undefined)
+      await run.writeTimeline(this.describeRegression(run));
+  }
+
   /** Stores the rows that have changed. The file is read again, since another shard may have written it. */
   async update(): Promise<void> {
     const stored = readAccepted(this.#path);
@@ -92,6 +141,9 @@ export class SuiteRun {
       const options = { hasMoved: row.differences.length > 0, margins: this.plan.margins };
       if (row.cost !== undefined) next.set(row.name, updateCost(next.get(row.name), row.cost, options));
     }
+    const [{ faultless: old } = {}] = [...(stored?.values() ?? [])].filter((cost) => cost.faultless !== undefined);
+    const faultless = updateFaultless(old, this.#faultlessCosts, this.plan.margins);
+    for (const [name, cost] of next) next.set(name, { ...cost, faultless });
     const text = formatAccepted(next);
     const isSame = text === formatAccepted(stored ?? new Map<string, Cost>());
     if (!isSame && this.#path !== undefined) await writeWhole(this.#path, text);
@@ -118,6 +170,10 @@ export class SuiteRun {
       update: this.#update,
       margins,
       rows,
+      causes: listCauses(rows, this.#causeContext).map((cause) => ({
+        ...cause,
+        blame: this.#findWorstRow(cause).blame,
+      })),
       doubts,
       notes: [...notes, ...usual.map((warning) => `Without faults, a warning of ${formatWarning(warning)}`)],
       notices:

@@ -9,12 +9,18 @@ import {
   countWords,
   describeCost,
   describeOutcome,
+  formatAmount,
   KNOWN_WORDS,
   listMeasuredWork,
 } from "./incidents/row-words.ts";
 import { nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
+import { omitUsualDelay, type Measurement } from "../trace/metrics.ts";
+import { findShownValues, weighMove } from "./compare.ts";
+import { createRange } from "./ranges.ts";
 
-type Origin = Pick<SuiteResult, "scenario" | "path" | "flags">;
+type Origin = Pick<SuiteResult, "scenario" | "path" | "flags" | "causes"> & Partial<Pick<SuiteResult, "rows">>;
+
+const EXPENSIVE_ROWS = 3;
 
 /** In the order of a summary. */
 const CHANGE_WORDS: Readonly<Record<Change, string>> = {
@@ -36,8 +42,12 @@ export function buildSuiteTable(
   suite: Origin & Pick<SuiteResult, "rows" | "notes" | "notices">,
   search?: SearchedRows,
 ): IncidentTable {
+  const expensive = search === undefined ? listExpensiveRows(suite.rows) : new Map<RowResult, string>();
+  const hasPassed = suite.rows.every(({ exitCode }) => exitCode === 0);
   const described = suite.rows.map((row) =>
-    search === undefined ? describeRow(row, suite) : describeSearchedRow(row, suite, search),
+    search === undefined
+      ? { ...describeRow(row, suite), isExpensive: expensive.has(row) && suite.rows.length > EXPENSIVE_ROWS }
+      : describeSearchedRow(row, suite, search),
   );
   const { rows, notes } = arrangeRows(described);
   const counted = suite.rows.map(({ worst, workCounts }) => ({ ...worst, workCounts }));
@@ -47,6 +57,7 @@ export function buildSuiteTable(
     summary: countWords(words) || "no incident",
     notices: suite.notices,
     notes: [
+      ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
       ...notes,
       ...listMeasuredWork(counted),
       ...adviseOnWork(counted),
@@ -54,6 +65,24 @@ export function buildSuiteTable(
       ...suite.notes,
     ],
   };
+}
+
+/** The rows whose worst timings cost most, each with its largest cost in words. A single row needs no ranking. */
+function listExpensiveRows(rows: readonly RowResult[]): Map<RowResult, string> {
+  const costs = rows.flatMap((row) =>
+    (Object.entries(omitUsualDelay(row.worst?.metrics ?? {})) as [string, Measurement][]).flatMap(
+      ([metric, { value, unit }]) => {
+        const after = createRange([value], unit);
+        // A long delay matters more than a short downtime, so all times weigh the same.
+        const weight = weighMove({ metric: unit === "us" ? "" : metric, before: createRange([0], unit), after });
+        return after.most > 0 ? { row, weight, text: `${row.name} (${metric} ${formatAmount(value, unit)})` } : [];
+      },
+    ),
+  );
+  const expensive = new Map<RowResult, string>();
+  for (const { row, text } of rows.length > 1 ? costs.sort((a, b) => b.weight - a.weight) : [])
+    if (expensive.size < EXPENSIVE_ROWS && !expensive.has(row)) expensive.set(row, text);
+  return expensive;
 }
 
 /** One word for each row, and one for each known failure. */
@@ -81,7 +110,9 @@ function describeOnlyTiming(row: RowResult): string {
   return findState(row) === "known" ? KNOWN_WORDS.verdictText : describeOutcome(row).verdictText;
 }
 
-export function describeRow(row: RowResult, { scenario, path, flags }: Origin): SuiteIncident {
+export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
+  const { scenario, path, flags } = origin;
+  const change = describeChange(row, scenario);
   const { title, target, worst, report } = row;
   return {
     title,
@@ -93,7 +124,7 @@ export function describeRow(row: RowResult, { scenario, path, flags }: Origin): 
     metrics: describeCost(worst ?? {}),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },
-    change: describeChange(row, scenario),
+    change: change && { ...change, ...describeCause(row, origin) },
   };
 }
 
@@ -127,6 +158,24 @@ function describeChange(
     title: `${nameTest(scenario, name)} ${change === "gone" && verdict === "not-exercised" ? "is no longer exercised" : describeMove(change)}`,
     details,
   };
+}
+
+function describeCause(
+  { name, warnings = [], regressions: [move] = [], worseFailures }: RowResult,
+  { causes = [], rows = [] }: Origin,
+): Partial<RowChange> {
+  const rank = causes.findIndex((cause) => cause.rows.includes(name));
+  const cause = causes[rank];
+  if (cause === undefined) return {};
+  if (cause.rows[0] !== name) return { isRepeat: true };
+  const others = cause.rows.slice(1).map((other) => {
+    const row = rows.find((own) => own.name === other) as RowResult;
+    return `${other}: ${row.worseFailures === undefined ? (row.differences[0] ?? "") : describeVerdict(row)}`;
+  });
+  const message = { details: [...cause.details, ...warnings], cause: { rank, others, blame: cause.blame } };
+  if (move === undefined || worseFailures !== undefined) return message;
+  const { from, to } = findShownValues(move);
+  return { ...message, growth: { metric: move.metric, acceptedShare: from / to } };
 }
 
 /** `got worse` */

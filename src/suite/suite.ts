@@ -7,6 +7,7 @@
 // 3. `judge-row.ts` sums them up as a *cost*: the failures, and the range of each metric for each kind of work.
 //    Now it is about 140 requests.
 // 4. `compare.ts` finds that beyond the margin, so the row is worse and fails. With `--update`, `accepted-file.ts` stores it instead.
+// 5. `causes.ts` groups the worse rows, so that one bug gets one message and one page. With `--base`, `blame` finds its line.
 //
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
 //
@@ -16,6 +17,7 @@ import type { Micros } from "../trace/record.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../trace/replay-line.ts";
+import type { Blame } from "../trace/regression.ts";
 
 /** Version of `suite.json`. */
 export const SUITE_VERSION = 1;
@@ -37,6 +39,8 @@ export interface Range {
 export interface WorkCost {
   /** The usual time between two of its successes. Absent for a flow of ids. */
   readonly gap?: Micros | undefined;
+  /** For work that comes at random: by how much a gap may be longer. The accepted results do not store it. */
+  readonly jitter?: Micros;
   readonly metrics: Readonly<Record<string, Range>>;
 }
 
@@ -84,6 +88,8 @@ export interface Cost extends Conditions, Settings {
   readonly failedTimings?: Readonly<Record<string, number>>;
   /** The overall values. The accepted results have only those that `byWork` does not imply. */
   readonly metrics: Readonly<Record<string, Range>>;
+  /** The metrics of components that are above 0 without faults. Only accepted results have them, and all their rows have the same. */
+  readonly faultless?: Readonly<Record<string, Range>>;
   /** By the name of the work. Absent in results of version 0.10. */
   readonly byWork?: Readonly<Record<string, WorkCost>>;
 }
@@ -146,6 +152,16 @@ export interface RowResult extends PlannedRow {
   readonly report?: string | undefined;
 }
 
+/** Rows that have got worse in the same way. */
+export interface Cause {
+  /** Their names, from the worst. */
+  readonly rows: readonly string[];
+  /** What has changed in the worst row. */
+  readonly details: readonly string[];
+  /** With `--base`: the changed lines behind the worst row. */
+  readonly blame?: Blame | undefined;
+}
+
 /** `suite.json` */
 export interface SuiteResult {
   readonly schema: typeof SUITE_VERSION;
@@ -159,6 +175,8 @@ export interface SuiteResult {
   readonly update?: "written" | "unchanged" | undefined;
   readonly margins: Margins;
   readonly rows: readonly RowResult[];
+  /** From the worst. Absent in version 0.10. */
+  readonly causes?: readonly Cause[];
   /** Reasons why it is inconclusive as a whole, in sentences. */
   readonly doubts: readonly string[];
   readonly notes: readonly string[];

@@ -67,3 +67,10 @@ export function selectMove(metrics: Metrics, { metric, work }: Pick<Move, "metri
   const part = work === undefined ? whole : whole?.byWork?.[work];
   return whole === undefined || part === undefined ? {} : { [metric]: { ...part, unit: whole.unit } };
 }
+
+/** The value of that cost, also in a run of the code before its work was renamed. */
+export function readMove({ metrics = {} }: TimingOutcome, move: Move): number | undefined {
+  const { metric, formerWork } = move;
+  const former = formerWork === undefined ? undefined : metrics[metric]?.byWork?.[formerWork];
+  return (selectMove(metrics, move)[metric] ?? former)?.value;
+}

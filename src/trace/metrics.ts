@@ -11,6 +11,8 @@ export interface MetricDefinition {
   readonly unit: MetricUnit;
   /** A few words for a plot, such as "Time of a failover". */
   readonly title: string;
+  /** The part of a system that it measures, such as "circuit breaker". The message of a regression names it. */
+  readonly component?: string;
 }
 
 /** By name, which is kebab-case. */
@@ -61,6 +63,8 @@ export interface WorkMeasurement {
   readonly server?: string;
   /** For `downtime`: the usual time between two successes. */
   readonly gap?: number;
+  /** For work that comes at random: by how much its longest gap without faults exceeds the usual gap. */
+  readonly jitter?: number;
   /** True if the faults were shorter than that gap, so that they can fall between two turns. */
   readonly isRare?: true;
 }

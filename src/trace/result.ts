@@ -7,6 +7,7 @@ import type { WorkCount } from "./work-counts.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { Verdict } from "./verdict.ts";
 import type { Warning } from "./warning-kinds.ts";
+import type { Regression } from "./regression.ts";
 
 /** Version of `result.json`. */
 export const RESULT_VERSION = 1;
@@ -192,6 +193,8 @@ export interface RunResult {
   readonly unmeasured?: Readonly<Record<string, string>>;
   /** What is behind the metrics `lost` and `repeated`, where they are not 0. Empty for a service whose work could not be counted, too. */
   readonly workCounts?: readonly WorkCount[];
+  /** Set for the worst timing of a row that is worse than its accepted result. */
+  readonly regression?: Regression;
   /** Present if the nodes were real processes in real time. Such a run cannot be repeated, and its digest is empty. */
   readonly live?: LiveFacts;
   readonly digest: string;

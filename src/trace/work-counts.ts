@@ -5,6 +5,8 @@ export const WORK_METRICS: readonly string[] = ["lost", "repeated"];
 /** Work that a run has lost or repeated at one call. */
 export interface WorkCount {
   readonly metric: "lost" | "repeated";
+  /** Its name in the metric. Absent in a result of version 0.10. */
+  readonly work?: string;
   /** Such as `36 of 44 accepted orders never reached pay POST /charges`. */
   readonly text: string;
   /** If the count was learned: the entry of `checks` that would fail on it, in YAML. */

@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { loadSource } from "../../src/integrations/tests/scenario-source.ts";
 import { formatAccepted, parseAccepted } from "../../src/suite/accepted-file.ts";
-import { judgeRow } from "../../src/suite/judge-row.ts";
+import { countNeededTimings, judgeRow } from "../../src/suite/judge-row.ts";
 import { listNeverSeen } from "../../src/suite/ranges.ts";
 import { updateCost } from "../../src/suite/row-cost.ts";
 import { runRows } from "../../src/suite/run-rows.ts";
@@ -21,7 +21,8 @@ async function compareHalves(index: number, only: string[]): Promise<string[][]>
   await runRows(suite.all, { workers: 1 });
   const rows = suite.all.filter(({ outcomes }) => outcomes.length === 2 * TIMINGS);
   const context = { margins: suite.plan.margins, isStrict: false, isUpdate: false };
-  return [0, TIMINGS].map((start) => {
+  const tables: string[][] = [];
+  for (const start of [0, TIMINGS]) {
     const costs = rows.flatMap(({ planned, outcomes }) => {
       const half = outcomes.slice(start, start + TIMINGS);
       const { cost } = judgeRow({ ...planned, timings: TIMINGS }, half, { ...context, accepted: undefined });
@@ -30,18 +31,25 @@ async function compareHalves(index: number, only: string[]): Promise<string[][]>
     const accepted = parseAccepted(formatAccepted(new Map(costs)), "a.accepted");
     const known = [...accepted.values()].flatMap(({ fails }) => fails);
     const margins = { ...context.margins, neverSeen: listNeverSeen(accepted) };
-    return rows.flatMap(({ planned, outcomes }) => {
-      const half = outcomes.slice(TIMINGS - start, 2 * TIMINGS - start).map((outcome) => {
+    const red: string[] = [];
+    for (const run of rows) {
+      const half = run.outcomes.slice(TIMINGS - start, 2 * TIMINGS - start).map((outcome) => {
         const failures = outcome.failures.map((failure) => ({
           ...failure,
           known: known.filter((id) => id === failure.id),
         }));
         return { ...outcome, failures };
       });
-      const row = judgeRow({ ...planned, timings: TIMINGS }, half, { ...context, accepted, margins });
-      return row.exitCode === 0 || !accepted.has(row.name) ? [] : `${index} ${row.name}: ${row.differences.join("; ")}`;
-    });
-  });
+      const planned = { ...run.planned, timings: TIMINGS };
+      const needed = countNeededTimings(planned, half, { ...context, accepted, margins });
+      while (run.outcomes.length < TIMINGS + needed) await run.runNext();
+      const further = run.outcomes.slice(2 * TIMINGS, TIMINGS + needed);
+      const row = judgeRow(planned, [...half, ...further], { ...context, accepted, margins });
+      if (row.exitCode !== 0 && accepted.has(row.name)) red.push(`${index} ${row.name}: ${row.differences.join("; ")}`);
+    }
+    tables.push(red);
+  }
+  return tables;
 }
 
 it("at most one of fifty tables of unchanged code is red", { tags: "release", timeout: 7_200_000 }, async () => {

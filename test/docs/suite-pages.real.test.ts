@@ -1,4 +1,5 @@
 // The rows that the README and the guide to CI show. Only those rows run here; the worker tutorial runs its whole table in a release.
+import { execSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
@@ -36,8 +37,12 @@ it("the README's table and changed row are those of the tutorial's worker", { ti
   edit("+  setTimeout(refresh");
   edit("+const options");
   expect(run("run -t worker.is.killed$ --update --no-report").code).toBe(0);
+  execSync("git init -qb main && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm main", {
+    cwd: path,
+  });
   edit("300_000");
-  const worse = run("run -t worker.is.killed$ --no-report");
+  const worse = run("run -t worker.is.killed$ --base main --no-report");
+  expectShown(worse, findBlock("docs/reference/regressions.md", "got worse"));
   expectShown(worse, findBlock("README.md", "got worse"));
   expect(worse.code).toBe(1);
 });

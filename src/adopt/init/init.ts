@@ -100,6 +100,7 @@ function findStyle(folder: string, { runner, hasOwnTest }: PackageStep, nodes: r
       ),
       ...builds,
     ],
+    build: builds.join(" && "),
     hasOnlyOurTests: !hasOwnTest,
   };
 }

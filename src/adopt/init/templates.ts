@@ -28,21 +28,21 @@ expect:
 duration: 15s
 `;
 
-const CONFIG = `import { defineConfig } from "faultline";
+const formatConfig = (build: string): string => `import { defineConfig } from "faultline";
 
 // Flags and variables (FAULTLINE_SEEDS, …) override these values.
 export default defineConfig({
   scenarios: ["scenarios"],
   seeds: "1..200",
-  reports: "reports",
+  reports: "reports",${build && `\n  build: ${JSON.stringify(build)},`}
 });
 `;
 
 /** A file in TypeScript at the top of a project would move the output of its compiler. */
-const CONFIG_YAML = `# Flags and variables (FAULTLINE_SEEDS, …) override these values.
+const formatYamlConfig = (build: string): string => `# Flags and variables (FAULTLINE_SEEDS, …) override these values.
 scenarios: [scenarios]
 seeds: 1..200
-reports: reports
+reports: reports${build && `\nbuild: ${JSON.stringify(build)}`}
 `;
 
 /** @param commands  They install, build and test the project. */
@@ -64,13 +64,17 @@ jobs:
     timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
+        with:
+          # In a pull request, the commit before the checked-out merge is the base branch.
+          fetch-depth: 2
       - uses: actions/setup-node@v6
         with:
           node-version: 24
 ${commands.map((command) => `      - run: ${command}`).join("\n")}
       # This fails if an incident is worse than its accepted result, or has none. To accept it: npx faultline run --update
+      # With --base, it names the changed lines that made an incident worse.
       # It also runs the cases in scenarios/corpus, with their own seeds. An open case is expected to fail.
-      - run: npx faultline run --require-accepted --reporter github --output-file.junit=reports/junit.xml
+      - run: npx faultline run --require-accepted --base HEAD^1 --reporter github --output-file.junit=reports/junit.xml
       # Each night, a search for new failures.
       - if: \${{ github.event_name == 'schedule' && !cancelled() }}
         run: npx faultline explore --for 10m --reporter github
@@ -99,6 +103,8 @@ export interface ProjectStyle {
   readonly hasTsconfig: boolean;
   /** Commands that install and build it. */
   readonly preparation: readonly string[];
+  /** The command that only builds it; empty if it has no build. */
+  readonly build?: string;
   /** True if `npm test` runs only the tests that `init` writes. */
   readonly hasOnlyOurTests: boolean;
 }
@@ -114,12 +120,12 @@ function createTest(path: string, tests: Readonly<Record<string, string>>, runne
   return [{ path: runner === "vitest" ? path : plain, text, or: [path, plain] }];
 }
 
-function createSetup({ hasTsconfig, preparation, hasOnlyOurTests }: ProjectStyle): FileTemplate[] {
+function createSetup({ hasTsconfig, preparation, build = "", hasOnlyOurTests }: ProjectStyle): FileTemplate[] {
   const or = ["ts", "mts", "js", "mjs", "yaml", "yml", "json"].map((extension) => `faultline.config.${extension}`);
   return [
     hasTsconfig
-      ? { path: "faultline.config.yaml", text: CONFIG_YAML, or }
-      : { path: "faultline.config.ts", text: CONFIG, or },
+      ? { path: "faultline.config.yaml", text: formatYamlConfig(build), or }
+      : { path: "faultline.config.ts", text: formatConfig(build), or },
     {
       path: ".github/workflows/faultline.yml",
       text: formatWorkflow([...preparation, ...(hasOnlyOurTests ? ["npm test"] : [])]),

@@ -35,6 +35,8 @@ export const configSchema = z.strictObject({
   checks: z.union([z.literal("all"), z.array(z.string().min(1)).min(1)]).optional(),
   /** Makes a run with a warning inconclusive. */
   strict: z.boolean().optional(),
+  /** The shell command that builds the project, such as `npm run build`. `run --base` runs it in a copy of the base. */
+  build: z.string().min(1).optional(),
   /** The folder for reports. */
   reports: path.optional(),
   /** With `false`, no reports are written. */

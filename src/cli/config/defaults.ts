@@ -12,6 +12,7 @@ export interface Settings {
   readonly checks?: "all" | readonly string[];
   /** Absent when each scenario decides. */
   readonly strict?: boolean;
+  readonly build?: string;
   readonly reports: string;
   readonly report: boolean;
   readonly bare: boolean;

@@ -52,6 +52,7 @@ export function simSuiteBy(test: Declare & { readonly skip: Declare }): SimSuite
     for (const row of suite.all)
       test(nameTest(name, row.planned.name), { timeout }, async (context) => {
         await runRows([row], { workers: 1, onTiming: () => context.signal?.aborted !== true });
+        await suite.explainCosts(row);
         const gap = checkRow(suite, row);
         if (gap !== undefined) (context as { skip?: (reason: string) => void }).skip?.(gap);
       });

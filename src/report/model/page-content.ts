@@ -28,9 +28,11 @@ import type { ReportModel } from "./model.ts";
 import { addServiceLanes } from "./service-lanes.ts";
 import type { OutcomeComparison } from "../../trace/comparison.ts";
 import { foldGlance, type Glance } from "./glance.ts";
+import { showRegression, type ShownRegression } from "./shown-regression.ts";
 
 export interface PageContent {
   readonly model: ReportModel;
+  readonly regression?: ShownRegression | undefined;
   /** The summary chart; absent without a fault. */
   readonly glance?: Glance | undefined;
   /** Bodies, timers and source lines; a bare page has none. */
@@ -88,9 +90,14 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   const origins = trace.origins && maskOrigins(trace.origins, secrets);
   const { outage } = trace.annotations;
   const glance = foldGlance({ ...disclosure, result, model, activity, outage, stalled: ofCluster?.chart });
+  const regression = showRegression(result, trace, disclosure);
+  const verdict =
+    regression &&
+    ({ status: "failed", ...(model.status !== "failed" && { headline: regression.headline, lede: "" }) } as const);
   return {
+    regression: regression && maskTexts(regression, secrets.maskValues),
     glance: glance && maskTexts(glance, secrets.mask),
-    model: maskTexts(model, secrets.mask),
+    model: maskTexts({ ...model, ...verdict }, secrets.mask),
     details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
     cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
     status: disclosure.isBare ? undefined : maskTexts(result.status, secrets.mask),

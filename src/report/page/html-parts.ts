@@ -31,8 +31,14 @@ export function headlineHtml(status: Status, headline: string, lede = ""): strin
 /** @param picture  The whole run, if it belongs under the headline. */
 export function topHtml(model: ReportModel, picture = ""): string {
   const { status, headline, lede } = model;
-  const aside = `<h2>This run</h2>${factsHtml(model)}`;
-  return `${headlineHtml(status, headline, lede)}\n${picture}\n${accountHtml(model, storyHtml(model) + figuresHtml(model), aside)}`;
+  return `${headlineHtml(status, headline, lede)}\n${picture}\n${runAccountHtml(model)}`;
+}
+
+/** The story of a run and its figures. Its version, digest and counts are folded. */
+export function runAccountHtml(model: ReportModel): string {
+  const about = model.about === "" ? "" : `<p class="note">${escapeHtml(model.about)}</p>`;
+  const facts = fold("About this run", factsHtml({ ...model, about: "" }));
+  return accountHtml(model, storyHtml(model) + figuresHtml(model), about + facts);
 }
 
 /** The steps of a run, and beside them its replay command and whatever else a page has. */

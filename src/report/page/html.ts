@@ -11,9 +11,10 @@ import { COMPARISON_STYLE, comparisonHtml } from "./comparison-html.ts";
 import { escapeHtml } from "./escape.ts";
 import { GLANCE_STYLE, glanceHtml } from "./glance-html.ts";
 import { pageHtml, viewsHtml } from "./html-page.ts";
-import { clusterRestHtml, explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
+import { clusterRestHtml, explainedTopHtml, findingsHtml, restHtml, runAccountHtml, topHtml } from "./html-parts.ts";
 import { RACE_STYLE } from "./race-style.ts";
 import { stackHtml, STATUS_STYLE, statusHtml } from "./status-html.ts";
+import { REGRESSION_STYLE, regressionHtml } from "./regression-html.ts";
 
 /** The picture of the whole run as XML, for a desktop and for a phone. */
 interface Overviews {
@@ -28,21 +29,23 @@ interface Overviews {
  * @param overview `undefined` for a page without the picture of the whole run.
  */
 export function renderHtml(content: PageContent, overview: Overviews | undefined): string {
-  const { model, explanation, cluster, requests, details, comparison } = content;
+  const { model, explanation, cluster, requests, details, comparison, regression } = content;
   const picture = overview === undefined ? "" : overviewHtml(overview);
   const steps =
     cluster === undefined ? explanation && listNumberedSteps(explanation) : listClusterSteps(cluster.explanation);
   const failed = model.findings.find(({ checker }) => checker === cluster?.explanation.rule) ?? model.findings[0];
+  const about = failed === undefined ? model.about : `Rule: ${failed.checker}`;
   const header = {
     crumbs: [`${model.scenario}, ${model.isLive ? "live run" : `seed ${model.seed}`}`],
     status: model.status,
-    about: failed === undefined ? model.about : `Rule: ${failed.checker}`,
+    about: regression ? "Worse than the accepted results" : about,
   };
   return pageHtml({
-    title: `${explanation?.title ?? model.headline} · ${model.scenario} · ${model.isLive ? "live run" : `seed ${model.seed}`}`,
+    title: `${regression?.headline ?? explanation?.title ?? model.headline} · ${model.scenario} · ${model.isLive ? "live run" : `seed ${model.seed}`}`,
     body: viewsHtml(header, summaryHtml(content, picture) + omittedHtml(content)),
     style:
       (content.glance ? GLANCE_STYLE : "") +
+      (regression ? REGRESSION_STYLE : "") +
       (cluster ? CLUSTER_STYLE : "") +
       ((content.status ?? content.stack) ? STATUS_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
@@ -60,11 +63,18 @@ function overviewHtml({ wide, narrow }: Overviews): string {
 
 /** The summary of a cluster's failure begins with its picture, that of a service's failure with its requests, and any other with the run. */
 function summaryHtml(content: PageContent, picture: string): string {
-  const { model, glance, explanation, cluster, latency, comparison, hasCluster = false } = content;
+  const { model, glance, explanation, cluster, latency, comparison, regression, hasCluster = false } = content;
   const nodes = stackHtml(content.stack ?? []) + (content.status ?? []).map(statusHtml).join("");
   const chart = glance && glanceHtml(glance, model);
   const dots = latency === undefined || chart ? "" : "<p>Each dot is a request, and each cross is one that failed.</p>";
   const whole = `<section class="sec" id="whole"><header><h2>The whole run</h2>${dots}</header>${chart ?? picture}</section>`;
+  if (regression !== undefined) {
+    const rest =
+      model.findings.length === 0
+        ? whole + runAccountHtml(model) + findingsHtml(model)
+        : `<section class="broken-rule">${summaryHtml({ ...content, regression: undefined }, picture)}</section>`;
+    return regressionHtml(regression) + rest;
+  }
   if (cluster !== undefined)
     return (
       clusterTopHtml(model, cluster.explanation, cluster.anomaly) +

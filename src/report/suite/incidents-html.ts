@@ -3,15 +3,20 @@ import { groupBy } from "../../trace/maps.ts";
 import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import { chartHtml } from "./chart-html.ts";
 import {
+  formatOtherRows,
   listChangedRows,
   listMetricColumns,
   WORK_COLUMN,
   type ChangedRow,
+  type RowChange,
   type SuiteIncident,
   type SuiteModel,
   type SuiteRun,
 } from "./suite-model.ts";
 import { commandHtml, filterAttributes, formatHref, iconHtml } from "./suite-parts.ts";
+import { concludeBlame, describeBlame } from "../../trace/regression.ts";
+import { sentence } from "../../trace/words.ts";
+import { hunksHtml } from "../page/hunks-html.ts";
 
 /** The icon of each state, and the filters that show it. */
 const STATES = {
@@ -32,17 +37,35 @@ export function listChanges({ scenarios }: SuiteModel): ChangedRow[] {
 export function changesHtml(model: SuiteModel, isBare: boolean): string {
   const cards = listChanges(model).map(({ state, change, reason, chart, run }) => {
     const { icon, filters } = STATES[state];
-    const details = change.details.filter((text) => !isBare || (text !== reason && !text.includes(": ")));
+    const details = change.details.filter((text) => !isBare || (text !== reason && !/: |, such as /.test(text)));
     const items = details.map((text) => `<li>${escapeHtml(text).replace(/(?<=→ ).*/, "<b>$&</b>")}</li>`).join("");
     const actions =
       run === undefined || state !== "failed"
         ? ""
         : `<div class="row wrap">${timelineHtml(run, "btn main")}${openCommandHtml(run)}</div>`;
-    return `<article class="card change ${state}" ${filterAttributes(filters, [change.title, ...details])}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${actions}</div>${state === "failed" ? chartHtml(chart) : ""}</article>`;
+    return `<article class="card change ${state}" ${filterAttributes(filters, [change.title, ...details])}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${isBare ? "" : causeHtml(change)}${actions}</div>${state === "failed" ? growthHtml(change) || chartHtml(chart) : ""}</article>`;
   });
   return cards.length === 0
     ? ""
     : `<h2>Changes <span class="dim">typical values, against the accepted results</span></h2>${cards.join("")}`;
+}
+
+function causeHtml({ cause }: RowChange): string {
+  const { blame, others = [] } = cause ?? {};
+  const [summary, ...lines] = formatOtherRows(others).map(escapeHtml);
+  return [
+    blame?.hunks[0] ? `<b>${escapeHtml(sentence(describeBlame(blame)))}</b><div>${hunksHtml(blame.hunks)}</div>` : "",
+    blame ? `<p class="cause">${escapeHtml(concludeBlame(blame))}</p>` : "",
+    summary ? `<div class="cause">${summary}<ul class="others"><li>${lines.join("</li><li>")}</li></ul></div>` : "",
+  ].join("");
+}
+
+/** The chart of a row shows its requests, which a cost such as a lock's handover may not touch at all. */
+function growthHtml({ growth }: RowChange): string {
+  if (growth === undefined) return "";
+  const bar = (name: string, share: number): string =>
+    `<span>${name}</span><i class="${name}" style="width:${(100 * share).toFixed(1)}%"></i>`;
+  return `<div class="growth" aria-hidden="true"><b>${escapeHtml(growth.metric)}</b>${bar("accepted", growth.acceptedShare)}${bar("now", 1)}</div>`;
 }
 
 export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean): string {
@@ -60,14 +83,21 @@ export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean):
       "Timeline",
     ];
     const head = titles.map((column) => `<th scope="col">${escapeHtml(column)}</th>`).join("");
-    const groups = [...groupBy(rows, ({ target }) => target)].map(([target, own], _, { length }) => {
-      const filter = filterAttributes(
-        own.flatMap(({ state }) => STATES[state].filters),
-        [name, ...own.map((row) => row.title)],
-      );
-      const label = `<tr ${filter}><th colspan="${titles.length}" scope="rowgroup">${escapeHtml(target || "other")}</th></tr>`;
-      return `<tbody>${length > 1 ? label : ""}${own.map((row) => rowHtml(row, { name, columns, hasCharts, isBare })).join("")}</tbody>`;
-    });
+    const failed = rows.filter(({ state }) => state === "failed");
+    const byTarget = groupBy(
+      rows.filter((row) => !failed.includes(row)),
+      ({ target }) => target,
+    );
+    const groups = [...(failed.length === 0 ? [] : [["Failed", failed] as const]), ...byTarget].map(
+      ([target, own], _, { length }) => {
+        const filter = filterAttributes(
+          own.flatMap(({ state }) => STATES[state].filters),
+          [name, ...own.map((row) => row.title)],
+        );
+        const label = `<tr ${filter}><th colspan="${titles.length}" scope="rowgroup">${escapeHtml(target || "other")}</th></tr>`;
+        return `<tbody>${length > 1 ? label : ""}${own.map((row) => rowHtml(row, { name, columns, hasCharts, isBare })).join("")}</tbody>`;
+      },
+    );
     const table = `<div class="card incidents" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead>${groups.join("")}</table></div>`;
     const remarks = notes.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
     return `<h2 class="row wrap">${title} <span class="dim">${escapeHtml(summary)}</span>${hasCharts ? LEGEND : ""}</h2>${isBare ? "" : notices.map(noteHtml).join("")}${rows.length === 0 ? "" : table}${remarks}`;
@@ -94,13 +124,20 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
   // A reason may quote the program, whose backticks are its own.
   const remarks = [escapeHtml(reason), ...(row.advice ?? []).map(sentenceHtml)].filter((text) => text !== "");
   const cells = [
-    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title)}${remarks.map((text) => `<small>${text}</small>`).join("")}</span></span>`,
+    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title).replace(/\b[\d.]+ (?:s|min|h)\b/g, '<span class="unit">$&</span>')}${row.isExpensive === true ? ' <span class="tag">expensive</span>' : ""}</span></span>`,
     state === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
     ...(hasCharts ? [chartHtml(chart)] : []),
-    ...columns.map((column) => escapeHtml(metrics[column] ?? "")),
-    run === undefined ? "" : `<div class="row">${timelineHtml(run, "btn")}${openCommandHtml(run)}</div>`,
+    ...columns.map((column) => {
+      const text = escapeHtml(metrics[column] ?? "");
+      return column === WORK_COLUMN ? `<span class="work">${text}</span>` : text;
+    }),
+    run === undefined
+      ? ""
+      : `<div class="row">${timelineHtml(run, "btn")}${openCommandHtml(run, run.report === undefined ? "Copy command" : "")}</div>`,
   ];
-  return `<tr ${filterAttributes(filters, [name, title, reason])}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>`;
+  const filter = filterAttributes(filters, [name, title, reason]);
+  const below = remarks.map((text) => `<small>${text}</small>`).join("");
+  return `<tr ${filter}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>${below && `<tr class="remarks" ${filter}><td colspan="${cells.length}">${below}</td></tr>`}`;
 }
 
 function timelineHtml({ report }: SuiteRun, classes: string): string {
@@ -109,6 +146,6 @@ function timelineHtml({ report }: SuiteRun, classes: string): string {
     : `<a class="${classes}" href="${formatHref(report)}">Open timeline${iconHtml("next")}</a>`;
 }
 
-function openCommandHtml({ command }: SuiteRun): string {
-  return commandHtml(command.includes(" --seed ") ? `${command} --open` : command);
+function openCommandHtml({ command }: SuiteRun, label?: string): string {
+  return commandHtml(command.includes(" --seed ") ? `${command} --open` : command, label);
 }

@@ -2,6 +2,8 @@
 // It is plain data without wall times, so equal runs give equal pages.
 import type { Micros } from "../../trace/record.ts";
 import type { Comparison } from "./comparison-model.ts";
+import { formatBlame, type Blame } from "../../trace/regression.ts";
+import { plural } from "../../trace/words.ts";
 
 /** Above this many seeds, a scenario has cells only for its runs that did not pass, and at most this many. */
 export const SEEDS_SHOWN_MAX = 100;
@@ -126,6 +128,8 @@ export interface SuiteIncident {
   /** The values that were measured, by the titles of their columns. */
   readonly metrics: Readonly<Record<string, string>>;
   readonly chart?: OutageChart | undefined;
+  /** True for the three rows that cost most. */
+  readonly isExpensive?: boolean;
   /** Its worst timing. */
   readonly run: SuiteRun | undefined;
   /** Set if it differs from its accepted result. */
@@ -137,6 +141,12 @@ export interface RowChange {
   readonly title: string;
   /** Such as `unserved 19 → 69 requests (+263%)`. */
   readonly details: readonly string[];
+  /** Set for the worst row of a cause: the place of that cause from the worst, and a line for each of its other rows. */
+  readonly cause?: { readonly rank: number; readonly others: readonly string[]; readonly blame?: Blame | undefined };
+  /** The cost that has grown most, with its accepted value as a share of its present one. */
+  readonly growth?: { readonly metric: string; readonly acceptedShare: number };
+  /** Set for the other rows of a cause, which get no message of their own. */
+  readonly isRepeat?: true;
 }
 
 /** The work around the faults of one run, in bars of equal length. */
@@ -158,10 +168,24 @@ export function listMetricColumns(rows: readonly SuiteIncident[]): string[] {
 
 export type ChangedRow = SuiteIncident & { readonly change: RowChange };
 
-/** Those that fail come first. */
+/** One row for each message. Those that fail come first, from the worst cause. */
 export function listChangedRows(rows: readonly SuiteIncident[]): ChangedRow[] {
   const rank = ({ state }: SuiteIncident): number => ["inconclusive", "failed"].indexOf(state);
-  return rows.filter((row): row is ChangedRow => row.change !== undefined).sort((a, b) => rank(b) - rank(a));
+  const place = ({ change }: ChangedRow): number => change.cause?.rank ?? rows.length;
+  return rows
+    .filter((row): row is ChangedRow => row.change !== undefined && row.change.isRepeat !== true)
+    .sort((a, b) => rank(b) - rank(a) || place(a) - place(b));
+}
+
+/** The lines that follow the details of a change: the blamed hunks, and the other rows of its cause. */
+export function formatCause({ cause }: RowChange): string[] {
+  if (cause === undefined) return [];
+  return [...(cause.blame === undefined ? [] : formatBlame(cause.blame)), ...formatOtherRows(cause.others)];
+}
+
+export function formatOtherRows(others: readonly string[]): string[] {
+  if (others.length === 0) return [];
+  return [`${plural(others.length, "more row")} got worse in the same way:`, ...others.map((line) => `  ${line}`)];
 }
 
 /** How one rule, fault or situation fared in all runs of a scenario. */

@@ -55,10 +55,12 @@ function hasRows({ kind, scenarios }: SuiteModel): boolean {
   return kind === "suite" && scenarios.some(({ incidents }) => incidents !== undefined);
 }
 
-/** The title of a page whose only failure is a changed row. */
+/** The title of a page whose only failure is one cause. */
 function describeChanges(model: SuiteModel): string | undefined {
   const [first] = listChanges(model);
-  return first?.state === "failed" && sumCounts(model.scenarios).failed === 1 ? first.change.title : undefined;
+  const others = first?.change.cause?.others.length ?? 0;
+  if (first?.state !== "failed" || sumCounts(model.scenarios).failed !== others + 1) return undefined;
+  return others === 0 ? first.change.title : `${first.change.title}, and so did ${plural(others, "more row")}`;
 }
 
 function describeCounts(counts: VerdictCounts, unit: string): string {

@@ -19,11 +19,13 @@ export function iconHtml(name: keyof typeof ICONS): string {
   return `<svg class="i ${name}" viewBox="0 0 16 16" aria-hidden="true"><path d="${ICONS[name]}"/></svg>`;
 }
 
-export function commandHtml(command: string): string {
-  const copy = `<button class="btn sq flat" data-copy aria-label="Copy the command" title="Copy the command">${iconHtml("copy")}</button>`;
+/** @param label  Where the command has no room: the words of its button, whose tooltip then shows the command. */
+export function commandHtml(command: string, label?: string): string {
+  const title = label === undefined ? "Copy the command" : escapeHtml(command);
+  const copy = `<button class="btn ${label ? "" : "sq "}flat" data-copy aria-label="${label || "Copy the command"}" title="${title}">${iconHtml("copy")}${label ?? ""}</button>`;
   // Otherwise a line may break inside `--seed`.
   const words = escapeHtml(command).replace(/(?<= )--\S+/g, "<span>$&</span>");
-  return `<div class="cmd row"><code>${words}</code>${copy}</div>`;
+  return `<div class="cmd row"><code${label === undefined ? "" : ' class="spoken"'}>${words}</code>${copy}</div>`;
 }
 
 /** The value of an `href`. A path may contain `#`, `?` or `:`, which mean something else in a URL. */

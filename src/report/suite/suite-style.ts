@@ -1,6 +1,7 @@
 import { TOKENS_CSS } from "../page/tokens.ts";
+import { HUNKS_STYLE } from "../page/hunks-html.ts";
 
-export const SUITE_STYLE = `${TOKENS_CSS}
+export const SUITE_STYLE = `${TOKENS_CSS}${HUNKS_STYLE}
 *{box-sizing:border-box}[hidden]{display:none!important}
 body{margin:0;background:var(--bg);color:var(--ink);font:13px/1.4 var(--sans);overflow-wrap:anywhere}
 h1,h2,h3,p{margin:0}b,h2,h3,th{font-weight:600}a{color:inherit;text-decoration:none}
@@ -55,10 +56,13 @@ table{width:calc(100% - 56px);margin:0 16px 10px 40px;border-collapse:collapse;t
 th{text-align:left;padding:10px 0 4px}td{padding:4px 0;border-top:1px solid var(--line)}td+td{text-align:right;padding-left:16px}
 
 h2>.dim{font-weight:400;margin-left:6px}.incidents{overflow-x:auto}.incidents table{table-layout:auto;margin:0 16px 4px;width:calc(100% - 32px);min-width:860px}
-.incidents th{font-size:11px;font-weight:500;color:var(--ink3)}.incidents :is(th+th,td+td){text-align:left;padding-left:16px;white-space:nowrap;font-variant-numeric:tabular-nums}
+.incidents th{font-size:11px;font-weight:500;color:var(--ink3)}.incidents :is(th+th,td+td){text-align:left;padding-left:12px;white-space:nowrap;font-variant-numeric:tabular-nums}
 .incidents thead th:first-letter{text-transform:uppercase}.incidents tbody th{font-size:12px;font-weight:600;color:var(--ink)}
-.incidents td{padding-block:3px}.incidents td:last-child{width:21%;min-width:190px;max-width:0}.incidents small{display:block;font-size:12px;color:var(--ink3)}
-.incidents .cmd{background:none;padding:0;color:var(--ink3)}.incidents code{overflow:hidden;text-overflow:ellipsis}.incidents code span{display:inline}.incidents a+.cmd code{opacity:0}
+.incidents td{padding-block:3px}.incidents td:first-child{min-width:170px}.incidents .outage{width:120px}.incidents :is(thead th+th,.work){white-space:normal;overflow-wrap:normal}.incidents .work{display:block;min-width:90px;font-size:12px;overflow-wrap:anywhere}.incidents .remarks td{border:0;padding:0 0 6px 24px}.incidents small{display:block;font-size:12px;color:var(--ink3)}
+.incidents .cmd{position:relative;flex:none;background:none;padding:0;color:var(--ink3)}
+.tag{padding:1px 6px;border-radius:9px;background:var(--quiet);color:var(--ink2);font-size:11px;white-space:nowrap}.unit{white-space:nowrap}
+.change>.growth{flex:0 1 300px;align-self:start;grid-template-columns:auto 1fr;gap:6px 10px;color:var(--ink2)}.growth b{grid-column:1/3}
+.growth i{min-width:2px;border-radius:3px;background:var(--wire)}.growth .now{background:var(--bad)}.change ul.others{font-size:13px}
 .outage{width:160px;height:24px;border-bottom:1px solid var(--edge);fill:currentColor}.served{color:color-mix(in srgb,var(--ok) 65%,var(--bg));fill:currentColor}.lost{color:var(--bad);fill:currentColor}.span{color:var(--fault);fill:currentColor;opacity:.28}.cap{fill:var(--fault)}
 h2>.legend{margin-left:auto;font-size:11px}.legend i{display:inline-block;width:8px;height:8px;margin:0 4px 0 12px;background:currentColor}
 .remark{color:var(--ink2);margin-top:6px}pre.cmd{margin:6px 0;padding:8px 10px;white-space:pre-wrap}

@@ -1,6 +1,6 @@
 // Formats a suite for the console: what has changed, or else its table and its failures.
 import { exitCodeOf } from "../../lab/run/outcome.ts";
-import { listChangedRows, type SuiteIncident } from "../../report/suite/suite-model.ts";
+import { formatCause, listChangedRows, type SuiteIncident } from "../../report/suite/suite-model.ts";
 import { nameTest, type SuiteResult } from "../../suite/suite.ts";
 import type { EndedSuite } from "../../suite/tests.ts";
 import { groupBy } from "../../trace/maps.ts";
@@ -29,7 +29,7 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
     formatNotices(result),
     ...changed.map((row) => [
       `${MARKS[row.state]()} ${pc.bold(row.change.title)}`,
-      ...[...row.change.details, ...(row.advice ?? [])].map((line) => `  ${line}`),
+      ...[...row.change.details, ...formatCause(row.change), ...(row.advice ?? [])].map((line) => `  ${line}`),
       ...formatCommands(row),
       ...formatRun(row),
     ]),
@@ -99,10 +99,16 @@ function formatFoot({ result, table, page }: EndedSuite): string[] {
     ...[
       ...doubts,
       ...(exitCode === 0 && isGeneric ? [pc.dim(text)] : []),
+      ...adviseOnBase(result),
       ...adviseOnUpdate(result),
       ...(page === undefined ? [] : [`report ${page}`]),
     ].map((line) => `  ${line}`),
   ];
+}
+
+function adviseOnBase({ path, causes: [worst] = [] }: SuiteResult): string[] {
+  if (worst === undefined || worst.blame !== undefined) return [];
+  return [`To find the line that caused it: ${commandLine(`run ${shellWord(path)} --base main`)}`];
 }
 
 export function adviseOnUpdate({ path, accepted = "", update, rows, notices = [] }: SuiteResult): string[] {

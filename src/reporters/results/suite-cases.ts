@@ -4,6 +4,7 @@ import { nameTest, type RowResult, type SuiteResult } from "../../suite/suite.ts
 import type { RunResult } from "../../trace/result.ts";
 import { casesOf } from "./run-cases.ts";
 import { didFail, PASSED, type Case } from "./test-result.ts";
+import { formatCause } from "../../report/suite/suite-model.ts";
 
 const PATH = ["incidents"];
 
@@ -25,13 +26,20 @@ function createCase(row: RowResult, suite: SuiteResult, explained: readonly RunR
     return { ...base, ...PASSED, ...(warnings && { warnings }) };
   }
   const shown = explained.find(({ seed }) => seed === run?.seed);
-  const { details = [], place } = (shown && casesOf(shown).find(didFail)) ?? {};
+  const { details = [], place: failedAt } = (shown && casesOf(shown).find(didFail)) ?? {};
+  const [place = failedAt, ...otherPlaces] =
+    change?.cause?.blame?.hunks.map(({ file, line }) => `${file}:${line}:1`) ?? [];
   return {
     ...base,
     state: state === "failed" ? "failed" : "error",
     kind: change === undefined ? row.verdict : (row.change ?? ""),
     message: change?.details.join("; ") ?? reason,
-    details: [...details, ...(run === undefined ? [] : [`replay ${run.command}`])],
-    ...(place !== undefined && { place }),
+    details: [
+      ...(change === undefined ? [] : formatCause(change)),
+      ...details,
+      ...(run === undefined ? [] : [`replay ${run.command}`]),
+    ],
+    ...(place !== undefined && { place, otherPlaces }),
+    isRepeat: change?.isRepeat === true,
   };
 }

@@ -80,6 +80,10 @@ export interface Case {
   readonly path: readonly (string | number)[];
   /** `file:line:col` of the code that failed, as one reads it from the working directory. */
   readonly place?: string;
+  /** Further lines that have caused the failure, in the same form. */
+  readonly otherPlaces?: readonly string[];
+  /** True if the message of another case includes this one, so that it needs no annotation. */
+  readonly isRepeat?: boolean;
 }
 
 /** One run in the grid of the page. */

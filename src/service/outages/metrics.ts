@@ -106,12 +106,13 @@ function findServer({ outages }: Series): Pick<WorkMeasurement, "server"> {
 }
 
 function measureDowntime(series: Series, faultMax: Micros): WorkMeasurement {
-  const { outages, gap } = series;
+  const { outages, gap, jitter = 0 } = series;
   return {
     value: sumOutages(series),
     ...(outages.some(({ isOpen }) => isOpen) && { isOpen: true }),
     ...findServer(series),
     gap: roundToMs(gap),
+    ...(jitter > gap / 10 && { jitter: roundToMs(jitter) }),
     ...(gap > faultMax && faultMax > 0 && { isRare: true }),
   };
 }

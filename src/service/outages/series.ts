@@ -25,6 +25,8 @@ export interface Series {
   readonly work?: string;
   /** The usual time between two successes. */
   readonly gap: Micros;
+  /** Of regular work: by how much its longest gap without faults exceeds the usual one. */
+  readonly jitter?: Micros;
   /** In order and without overlap. */
   readonly outages: readonly Outage[];
   /** The last failed request that the scenario does not have without faults, and whether more may follow. */
@@ -99,5 +101,11 @@ export function readWorkSeries(work: RegularWork, history: WorkHistory, circumst
     return [{ ...outage, to, isOpen: outage.isOpen && (!outage.isSilent || to - outage.from > pauseMax) }];
   });
   const idle = [{ from: -Infinity, to: from }, ...(needsLoad ? lulls : [])];
-  return { label, work: name, gap: rhythm.gap, outages: joinOutages(outages, idle) };
+  return {
+    label,
+    work: name,
+    gap: rhythm.gap,
+    jitter: rhythm.gapMax - rhythm.gap,
+    outages: joinOutages(outages, idle),
+  };
 }

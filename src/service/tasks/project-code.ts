@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { SourceMap, type SourceMapPayload } from "node:module";
+import { readFileSync } from "node:fs";
+import type { SourceMapPayload } from "node:module";
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { runInNewContext } from "node:vm";
@@ -10,6 +10,7 @@ import { flow } from "./flow.ts";
 import { Packages } from "./packages.ts";
 import { NO_STACK, type CodeFrame, type CodeStack } from "./scope.ts";
 import { WorkerLoops } from "./worker-loops.ts";
+import { readSourceMap, type FoundSourceMap } from "../../sim/node/loader/source-map.ts";
 
 /** Frames that are searched, of libraries and the simulator too. */
 const DEPTH = 80;
@@ -17,16 +18,13 @@ const PACKAGE = /[\\/]node_modules[\\/]/;
 /** The usual words at the head of generated code, such as a client of Prisma. */
 const GENERATED = /^\s*(\/[/*]|\*).*(@generated|\bgenerated\b.*\bdo not (edit|modify))/im;
 const HEAD_LENGTH = 500;
-const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
-/** A standalone build of Next.js copies its code from `.next` to `.next/standalone/…/.next`, and leaves the maps behind. */
-const STANDALONE_COPY = /\/([^/]+)\/standalone\/(?:[^/]+\/)*?\1\//;
 
 interface LoadedFile {
   readonly path: string;
   readonly code: string;
   readonly isImported: boolean;
   /** `null` if it has none. */
-  map?: { readonly entries: SourceMap; readonly base: URL } | null;
+  map?: FoundSourceMap | null;
   loops?: WorkerLoops;
   /** By row and column; `undefined` for generated code and bundled packages. */
   readonly lines: Map<string, SourceLine | undefined>;
@@ -168,18 +166,6 @@ export class ProjectSources {
 
 function isThenMethod(site: NodeJS.CallSite): boolean {
   return /(^|\.)then$/.test(site.getFunctionName() ?? site.getMethodName() ?? "");
-}
-
-function readSourceMap({ path, code }: LoadedFile): LoadedFile["map"] {
-  const address = [...code.matchAll(MAP_COMMENT)].at(-1)?.[1];
-  if (address === undefined) return null;
-  const isInline = address.startsWith("data:");
-  const beside = new URL(isInline ? "" : address, pathToFileURL(path));
-  const base = isInline || existsSync(beside) ? beside : new URL(beside.href.replace(STANDALONE_COPY, "/$1/"));
-  const text = isInline
-    ? Buffer.from(address.slice(address.indexOf(",") + 1), "base64").toString()
-    : readFileSync(base, "utf8");
-  return { entries: new SourceMap(JSON.parse(text) as SourceMapPayload), base };
 }
 
 /** A missing or broken file only makes lines unknown. */

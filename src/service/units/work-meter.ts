@@ -105,11 +105,12 @@ export class WorkMeter implements TraceListener {
     return () => {
       const ofChecks = declared.flatMap((read) => read() ?? []).map((count) => this.#withUsualDelay(count));
       const all = [...ofChecks, ...soFar, ...Object.values(this.#settled ?? {}).flat()];
-      const counts = all.filter(hasIds).map(({ metric, text, check, hasLaterCall, ids: [example = ""] }) => ({
+      const counts = all.filter(hasIds).map(({ metric, work, text, check, hasLaterCall, ids: [example = ""] }) => ({
         metric,
         text,
         ...(hasLaterCall && { hasLaterCall }),
         ...(check && { check }),
+        work,
         example: truncate(example),
       }));
       return {

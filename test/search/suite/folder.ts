@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { onTestFinished } from "vitest";
 
 export const CLI = resolve("dist/cli/start.js");
@@ -11,7 +11,10 @@ export function createFolder(files: Record<string, string>) {
   const path = realpathSync(mkdtempSync(join(tmpdir(), "faultline-suite-")));
   onTestFinished(() => rmSync(path, { recursive: true }));
   const read = (name: string) => readFileSync(join(path, name), "utf8");
-  const write = (name: string, text: string) => writeFileSync(join(path, name), text);
+  const write = (name: string, text: string) => {
+    mkdirSync(dirname(join(path, name)), { recursive: true });
+    writeFileSync(join(path, name), text);
+  };
   for (const [name, text] of Object.entries(files)) write(name, text);
   const env = { PATH: process.env["PATH"], NO_COLOR: "1", FAULTLINE_WORKERS: "1", GITHUB_STEP_SUMMARY: "summary.md" };
   const node = (...args: string[]) => {

@@ -7,6 +7,7 @@ import { REVISIONS } from "../../../src/suite/revisions.ts";
 import { updateCost } from "../../../src/suite/row-cost.ts";
 import type { Accepted, TimingOutcome } from "../../../src/suite/suite.ts";
 import { measureByWork } from "../../../src/trace/metrics.ts";
+import { listCauses } from "../../../src/suite/causes.ts";
 
 const STALL = "work-resumes: w -> billing POST /usage";
 const MARGINS = { own: {}, requestRate: 10 };
@@ -104,6 +105,45 @@ describe("kinds of work", () => {
       "incomparable",
     );
   });
+});
+
+it("lets a time of random work move by as much as its gaps vary", () => {
+  const at = (seconds: number, jitter?: number) =>
+    eight(
+      timing(
+        {},
+        {
+          metrics: {
+            downtime: measureByWork("us", [
+              ["POST /a", { value: seconds * 1e6, gap: 40e6, ...(jitter && { jitter }) }],
+            ]),
+          },
+        },
+      ),
+    );
+  const accepted = accept(at(6));
+  expect(judge(at(25), accepted).change).toBe("worse");
+  expect(judge(at(25, 30e6), accepted).change).toBe("same");
+  expect(judge(at(45, 30e6), accepted).change).toBe("worse");
+});
+
+it("counts a longer recovery only with a longer downtime", () => {
+  const cost = (seconds: number) => measureByWork("us", [["POST /a", { value: seconds * 1e6 }]]);
+  const at = (downtime: number, recovery: number) =>
+    eight(timing({}, { metrics: { downtime: cost(downtime), recovery: cost(recovery) } }));
+  expect(judge(at(60, 4), accept(at(60, 0))).change).toBe("same");
+  expect(judge(at(64, 4), accept(at(60, 0))).regressions).toMatchObject([{ metric: "recovery" }]);
+});
+
+it("reports rows with the same work and metric together, from the worst", () => {
+  const accepted = accept(eight(timing({ "POST /a": 1, "POST /b": 1 })));
+  const row = (name: string, a: number, b: number) => ({
+    ...judge(eight(timing({ "POST /a": a, "POST /b": b })), accepted),
+    name,
+  });
+  const rows = [row("mild", 9, 1), row("same", 1, 1), row("other", 1, 20), row("worst", 50, 1)];
+  const causes = listCauses(rows, { definitions: new Map(), describeFaultless: () => undefined });
+  expect(causes.map((cause) => cause.rows)).toEqual([["worst", "mild"], ["other"]]);
 });
 
 describe("a narrow result", () => {

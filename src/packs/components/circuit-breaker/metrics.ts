@@ -110,8 +110,16 @@ function measureUncovered({ from, to }: Pick<Opening, "from" | "to">, spans: rea
 
 export const breakerMeter: Meter = {
   metrics: {
-    "failed-calls": { unit: "count", title: "Calls that a breaker let through and that failed" },
-    "stayed-open": { unit: "us", title: "Time that a breaker stayed open after its target was back" },
+    "failed-calls": {
+      unit: "count",
+      title: "Calls that a breaker let through and that failed",
+      component: "circuit breaker",
+    },
+    "stayed-open": {
+      unit: "us",
+      title: "Time that a breaker stayed open after its target was back",
+      component: "circuit breaker",
+    },
   },
   view: defineView((views) => new BreakerFold(views.of(impairmentsView))),
   applies: (run) => mayUseComponent(run, "breaker"),

@@ -31,8 +31,8 @@ export function measureLeadMs(fields: Fields): number {
 
 export const hlcMeter: Meter = {
   metrics: {
-    "hlc-lead": { unit: "us", title: "Largest lead of a stamp over the wall clock" },
-    "rejected-stamps": { unit: "count", title: "Rejected stamps" },
+    "hlc-lead": { unit: "us", title: "Largest lead of a stamp over the wall clock", component: "hybrid logical clock" },
+    "rejected-stamps": { unit: "count", title: "Rejected stamps", component: "hybrid logical clock" },
   },
   view: defineView(() => new HlcFold()),
 };

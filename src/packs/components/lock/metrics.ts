@@ -82,9 +82,9 @@ function hasLivingHolder({ ended, overtaken, exited }: HeldLease): boolean {
 
 export const lockMeter: Meter = {
   metrics: {
-    handover: { unit: "us", title: "Time of a lock's handover" },
-    "lost-locks": { unit: "count", title: "Locks that a living holder lost" },
-    "two-holders": { unit: "us", title: "Time with two holders of a lock" },
+    handover: { unit: "us", title: "Time of a lock's handover", component: "distributed lock" },
+    "lost-locks": { unit: "count", title: "Locks that a living holder lost", component: "distributed lock" },
+    "two-holders": { unit: "us", title: "Time with two holders of a lock", component: "distributed lock" },
   },
   view: defineView((views) => new LockFold(views.of(leasesView), views.of(impairmentsView))),
   applies: (run) => mayUseComponent(run, "lock"),

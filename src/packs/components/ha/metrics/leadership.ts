@@ -17,11 +17,11 @@ import { Writers, type WriterKind } from "./writers.ts";
 const KINDS: readonly WriterKind[] = ["writable", "fence", "role"];
 
 const METRICS = {
-  failover: { unit: "us", title: "Time of the slowest failover" },
-  detection: { unit: "us", title: "Time to detection" },
-  "no-writer": { unit: "us", title: "Time without a writer" },
-  "leader-changes": { unit: "count", title: "Changes of leader" },
-  "two-writers": { unit: "us", title: "Time with two writers" },
+  failover: { unit: "us", title: "Time of the slowest failover", component: "leader election" },
+  detection: { unit: "us", title: "Time to detection", component: "split-brain detector" },
+  "no-writer": { unit: "us", title: "Time without a writer", component: "leader election" },
+  "leader-changes": { unit: "count", title: "Changes of leader", component: "leader election" },
+  "two-writers": { unit: "us", title: "Time with two writers", component: "write fencer" },
 } as const;
 
 export class LeadershipFold implements MeterFold {

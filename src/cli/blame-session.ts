@@ -1,0 +1,136 @@
+// `run --base`: gives the search of `suite/blame` its worker and its time limit, and adds each result to the row's page.
+import { realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { writeReport } from "../report/write-report.ts";
+import { writeWhole } from "../report/write-whole.ts";
+import { WorkerLostError } from "../search/sweep/executor.ts";
+import { createSweepPlan } from "../search/sweep/plan.ts";
+import { WorkerPool } from "../search/sweep/worker-pool.ts";
+import { BlameSearch } from "../suite/blame/blame.ts";
+import { BlameObstacle } from "../suite/blame/repository.ts";
+import type { DoVersionJob } from "../suite/blame/version-row.ts";
+import { BrokenVersion, Versions } from "../suite/blame/versions.ts";
+import type { RowRun } from "../suite/run-rows.ts";
+import type { SuiteRun } from "../suite/suite-run.ts";
+import { relative } from "../trace/paths.ts";
+import type { Blame, Regression } from "../trace/regression.ts";
+import { formatDuration } from "../trace/units.ts";
+import type { VerbSettings } from "./config/settings.ts";
+import { readStored } from "./stored-run.ts";
+import { findWorkerOptions } from "./survey-worker.ts";
+import type { VersionAnswer, VersionJob } from "./version-jobs.ts";
+
+export interface BaseChoice {
+  readonly ref: string;
+  readonly limitMs: number;
+}
+
+interface SessionOptions extends BaseChoice {
+  readonly settings: VerbSettings;
+  readonly interruption: AbortSignal;
+  readonly onProgress: (text: string) => void;
+}
+
+/** Searches once for each cause, the worst first. Whatever goes wrong here, the rows keep their verdicts. */
+export async function blameSuites(suites: readonly SuiteRun[], options: SessionOptions): Promise<void> {
+  const session = new BlameSession(suites, options);
+  // A second Ctrl-C ends the process at once.
+  process.once("exit", session.removeFiles);
+  try {
+    for (const suite of suites) for (const run of suite.listWorstRows()) await session.blame(suite, run);
+  } finally {
+    await session.close();
+    process.off("exit", session.removeFiles);
+  }
+}
+
+class BlameSession {
+  readonly #options: SessionOptions;
+  readonly #pool: WorkerPool;
+  readonly #deadline = new AbortController();
+  readonly #timer: NodeJS.Timeout;
+  readonly #signal: AbortSignal;
+  #versions: Versions | undefined;
+  #unpacked: Promise<Versions> | undefined;
+
+  constructor(suites: readonly SuiteRun[], options: SessionOptions) {
+    this.#options = options;
+    const plan = createSweepPlan([], { seeds: "1", plans: "written" });
+    this.#pool = new WorkerPool({ ...findWorkerOptions(suites.map(({ loaded }) => loaded)), plan, workers: 1 });
+    this.#timer = setTimeout(() => this.#deadline.abort(), options.limitMs);
+    this.#signal = AbortSignal.any([options.interruption, this.#deadline.signal]);
+    this.#signal.addEventListener("abort", () => this.#pool.stop());
+  }
+
+  async blame(suite: SuiteRun, run: RowRun): Promise<void> {
+    const { ref, settings } = this.#options;
+    const base = /^HEAD$|[~^]|^[\da-f]{7,}$/.test(ref) ? "the base" : ref;
+    const { report } = run.judge();
+    const regression = report === undefined ? undefined : suite.describeRegression(run);
+    const onProgress = (text: string): void => this.#options.onProgress(`${run.planned.name}: ${text}`);
+    let search: BlameSearch | undefined;
+    try {
+      this.#signal.throwIfAborted();
+      onProgress(`unpacking ${base}`);
+      const versions = await (this.#unpacked ??= Promise.resolve().then(() => this.#unpack()));
+      const jobsIn = (folder: string): DoVersionJob => this.#createJobs(suite.loaded, folder);
+      search = new BlameSearch(run, { base, versions, plan: suite.plan, jobsIn, onProgress });
+      run.blame = await search.search(regression);
+    } catch (error) {
+      const reason = this.#describeEnd(error);
+      const nothing: Blame = { base, status: "none", hunks: [], hunkCount: 0, uses: [], conclusion: reason };
+      const blame = search?.conclude(reason) ?? nothing;
+      run.blame = blame.status === "none" ? { ...blame, conclusion: `No line is blamed. ${blame.conclusion}` } : blame;
+    }
+    if (report === undefined || regression === undefined || this.#options.interruption.aborted) return;
+    await addToPage(dirname(report), { ...regression, blame: run.blame, onBase: search?.onBase }, settings.bare);
+  }
+
+  #unpack(): Versions {
+    const { ref, settings } = this.#options;
+    const { build: command, configFile = ".", reports } = settings;
+    const build = command === undefined ? undefined : { command, folder: realpathSync(dirname(configFile)) };
+    this.#versions = new Versions({ ref, build, reports, signal: this.#signal });
+    this.#versions.unpack();
+    return this.#versions;
+  }
+
+  #createJobs({ source, scenario: { name } }: LoadedScenario, folder: string): DoVersionJob {
+    const origin = { ...source, path: relative(".", source?.path ?? ""), name, folder };
+    return async (type, job) => {
+      const reply = (await this.#pool.ask({ origin, type, job } satisfies VersionJob, name).catch((error: unknown) => {
+        if (error instanceof WorkerLostError) return { problem: `cannot run: ${error.message}` };
+        throw error;
+      })) as VersionAnswer;
+      this.#signal.throwIfAborted();
+      if ("problem" in reply) throw new BrokenVersion(reply.problem);
+      return reply.answer as never;
+    };
+  }
+
+  #describeEnd(error: unknown): string {
+    const { interruption, limitMs } = this.#options;
+    if (interruption.aborted) return "The search was interrupted.";
+    if (this.#signal.aborted)
+      return `The search reached its time limit of ${formatDuration(limitMs * 1_000)}. Give it more with --base-timeout.`;
+    if (error instanceof BlameObstacle) return error.message;
+    return `The search failed: ${error instanceof Error ? error.message : String(error)}`;
+  }
+
+  readonly removeFiles = (): void => this.#versions?.remove();
+
+  async close(): Promise<void> {
+    clearTimeout(this.#timer);
+    await this.#pool.close();
+    this.removeFiles();
+  }
+}
+
+async function addToPage(folder: string, regression: Regression, isBare: boolean): Promise<void> {
+  const stored = readStored(folder);
+  const { result, trace } = maskRun({ ...stored, result: { ...stored.result, regression } });
+  await writeWhole(join(folder, "result.json"), `${JSON.stringify(result, undefined, 2)}\n`);
+  if (trace !== undefined) await writeReport(folder, result, trace, { isBare });
+}

@@ -1,0 +1,33 @@
+// A regression as its page shows it.
+import { listPlaces, type Regression, type RunSketch } from "../../trace/regression.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Disclosure } from "../../trace/secrets/masks.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { sketchRun } from "./sketch.ts";
+
+export interface ShownRegression extends Regression {
+  readonly sketch: RunSketch;
+}
+
+export function showRegression(result: RunResult, trace: Trace, { isBare }: Disclosure): ShownRegression | undefined {
+  const { regression } = result;
+  if (regression === undefined) return undefined;
+  const { blame, onBase, costs } = regression;
+  const reasons = blame && {
+    proven: ` because of ${listPlaces(blame)}`,
+    partial: `, in part because of ${listPlaces(blame)}`,
+    none: "",
+  };
+  const headline = regression.headline + (reasons?.[blame?.status ?? "none"] ?? "");
+  const shown = { ...regression, headline, sketch: sketchRun({ result, trace }, regression) };
+  if (!isBare) return shown;
+  const strip = (sketch: RunSketch): RunSketch => ({ ...sketch, work: "the work", locks: [] });
+  return {
+    ...shown,
+    details: [],
+    costs: costs.map((cost) => ({ ...cost, work: undefined })),
+    sketch: strip(shown.sketch),
+    onBase: onBase && { ...onBase, sketch: strip(onBase.sketch) },
+    ...(blame && { blame: { ...blame, hunks: blame.hunks.map((hunk) => ({ ...hunk, lines: [] })), conclusion: "" } }),
+  };
+}

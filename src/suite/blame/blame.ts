@@ -1,0 +1,288 @@
+// Start here. `run --base main` names the changed lines that have made a row worse.
+//
+// An example. A pull request has 11 hunks. One of them lengthens a lock, and "worker is killed" now costs 155 s instead of 19 s.
+//
+// 1. `versions.ts` unpacks and builds main in a temporary folder, and lists the hunks. `hunk-graph.ts` says which need each other.
+// 2. The row runs on main. `symptom.ts` finds a limit that main never reaches, and the timings at which the branch exceeds it.
+// 3. `bisect.ts` tries one such timing on main with half of the hunks, then with a quarter, and so on.
+// 4. The whole row runs on the branch without the hunk that was found. If it is still worse, the search goes on among the rest.
+import { isDeepStrictEqual } from "node:util";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
+import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
+import { getOrAdd } from "../../trace/maps.ts";
+import type { Blame, Regression } from "../../trace/regression.ts";
+import { listWords, plural, withoutPeriod } from "../../trace/words.ts";
+import { countNeededTimings, judgeRow } from "../judge-row.ts";
+import type { RowRun } from "../run-rows.ts";
+import type { SuitePlan } from "../suite-jobs.ts";
+import type { RowResult, TimingOutcome } from "../suite.ts";
+import { readMove } from "../worst-timing.ts";
+import { bisect, type Answer } from "./bisect.ts";
+import { isCode } from "./code-facts.ts";
+import type { Hunk } from "./hunks.ts";
+import { BlameObstacle } from "./repository.ts";
+import { showHunk } from "./show-hunk.ts";
+import { omitCosmetic } from "./source-lines.ts";
+import { answerFor, hasFailure, listSymptoms, type Samples, type Symptom } from "./symptom.ts";
+import { VersionRow, type DoVersionJob, type RowJob } from "./version-row.ts";
+import { BrokenVersion, type SearchSpace, type Versions } from "./versions.ts";
+
+/** Separate causes of one row. */
+const ROUNDS_MAX = 3;
+/** What fewer timings show may be luck. Both versions then get more timings, until the branch has shown it twice as often. */
+const BAD_TIMINGS_MIN = 3;
+const TIMINGS_MAX = 32;
+
+export interface BlameOptions {
+  /** The name of the base in a sentence. */
+  readonly base: string;
+  readonly versions: Versions;
+  readonly plan: SuitePlan;
+  /** Returns the jobs of the scenario in another working directory. */
+  readonly jobsIn: (folder: string) => DoVersionJob;
+  readonly onProgress: (text: string) => void;
+}
+
+/** A version whose row is worse, with the runs that show it. */
+interface Suspect extends Samples {
+  readonly version: VersionRow;
+  readonly symptom: Symptom;
+}
+
+export class BlameSearch {
+  readonly #run: RowRun;
+  readonly #options: BlameOptions;
+  readonly #job: RowJob;
+  readonly #rows = new Map<string, VersionRow>();
+  readonly #branch: VersionRow;
+  readonly #base: VersionRow;
+  #inputs: readonly ScenarioInput[] = [];
+  #space: SearchSpace | undefined;
+  /** The changes that have made the base worse, for each round. */
+  readonly #found: Hunk[][][] = [];
+  /** The same timing on the base, once the base has run. */
+  onBase: Regression["onBase"];
+
+  constructor(run: RowRun, options: BlameOptions) {
+    this.#run = run;
+    this.#options = options;
+    const confirmed = run.outcomes.flatMap(({ failures }) => failures);
+    // With their ids among the known ones, the failures are recognised under a route's old name too.
+    this.#job = { row: run.planned, known: [...new Set([...run.known, ...confirmed.map(({ id }) => id)])], confirmed };
+    this.#branch = new VersionRow(options.jobsIn(process.cwd()), this.#job, { plan: options.plan, played: run.played });
+    this.#base = this.#open([]);
+  }
+
+  /** @param regression  Set if a page will show the result. @throws {BlameObstacle} */
+  async search(regression: Regression | undefined): Promise<Blame> {
+    const { versions, onProgress } = this.#options;
+    const first = this.#run.judge();
+    await this.#runBase(first, regression);
+    let suspect = await this.#compareWithBase(this.#branch, first);
+    if (suspect === undefined) return this.conclude(await this.#describeEqualBase(first));
+
+    const { graph } = await this.#chooseSpace(suspect);
+    let hunks = graph.hunks;
+    while (this.#found.length < ROUNDS_MAX) {
+      const found = await this.#findChanges(suspect, hunks);
+      this.#found.push(found);
+      hunks = hunks.filter((hunk) => !graph.close([hunk]).some((needed) => found.flat().includes(needed)));
+      onProgress("running the row without the blamed lines");
+      const rest = this.#open(hunks);
+      const row = await this.#judge(rest).catch(ignoreBroken);
+      const without = `Without ${this.#listShown().length === 1 ? "this hunk" : "these hunks"}`;
+      if (row?.change === undefined || row.change === "gone" || row.change === "incomparable")
+        return this.conclude(`${without}, the row cannot be compared, so there may be another cause.`);
+      const together = this.#found.length === 1 && found.length > 1 ? "They are harmful only together. " : "";
+      if (row.change !== "worse") return this.conclude(`${together}${without}, the row is no longer worse.`, "proven");
+      suspect = await this.#compareWithBase(rest, row);
+      if (suspect === undefined)
+        return this.conclude(
+          `${without}, the row is as on ${this.#options.base}, but still worse than accepted.${describePackages(versions)}`,
+        );
+    }
+    return this.conclude("Without these hunks, the row is still worse. Fix them, and run the command again.");
+  }
+
+  /** The result so far, also after an interruption. */
+  conclude(conclusion: string, status: Blame["status"] = this.#found.length > 0 ? "partial" : "none"): Blame {
+    const { base, versions } = this.#options;
+    const options = { root: versions.root, mask: findScenarioSecrets(this.#inputs).maskValues };
+    const shown = this.#listShown();
+    const found = this.#found.flat(2);
+    const needed = this.#toSources(this.#space?.graph.close(found).filter((hunk) => !found.includes(hunk)) ?? []);
+    const uses = needed.filter(
+      (hunk) => hunk.old.lines.length === 0 && hunk.type !== "rename" && !shown.includes(hunk),
+    );
+    return {
+      base,
+      status,
+      hunks: shown.map((hunk) => showHunk(hunk, options)),
+      hunkCount: Math.max(versions.hunks.length, shown.length),
+      uses: uses.map((hunk) => showHunk(hunk, options)).map(({ file, line }) => `${file}:${line}`),
+      conclusion: options.mask(conclusion),
+    };
+  }
+
+  #listShown(): Hunk[] {
+    const shown = new Set(this.#found.flat().flatMap((change) => omitCosmetic(this.#toSources(change))));
+    const order = this.#options.versions.hunks;
+    return [...shown].sort((a, b) => order.indexOf(a) - order.indexOf(b));
+  }
+
+  /** A built hunk without a changed source, such as one from a constant that the compiler has inlined, stands for itself. */
+  #toSources(hunks: readonly Hunk[]): Hunk[] {
+    const sources = hunks.flatMap((hunk) => this.#space?.sources.get(hunk) ?? hunk);
+    return [...new Set(sources.length === 0 ? hunks : sources)];
+  }
+
+  #open(hunks: readonly Hunk[]): VersionRow {
+    const { versions, jobsIn } = this.#options;
+    const key = `${versions.name(hunks)} ${hunks.length > 0 && this.#space?.needsBuilds}`;
+    const doJob: DoVersionJob = (type, job) =>
+      versions.provide(hunks, this.#space ?? { needsBuilds: false }).then((folder) => jobsIn(folder)(type, job));
+    return getOrAdd(this.#rows, key, () => new VersionRow(doJob, this.#job));
+  }
+
+  get #hasSameScenario(): boolean {
+    return isDeepStrictEqual(this.#inputs[0], this.#inputs[1]);
+  }
+
+  async #runBase({ worst, regressions: [move] = [] }: RowResult, regression: Regression | undefined): Promise<void> {
+    const { base, versions, onProgress } = this.#options;
+    onProgress(`${versions.canBuild ? `building ${base}, and running the row there` : `running the row on ${base}`}`);
+    try {
+      this.#inputs = [await this.#branch.doJob("input", {}), await this.#base.doJob("input", {})];
+      const outcomes = await this.#base.playAll(this.#run.outcomes.length);
+      const broken = outcomes.find(({ exitCode }) => exitCode !== undefined);
+      if (broken !== undefined) throw new BrokenVersion(`cannot run the row: ${broken.reason ?? ""}`);
+      if (regression === undefined || worst === undefined) return;
+      const { written } = await (this.#hasSameScenario ? this.#branch : this.#base).play(worst.timing);
+      const sketch = await this.#base.doJob("sketch", { written, seed: worst.seed, regression });
+      this.onBase = { sketch, values: outcomes.flatMap((outcome) => (move && readMove(outcome, move)) ?? []) };
+    } catch (error) {
+      if (!(error instanceof BrokenVersion)) throw error;
+      const built = versions.canBuild ? undefined : versions.listBuilt(this.#branch.files).find(isCode);
+      if (built !== undefined)
+        throw new BlameObstacle(
+          `${built} is not in git, so ${base} needs a build. Add its command to the config file, as in build: "npm run build".`,
+        );
+      throw new BlameObstacle(`The code of ${base} ${withoutPeriod(error.message)}.${describePackages(versions)}`);
+    }
+  }
+
+  async #judge(version: VersionRow): Promise<RowResult> {
+    const { planned, known, context } = this.#run;
+    const play = async (count: number): Promise<TimingOutcome[]> =>
+      (await version.playAll(count)).map((outcome) => ({
+        ...outcome,
+        failures: outcome.failures.map((failure) => ({
+          ...failure,
+          known: failure.known.filter((id) => known.includes(id)),
+        })),
+      }));
+    return judgeRow(planned, await play(countNeededTimings(planned, await play(planned.timings), context)), context);
+  }
+
+  /** @returns `undefined` if the base is as bad. @throws {BlameObstacle} if the difference may be luck. */
+  async #compareWithBase(version: VersionRow, row: RowResult): Promise<Suspect | undefined> {
+    const { base, onProgress } = this.#options;
+    const { margins } = this.#run.context;
+    const samples = { branch: await version.playAll(row.ran), base: await this.#base.playAll(row.ran), margins };
+    const symptoms = listSymptoms(row, samples);
+    const frequent = symptoms.find(({ timings }) => timings.length >= BAD_TIMINGS_MIN);
+    let doubt: string | undefined;
+    for (const symptom of symptoms) {
+      if (symptom === frequent) return { ...samples, version, symptom };
+      onProgress(`comparing more timings with ${base}, to rule out luck`);
+      let count = row.ran;
+      let badCount = symptom.timings.length;
+      let isOnBase = false;
+      while (count < TIMINGS_MAX && badCount < 2 * BAD_TIMINGS_MIN && !isOnBase) {
+        count++;
+        isOnBase = symptom.isBad((await this.#base.play(count)).outcome);
+        if (symptom.isBad((await version.play(count)).outcome)) badCount++;
+      }
+      if (isOnBase) continue;
+      if (badCount >= BAD_TIMINGS_MIN) return { ...samples, version, symptom };
+      doubt ??= `Only ${badCount} of ${count} timings are worse than on ${base} in ${symptom.name}, which may be luck.`;
+    }
+    if (doubt !== undefined) throw new BlameObstacle(doubt);
+    return undefined;
+  }
+
+  async #describeEqualBase({ worseFailures: [id] = [] }: RowResult): Promise<string> {
+    const { base, versions } = this.#options;
+    const seed = id && this.#base.outcomes.find((outcome) => hasFailure(outcome, id))?.seed;
+    const fact = seed ? `This failure happens on ${base} too, with the seed ${seed}` : `The row is as bad on ${base}`;
+    const isOutdated = (await this.#judge(this.#base)).change === "worse";
+    const hint = describePackages(versions) || (isOutdated ? " The accepted results are out of date." : "");
+    return `${fact}, so no line is blamed.${hint}`;
+  }
+
+  /** The base with all hunks of a space must be as bad as the branch. Otherwise the cause lies outside that space. */
+  async #chooseSpace(suspect: Suspect): Promise<SearchSpace> {
+    const { base, versions } = this.#options;
+    const loaded = await versions.findLoadedSpace([...this.#branch.files, ...this.#base.files]);
+    for (const find of [() => loaded, () => (versions.canBuild ? versions.findSourceSpace() : undefined)]) {
+      this.#space = find();
+      if (this.#space === undefined) continue;
+      const { hunks } = this.#space.graph;
+      const isReplayed = this.#hasSameScenario && (await this.#replay(hunks, suspect)) === "bad";
+      if (isReplayed || (await this.#aim(hunks, suspect)) === "bad") return this.#space;
+    }
+    throw new BlameObstacle(
+      `With all changed files, ${base} does not show the regression. Its cause may be in a file that git ignores, such as an old build.`,
+    );
+  }
+
+  async #findChanges(suspect: Suspect, hunks: readonly Hunk[]): Promise<Hunk[][]> {
+    const { graph } = this.#space as SearchSpace;
+    const mayReplay =
+      this.#hasSameScenario &&
+      (await this.#replay(hunks, suspect)) === "bad" &&
+      (await this.#replay([], suspect)) === "good";
+    let trials = 0;
+    let found = await bisect(graph.listChanges(hunks), (changes) => {
+      this.#options.onProgress(`trial ${++trials} among ${plural(hunks.length, "hunk")}`);
+      const chosen = graph.close(changes.flat());
+      return mayReplay ? this.#replay(chosen, suspect) : this.#aim(chosen, suspect);
+    });
+    // A harmless hunk can shift the work so that one timing hits it. Other timings show that it is not needed.
+    for (const change of found) {
+      const others = found.filter((other) => other !== change);
+      const chosen = graph.close(others.flat());
+      if (others.length > 0 && !chosen.includes(change[0] as Hunk) && (await this.#aim(chosen, suspect)) === "bad")
+        found = others;
+    }
+    return found;
+  }
+
+  async #replay(hunks: readonly Hunk[], { version, symptom, branch, base }: Suspect): Promise<Answer> {
+    const played = await version.play(symptom.timings[0] as number);
+    const outcome = await this.#open(hunks).replay(played).catch(ignoreBroken);
+    return outcome === undefined ? "unknown" : answerFor(outcome, symptom, [...branch, ...base]);
+  }
+
+  async #aim(hunks: readonly Hunk[], { symptom, branch, base }: Suspect): Promise<Answer> {
+    // What shows at every timing needs no second chance.
+    for (const timing of symptom.timings.slice(0, branch.every(symptom.isBad) ? 1 : BAD_TIMINGS_MIN)) {
+      const played = await this.#open(hunks).play(timing).catch(ignoreBroken);
+      const answer = played === undefined ? "unknown" : answerFor(played.outcome, symptom, [...branch, ...base]);
+      if (answer !== "good") return answer;
+    }
+    return "good";
+  }
+}
+
+function ignoreBroken(error: unknown): undefined {
+  if (error instanceof BrokenVersion) return undefined;
+  throw error;
+}
+
+function describePackages(versions: Versions): string {
+  const changes = versions.listChangedPackages();
+  if (changes.length === 0) return "";
+  const shown = [...changes.slice(0, 5), ...(changes.length > 5 ? [`${changes.length - 5} more`] : [])];
+  return ` Both versions use the packages of this branch, so a changed package may be the cause: ${listWords(shown)}.`;
+}

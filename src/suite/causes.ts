@@ -1,0 +1,152 @@
+// Groups the rows that have got worse by their cause, and puts each cause into words.
+//
+// A lock that is never released raises `handover` in fourteen rows. Those rows are one cause, which the worst of them stands for.
+import { METRIC_UNITS, nameWork, OUTAGE_TITLES, type MetricDefinition } from "../trace/metrics.ts";
+import type { GrownCost, Regression } from "../trace/regression.ts";
+import { describeMove, findShownValues, weighMove } from "./compare.ts";
+import { formatAmount } from "./incidents/row-words.ts";
+import { nameTest, type Cause, type Move, type RowResult, type TimingOutcome } from "./suite.ts";
+import { readMove } from "./worst-timing.ts";
+
+/** A message lists this many grown costs. `suite.json` has all. */
+const COSTS_MAX = 5;
+
+type Definitions = ReadonlyMap<string, MetricDefinition>;
+
+export interface CauseContext {
+  /** Of the metrics that packs have added. */
+  readonly definitions: Definitions;
+  /** A sentence if the run without faults has changed too. */
+  readonly describeFaultless: (row: RowResult) => string | undefined;
+}
+
+/** The worst cause comes first. */
+export function listCauses(rows: readonly RowResult[], context: CauseContext): Cause[] {
+  const worse = rows.filter(({ change, exitCode }) => change === "worse" && exitCode !== 0).sort(bySeverity);
+  const groups: [RowResult, ...RowResult[]][] = [];
+  for (const row of worse) {
+    const group = groups.find(([worst]) => sharesCause(row, worst));
+    if (group === undefined) groups.push([row]);
+    else group.push(row);
+  }
+  return groups.map((group) => ({
+    rows: group.map(({ name }) => name),
+    details: describeCause(group[0], context),
+  }));
+}
+
+function bySeverity(first: RowResult, second: RowResult): number {
+  const countFailed = ({ worseFailures, failed }: RowResult): number => (worseFailures === undefined ? 0 : failed);
+  const weigh = ({ regressions: [worst] = [] }: RowResult): number => (worst === undefined ? 0 : weighMove(worst));
+  return countFailed(second) - countFailed(first) || weigh(second) - weigh(first);
+}
+
+/** A row joins a cause only if that hides neither one of its failures nor its largest cost. */
+function sharesCause({ worseFailures, regressions: [largest] = [] }: RowResult, worst: RowResult): boolean {
+  if (worseFailures !== undefined) return worseFailures.every((id) => worst.worseFailures?.includes(id));
+  // A failure raises most costs of its row, so these say nothing about other rows.
+  if (worst.worseFailures !== undefined) return false;
+  return worst.regressions?.some(({ metric, work }) => metric === largest?.metric && work === largest.work) === true;
+}
+
+function describeCause(row: RowResult, { definitions, describeFaultless }: CauseContext): string[] {
+  const { regressions = [], differences, worseFailures, reason } = row;
+  const shown = chooseMoves(regressions);
+  const texts = regressions.map(describeMove);
+  const lines = differences.flatMap((text) => {
+    const move = regressions[texts.indexOf(text)];
+    if (move === undefined) return text;
+    const component = definitions.get(move.metric)?.component;
+    return shown.includes(move) ? `${text}${component === undefined ? "" : ` in the ${component}`}` : [];
+  });
+  const hidden = regressions.length - shown.length;
+  return [
+    describeFaultless(row) ?? [],
+    worseFailures === undefined ? [] : (reason ?? []),
+    lines,
+    hidden === 0 ? [] : `and ${hidden} more ${hidden === 1 ? "cost" : "costs"}`,
+    describeUnits(row),
+  ].flat();
+}
+
+/** One outage raises several metrics of every route. The worst work of each metric comes before a second kind of work. */
+function chooseMoves(moves: readonly Move[]): Move[] {
+  const rank = (move: Move): number => {
+    if (move === moves[0]) return 0;
+    if (moves.find(({ metric }) => metric === move.metric) !== move) return 3;
+    return move.metric in METRIC_UNITS ? 2 : 1;
+  };
+  const chosen = moves.toSorted((a, b) => rank(a) - rank(b)).slice(0, COSTS_MAX);
+  return moves.filter((move) => chosen.includes(move));
+}
+
+/** The lost or repeated work of the row's worst timing, where its count has grown. */
+export function listGrownCounts({ regressions = [], worst }: RowResult): NonNullable<RowResult["workCounts"]> {
+  return (worst?.workCounts ?? []).filter((count) =>
+    regressions.some(({ metric, work = count.work }) => metric === count.metric && work === count.work),
+  );
+}
+
+function describeUnits(row: RowResult): string[] {
+  return listGrownCounts(row).map(({ text, example }) => `${text}${example ? `, such as ${example}` : ""}.`);
+}
+
+export interface RegressionSources extends CauseContext {
+  readonly scenario: string;
+  readonly outcomes: readonly TimingOutcome[];
+  readonly updateCommand: string;
+}
+
+/** What the page of a row's worst timing says first. */
+export function describeRegression(row: RowResult, sources: RegressionSources): Regression {
+  const { scenario, outcomes, updateCommand, definitions, describeFaultless } = sources;
+  const { regressions = [], worseFailures: [failure] = [], failed, reason = "" } = row;
+  const moves = chooseMoves(regressions);
+  const costs = moves.map((move) => describeCost(move, outcomes));
+  const ofWork = moves.find(({ work }) => work !== undefined);
+  const components = costs.flatMap(({ metric, before, after }, index) => {
+    const component = definitions.get(metric)?.component;
+    const isHeadline = index === 0 && failure === undefined;
+    return component === undefined || isHeadline
+      ? []
+      : `In the ${component}, ${metric} rose from ${before} to ${after}.`;
+  });
+  const units = describeUnits(row);
+  const work = ofWork?.work === undefined ? [] : `It affects ${nameWork(ofWork.work, ofWork.after)}.`;
+  const timings = Math.min(row.ran, row.timings);
+  return {
+    test: nameTest(scenario, row.name),
+    incident: row.title,
+    headline:
+      failure === undefined
+        ? describeGrowth(costs[0] as GrownCost, definitions)
+        : `A rule now fails at ${failed} of ${timings} ${timings === 1 ? "timing" : "timings"}`,
+    details: [
+      describeFaultless(row) ?? [],
+      failure === undefined ? [] : reason.replace(/\.?$/, "."),
+      failure === undefined && units.length === 0 ? work : units,
+      components,
+    ].flat(),
+    subject: failure ?? ofWork?.work ?? "",
+    costs,
+    updateCommand,
+  };
+}
+
+function describeCost(move: Move, outcomes: readonly TimingOutcome[]): GrownCost {
+  const { metric, work, before, after } = move;
+  const { from, to } = findShownValues(move);
+  return {
+    metric,
+    work,
+    unit: after.unit,
+    accepted: [before.least, before.most],
+    before: formatAmount(from, after.unit),
+    after: after.isOpen === true ? "no end" : formatAmount(to, after.unit),
+    values: outcomes.flatMap((outcome) => readMove(outcome, move) ?? []),
+  };
+}
+
+function describeGrowth({ metric, before, after }: GrownCost, definitions: Definitions): string {
+  return `${definitions.get(metric)?.title ?? OUTAGE_TITLES[metric] ?? metric} rose from ${before} to ${after}`;
+}

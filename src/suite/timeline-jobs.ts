@@ -1,0 +1,72 @@
+// The jobs of a suite that repeat one timing with its records, to explain it and to draw it.
+import { readYaml } from "../lab/scenario/load-yaml.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import { checkScenario } from "../lab/scenario/validate.ts";
+import { findSecrets, maskRun } from "../lab/secrets/find-secrets.ts";
+import { writeRun } from "../report/write-run.ts";
+import { explainRun } from "../runner/explain-run.ts";
+import { recheck } from "../runner/plans/generate-plan.ts";
+import { runAlone } from "../runner/run-alone.ts";
+import type { Regression, RunSketch } from "../trace/regression.ts";
+import type { RunResult } from "../trace/result.ts";
+import { maskTexts } from "../trace/secrets/secrets.ts";
+import type { Trace } from "../trace/trace.ts";
+
+/** A timing as an ordinary scenario. */
+export interface WrittenTiming {
+  readonly written: ScenarioInput;
+  readonly seed: string;
+}
+
+export interface TimelineJob extends WrittenTiming {
+  /** Absent without a report. */
+  readonly output:
+    | { readonly reports: string; readonly name: string | undefined; readonly isBare: boolean }
+    | undefined;
+  readonly regression?: Regression | undefined;
+  /** An entry of `checks` in YAML, which fails on the work that was lost or repeated. Its failure has the steps of one id. */
+  readonly check?: string | undefined;
+}
+
+export interface ExplainedTiming {
+  /** Masked. */
+  readonly result: RunResult;
+  readonly report: string | undefined;
+}
+
+export async function writeTimeline(
+  loaded: LoadedScenario,
+  job: TimelineJob,
+  signal?: AbortSignal,
+): Promise<ExplainedTiming> {
+  const { seed, output, regression } = job;
+  const detail = { isForPage: output !== undefined, ...(signal && { signal }) };
+  const run = await explainRun(await runAlone(withCheck(loaded, job), { ...detail, seed, keepTrace: true }), detail);
+  const result = { ...run.result, ...(regression && { regression }) };
+  // A replay of this seed compares nothing, and its page must not replace this one.
+  const name = regression === undefined ? output?.name : `${output?.name ?? result.scenarioName}-worse`;
+  const files =
+    output && signal?.aborted !== true
+      ? await writeRun(output.reports, result, run.trace, { ...output, name })
+      : undefined;
+  return { result: maskRun(run).result, report: files?.html };
+}
+
+function withCheck(loaded: LoadedScenario, { written, check }: TimelineJob): LoadedScenario {
+  if (check === undefined) return recheck(loaded, written);
+  const input = { ...written, checks: [written.checks ?? "all", readYaml(check).value].flat() };
+  // A mask in place of a secret may have spoiled the check.
+  return recheck(loaded, checkScenario(input, loaded.scenario.catalog).loaded?.input ?? written);
+}
+
+export async function sketchTiming(
+  loaded: LoadedScenario,
+  { written, seed, regression }: WrittenTiming & { readonly regression: Regression },
+  signal?: AbortSignal,
+): Promise<RunSketch> {
+  const { sketchRun } = await import("../report/model/sketch.ts");
+  const options = { seed, keepTrace: true, strict: false, ...(signal && { signal }) };
+  const { result, trace } = await runAlone(recheck(loaded, written), options);
+  const run = { result, trace: trace as Trace };
+  return maskTexts(sketchRun(run, regression), findSecrets(run).mask);
+}

@@ -1,0 +1,77 @@
+// What a red build says without git.
+import { expect, it } from "vitest";
+import { createFolder } from "./folder.ts";
+
+const STUB =
+  "{ name: pay, program: http-stub, config: { routes: { POST /charges: { takes: 300ms, idempotencyKey: Idempotency-Key } } } }";
+
+it("repeated work gets a failure's page, with one id and its line", () => {
+  const { run, edit, read } = createFolder({
+    "payer.mjs": `setInterval(() => charge(crypto.randomUUID()), 1000);
+function charge(order) {
+  const request = { method: "POST", headers: { "idempotency-key": order }, body: JSON.stringify({ order }) };
+  fetch("http://pay/charges", request).then((answer) => answer.text(), () => setTimeout(charge, 500, order));
+}`,
+    "payer.yaml": `nodes: [{ name: payer, run: ./payer.mjs }, ${STUB}]
+incidents: { only: [connections to pay are reset], timings: 1 }
+duration: 20s`,
+  });
+  expect(run("run payer.yaml -u --no-report").code).toBe(0);
+  edit("payer.mjs", 'key": order', 'key": crypto.randomUUID()');
+  const { stdout } = run("run payer.yaml");
+  expect(stdout).toMatch(/repeated 0 → 1 for pay POST \/charges\n.*such as "[\da-f-]{36}"[^]*again at payer.mjs:4/);
+  expect(read(/report (\S+timeline.html)/.exec(stdout)![1]!)).toMatch(
+    /pill failed[^]*Repeated work rose from 0 to 1[^]*payer.mjs:4/,
+  );
+});
+
+it("a change that needs no fault is said first, and once for all rows", () => {
+  const { run, edit } = createFolder({
+    "pos.yaml": `nodes: [{ program: pos-adapter, name: pos, config: { syncInterval: 1s } }, { name: redis, program: redis }, { name: ofd, program: ofd }]
+workload: [{ kind: receipts, prefix: till, rate: 1/s }]
+incidents: { only: [a clock is set back, pos is deployed], timings: 1 }
+duration: 30s`,
+  });
+  expect(run("run pos.yaml -u --no-report").stdout).toMatch(/Most expensive: pos is deployed/);
+  edit("pos.yaml", "syncInterval: 1s", "syncInterval: 8s");
+  expect(run("run pos.yaml --no-report").stdout).toMatch(
+    /^✗ .* got worse\n {2}The run without faults has changed too: receipt-delay[^]*1 more row got worse/,
+  );
+});
+
+it("a failure that the restart alone causes gets no advice about the first connection", () => {
+  const { run } = createFolder({
+    "app.mjs": `import fs from "node:fs";
+const isFirst = !fs.existsSync("pid");
+fs.writeFileSync("pid", "1");
+setInterval(() => isFirst && fetch("http://pay/charges", { method: "POST" }).catch(() => {}), 1000);`,
+    "app.yaml": `nodes: [{ name: app, run: ./app.mjs }, ${STUB}]
+incidents: { only: [pay is down at a start], timings: 1 }
+duration: 15s`,
+  });
+  const { stdout } = run("run app.yaml --no-report");
+  expect(stdout).toContain("work-resumes failed");
+  expect(stdout).not.toContain("Usual remedy");
+});
+
+it.each([
+  ['open().on("data", () => {}).on("error", () => {});', true],
+  ['const stream = open();\nstream.on("error", () => {});', true],
+  ['open();\nresponse.on("error", () => {});', false],
+])("an error inside the call is told from a missing listener in: %s", (code, isEarly) => {
+  const { run } = createFolder({
+    "app.cjs": `function open() {
+  const emitter = new (require("events"))();
+  emitter.emit("error", new Error("unavailable"));
+  return emitter;
+}
+require("http").createServer((_, response) => {\n${code}\n}).listen(80);`,
+    "app.yaml": `nodes: [{ name: app, run: ./app.cjs }]
+workload: [{ kind: http, target: "http://app", rate: 1/s, until: 1s, steps: [{ request: GET / }] }]`,
+  });
+  const { stdout } = run("run app.yaml --no-report");
+  expect(stdout).toMatch(
+    isEarly ? /before its caller could add the listener at app.cjs:7[^]*A GET \// : /has no listener/,
+  );
+  expect(stdout.match(/its EventEmitter emits/g)).toHaveLength(1);
+});
