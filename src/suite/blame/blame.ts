@@ -22,7 +22,7 @@ import { isCode } from "./code-facts.ts";
 import type { Hunk } from "./hunks.ts";
 import { BlameObstacle } from "./repository.ts";
 import { showHunk } from "./show-hunk.ts";
-import { omitCosmetic } from "./source-lines.ts";
+import { keepOnlyRenames, omitCosmetic } from "./renames.ts";
 import { answerFor, hasFailure, listSymptoms, type Samples, type Symptom } from "./symptom.ts";
 import { VersionRow, type DoVersionJob, type RowJob } from "./version-row.ts";
 import { BrokenVersion, type SearchSpace, type Versions } from "./versions.ts";
@@ -60,6 +60,8 @@ export class BlameSearch {
   #space: SearchSpace | undefined;
   /** The changes that have made the base worse, for each round. */
   readonly #found: Hunk[][][] = [];
+  /** Hunks of those changes that only a rename has tied to the harmful ones. */
+  readonly #cleared = new Set<Hunk>();
   /** The same timing on the base, once the base has run. */
   onBase: Regression["onBase"];
 
@@ -125,7 +127,11 @@ export class BlameSearch {
   }
 
   #listShown(): Hunk[] {
-    const shown = new Set(this.#found.flat().flatMap((change) => omitCosmetic(this.#toSources(change))));
+    const shown = new Set(
+      this.#found
+        .flat()
+        .flatMap((change) => omitCosmetic(this.#toSources(change.filter((hunk) => !this.#cleared.has(hunk))))),
+    );
     const order = this.#options.versions.hunks;
     return [...shown].sort((a, b) => order.indexOf(a) - order.indexOf(b));
   }
@@ -243,11 +249,11 @@ export class BlameSearch {
       (await this.#replay(hunks, suspect)) === "bad" &&
       (await this.#replay([], suspect)) === "good";
     let trials = 0;
-    let found = await bisect(graph.listChanges(hunks), (changes) => {
+    const test = (chosen: readonly Hunk[]): Promise<Answer> => {
       this.#options.onProgress(`trial ${++trials} among ${plural(hunks.length, "hunk")}`);
-      const chosen = graph.close(changes.flat());
       return mayReplay ? this.#replay(chosen, suspect) : this.#aim(chosen, suspect);
-    });
+    };
+    let found = await bisect(graph.listChanges(hunks), (changes) => test(graph.close(changes.flat())));
     // A harmless hunk can shift the work so that one timing hits it. Other timings show that it is not needed.
     for (const change of found) {
       const others = found.filter((other) => other !== change);
@@ -255,6 +261,9 @@ export class BlameSearch {
       if (others.length > 0 && !chosen.includes(change[0] as Hunk) && (await this.#aim(chosen, suspect)) === "bad")
         found = others;
     }
+    for (const change of found)
+      for (const hunk of await listTiedByRenames(change, { all: graph.close(found.flat()), test }))
+        this.#cleared.add(hunk);
     return found;
   }
 
@@ -273,6 +282,20 @@ export class BlameSearch {
     }
     return "good";
   }
+}
+
+/** The hunks of a harmful change whose own edits are harmless. @param options.all  The hunks of a bad version with that change. */
+async function listTiedByRenames(
+  change: readonly Hunk[],
+  { all, test }: { readonly all: readonly Hunk[]; readonly test: (hunks: readonly Hunk[]) => Promise<Answer> },
+): Promise<Hunk[]> {
+  const renamed = keepOnlyRenames(change);
+  const testEdits = (edited: readonly Hunk[]): Promise<Answer> =>
+    test(all.map((hunk) => (edited.includes(hunk) ? hunk : (renamed.get(hunk) ?? hunk))));
+  if (renamed.size < 2) return [];
+  const harmful = await bisect([...renamed.keys()], testEdits);
+  const others = [...renamed.keys()].filter((hunk) => !harmful.includes(hunk));
+  return others.length > 0 && (await testEdits(others)) === "good" ? others : [];
 }
 
 function ignoreBroken(error: unknown): undefined {

@@ -127,20 +127,6 @@ export class HunkGraph {
   }
 }
 
-/** True for a hunk that only renames a file, a variable or a property throughout its file, or changes comments and layout. */
-export function isCosmetic(hunk: Hunk): boolean {
-  const before = factsOf(hunk, "old")?.tokens;
-  const after = factsOf(hunk, "new")?.tokens;
-  if (before === undefined || before.length !== after?.length) return hunk.type === "rename";
-  const isOnlyOn = (side: Side, token = ""): boolean => {
-    const { declares = [], offers = [], asks = [] } = readFacts(hunk.file[side]) ?? {};
-    const isName =
-      [...declares.map(({ name }) => name), ...offers, ...asks].includes(token) || /^["']\.\.?\//.test(token);
-    return isName && readFacts(hunk.file[OTHER[side]])?.tokens.includes(token) === false;
-  };
-  return before.every((token, i) => token === after[i] || (isOnlyOn("old", token) && isOnlyOn("new", after[i])));
-}
-
 function factsOf(hunk: Hunk, side: Side): CodeFacts | undefined {
   return readFacts(hunk.file[side], hunk[side]);
 }

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readSourceMap } from "../../sim/node/loader/source-map.ts";
 import { relative } from "../../trace/paths.ts";
-import { isCosmetic } from "./hunk-graph.ts";
+import { omitCosmetic } from "./renames.ts";
 import { hasLine, SIDES, type FileText, type Hunk, type Side } from "./hunks.ts";
 
 /** A longer line is minified code, in which one hunk has many unrelated changes. */
@@ -40,12 +40,6 @@ export function traceToSources(
     traced.set(hunk, omitCosmetic([...found]));
   }
   return traced;
-}
-
-/** A rename that touches a harmful line cannot be undone apart from it, but its other hunks say nothing. */
-export function omitCosmetic(hunks: readonly Hunk[]): Hunk[] {
-  const others = hunks.filter((hunk) => !isCosmetic(hunk));
-  return others.length === 0 ? [...hunks] : others;
 }
 
 function openMap({ path, lines }: FileText, root: string): ListPlaces | undefined {

@@ -71,7 +71,9 @@ export class Versions {
   /** Equal hunks give an equal name. */
   name(hunks: readonly Hunk[]): string {
     if (hunks.length === 0) return "base";
-    const keys = hunks.map((hunk) => `${findPath(hunk)} ${hunk.type} ${hunk.old.start}`).sort();
+    const keys = hunks
+      .map((hunk) => `${findPath(hunk)} ${hunk.type} ${hunk.old.start} ${hunk.new.lines.join("")}`)
+      .sort();
     return createHash("sha256").update(keys.join("\n")).digest("hex").slice(0, 12);
   }
 

@@ -3,9 +3,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hunksHtml } from "../../../src/report/page/hunks-html.ts";
 import { bisect } from "../../../src/suite/blame/bisect.ts";
-import { HunkGraph, isCosmetic } from "../../../src/suite/blame/hunk-graph.ts";
+import { HunkGraph } from "../../../src/suite/blame/hunk-graph.ts";
 import { applyHunks, findPath, listHunks } from "../../../src/suite/blame/hunks.ts";
 import { showHunk } from "../../../src/suite/blame/show-hunk.ts";
+import { isCosmetic, keepOnlyRenames } from "../../../src/suite/blame/renames.ts";
 
 type Files = Record<string, string>;
 
@@ -84,6 +85,7 @@ describe("the changes of a diff", () => {
       { "a.js": apart("const b = 1;", "wait(b, 2);") },
     );
     expect(hunks.map(isCosmetic)).toEqual([true, false]);
+    expect(keepOnlyRenames(hunks).get(hunks[1]!)?.new.lines).toEqual(["wait(b, 1);\n"]);
   });
 });
 

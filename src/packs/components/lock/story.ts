@@ -71,7 +71,7 @@ export class LockStory implements Narrator {
     this.#holders.set(id, { node, key, token: textOf(fields["token"]) });
     if (before === undefined || before === node) return;
     const lock = this.#holders.size > 1 ? `lock "${key}"` : "lock";
-    const idle = givenUpAt === undefined ? "" : ` Nobody has used it since ${formatSeconds(givenUpAt)}.`;
+    const idle = givenUpAt === undefined ? "" : ` It had been unused since ${formatSeconds(givenUpAt)}.`;
     const text = this.#recorded.has(key)
       ? `${before}'s ${lock} expires and changes hands: ${node} holds it.${idle}`
       : `${node} gets the lock "${key}", which ${before} has not released.`;
