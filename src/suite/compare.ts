@@ -126,8 +126,9 @@ function listMoves(pairs: readonly Pair[], hasMoved: (pair: Pair, after: Range) 
   const moves = pairs.flatMap((pair): Move[] => {
     const { metric, work, formerWork, before, after, slack = 1 } = pair;
     if (after === undefined || !hasMoved(pair, after)) return [];
-    // A unit that was lost or repeated is a fact, however few timings show it.
-    const isNarrow = !WORK_METRICS.includes(metric) && !hasMoved({ ...pair, slack: slack * NARROW_SLACK }, after);
+    // The first unit that a row loses or repeats is a fact, however few timings show it.
+    const isFirstUnit = WORK_METRICS.includes(metric) && before.most === 0;
+    const isNarrow = !isFirstUnit && !hasMoved({ ...pair, slack: slack * NARROW_SLACK }, after);
     const names = { metric, ...(work !== undefined && { work }), ...(formerWork !== undefined && { formerWork }) };
     return [{ ...names, before: { ...before, unit: after.unit }, after, ...(isNarrow && { isNarrow }) }];
   });
