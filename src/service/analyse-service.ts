@@ -25,6 +25,7 @@ import type { JudgedRun } from "./runs/judged-run.ts";
 import type { EndedWorld } from "./runs/long-run.ts";
 import { OpenWorld } from "./runs/open-world.ts";
 import { workMeter, type WorkMeter } from "./units/work-meter.ts";
+import { isService } from "../lab/scenario/services.ts";
 
 export interface ServiceOptions {
   /** Makes the further runs that rules ask for. Without it, they judge by this run alone. */
@@ -69,8 +70,8 @@ class ServiceAnalysis implements RunAnalysis {
     this.#run = run;
     this.#options = options;
     // Programs that are no files may share variables with a test, which a further run would change.
-    const hasFiles = scenario.nodes.some((group) => group.run !== undefined);
-    this.#createOtherRuns = hasFiles ? options.createOtherRuns : undefined;
+    const hasServices = scenario.nodes.some(isService);
+    this.#createOtherRuns = hasServices ? options.createOtherRuns : undefined;
     this.#meters = mayHaveFaults(facts)
       ? { outage: checkers.read(outageMeter), work: checkers.read(workMeter) }
       : undefined;
@@ -137,7 +138,7 @@ class ServiceAnalysis implements RunAnalysis {
       digest: run.trace.digest(),
       endTime,
       recordCount: run.trace.count,
-      files: run.files.all,
+      services: run.services.all,
       isLive,
       signal,
       onTime: this.#options.onFurtherTime,

@@ -41,9 +41,9 @@ export class InferredSteps implements TraceListener, TaskSteps {
 
   constructor(views: Views) {
     const { nodes, stack } = views.run;
-    const { files = [], ownPrograms = [], scripts = [] } = stack ?? {};
+    const { services = [], ownPrograms = [], scripts = [] } = stack ?? {};
     const undeclared = nodes.filter(({ id, components }) => components === undefined && ownPrograms.includes(id));
-    this.#own = new Set([...files, ...scripts, ...undeclared.map(({ id }) => id)]);
+    this.#own = new Set([...services, ...scripts, ...undeclared.map(({ id }) => id)]);
     if (this.#own.size === 0) return;
     const calls = views.of(callsView);
     calls.listen((call, phase) => {

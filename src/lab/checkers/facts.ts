@@ -106,12 +106,14 @@ export interface RunFacts {
   readonly stack?: {
     /** Nodes that a supervisor starts again. */
     readonly supervised: readonly string[];
-    /** @internal Nodes of Node.js with `restart: and-report`, which a search gives to those without a policy. */
+    /** @internal Services with `restart: and-report`, which a search gives to those without a policy. */
     readonly reporting?: readonly string[];
     /** The limits of the nodes that a supervisor gives up. */
     readonly maxRestarts?: ReadonlyMap<string, number>;
     /** Nodes that run a file of Node.js. */
     readonly files?: readonly string[];
+    /** @internal Those nodes, and the commands that are analysed as services. */
+    readonly services?: readonly string[];
     /** Nodes that run a program which the project has defined on ports. */
     readonly ownPrograms?: readonly string[];
     /** Clients that run a script of `workload`. */

@@ -64,7 +64,7 @@ export interface AssembledRun {
   readonly outcomes: OutcomeCounter;
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
-  /** The nodes that run a file. */
+  /** The nodes that are analysed as services. */
   readonly services: readonly string[];
   readonly listenTimes: ReadonlyMap<string, readonly Micros[]>;
   readonly hooks: readonly RunHooks[];
@@ -194,7 +194,7 @@ export async function assemble(
     stack,
     faults,
     addedFaults,
-    services: request.run.stack?.files ?? [],
+    services: request.run.stack?.services ?? [],
     listenTimes,
     facts: request.run,
     checkers,

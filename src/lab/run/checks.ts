@@ -22,6 +22,7 @@ import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
 import type { Verdict } from "../../trace/verdict.ts";
+import { isService } from "../scenario/services.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
@@ -50,6 +51,7 @@ export function checkerRequest(
     scenario.nodes.map(({ program }) => [program, findDefinition(scenario, program)?.records ?? []]),
   );
   const files = scenario.nodeList.members.flatMap(({ id, group }) => (group.run === undefined ? [] : id));
+  const services = scenario.nodeList.members.flatMap(({ id, group }) => (isService(group) ? id : []));
   return {
     checks: listedRules(scenario).filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
@@ -74,9 +76,10 @@ export function checkerRequest(
       stateKeys: declaredStateKeys(scenario),
       stack: {
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
-        reporting: files.filter((id) => restarts.get(id) === "and-report"),
+        reporting: services.filter((id) => restarts.get(id) === "and-report"),
         maxRestarts,
         files,
+        services,
         ownPrograms: nodes.flatMap(({ id, program }) => (scenario.catalog.code.program.has(program) ? id : [])),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),

@@ -8,6 +8,7 @@ import type { Scenario } from "../scenario/model.ts";
 import type { NodeGroup } from "../scenario/nodes.ts";
 import { readWord } from "../../sim/node/loader/environment.ts";
 import { addNotes, addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
+import { describeCommandServices } from "../scenario/services.ts";
 
 const NOTES_MAX = 10;
 const HOSTS_LISTED = 8;
@@ -63,6 +64,7 @@ export class Notes implements TraceListener, RunHooks {
       const texts = [...(text === undefined ? [] : [text]), ...listUnfilled(spec)];
       for (const text of texts) this.#warnings.set(text, { kind: "setup", text, nodes: ids });
     }
+    for (const text of describeCommandServices(scenario)) this.#notes.add(text);
     const hosts = [...nodeList.hostNames.keys(), ...nodeList.memberIds];
     this.#writers = new Map([
       ["dns.unknown", (record: PointRecord) => describeUnknownHost(record, hosts)],

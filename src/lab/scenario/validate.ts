@@ -37,6 +37,7 @@ import { checkListRules } from "./check-list-rules.ts";
 import { checkMargins, checkOwnIncidents } from "./suite-schema.ts";
 import { listMetricUnits, type MetricDefinition, type MetricDefinitions } from "../../trace/metrics.ts";
 import { checkMatrix } from "./matrix.ts";
+import { inferCommandServices, withServices } from "./services.ts";
 
 /**
  * Maximum nodes and clients of one run. The state for all pairs of 2,000 nodes takes about 4 GB, the default
@@ -220,7 +221,8 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const isOpenEnded = duration === undefined;
   const tooLarge = checkSize(data);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
-  const { nodes, warnings: missingServers } = resolveDefaultServers(data, known.programs);
+  const services = inferCommandServices(data);
+  const { nodes, warnings: missingServers } = resolveDefaultServers(withServices(data, services), known.programs);
   const nodeList = resolveNodes({ ...data, nodes });
   const scenario = { ...data, nodes, duration: duration ?? timeLimit(data), isOpenEnded, catalog, nodeList };
   const states = checkStates(scenario, stateSources(scenario));
@@ -253,7 +255,10 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
     ...missingServers,
     ...listUnusedDevices(scenario, known),
   ];
-  return { loaded: { scenario, input: plain, warnings, ...(matrix && { matrix }) }, problems: [] };
+  return {
+    loaded: { scenario, input: withServices(plain, services), warnings, ...(matrix && { matrix }) },
+    problems: [],
+  };
 }
 
 /** A device that a setting asks for lies outside the network of the nodes, so an entry of `nodes` cannot take its place. */

@@ -16,6 +16,7 @@ import { runWritten } from "../run-scenario.ts";
 import type { Trial, TrialOptions } from "../failures/trial.ts";
 import { hasCrashed } from "../failures/signatures.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
+import { isService } from "../../lab/scenario/services.ts";
 
 const SECOND: Micros = 1_000_000;
 
@@ -122,7 +123,7 @@ export function createReference(
   const check = (one: ScenarioInput): LoadedScenario | undefined => checkScenario(one, scenario.catalog).loaded;
   if (!isLate || hasGeneratedFaults) return check(inTurn);
   // Timers of replicas fire together, so their reference has one replica.
-  const nodes = input.nodes.map((group) => (group.run === undefined ? group : { ...group, count: 1 }));
+  const nodes = input.nodes.map((group) => (isService(group) ? { ...group, count: 1 } : group));
   return check({ ...inTurn, nodes }) ?? check(inTurn);
 }
 

@@ -8,6 +8,7 @@ import { Topology } from "../../topology/topology.ts";
 import { isProjectProgram } from "./fault-permissions.ts";
 import { Successes } from "./set-up.ts";
 import type { ClusterSurvey, Standing } from "./survey.ts";
+import { isService } from "../../lab/scenario/services.ts";
 
 /** Two members that exchanged data. */
 interface Link {
@@ -95,7 +96,7 @@ export class ClusterSurveyor {
     };
   }
 
-  /** The Node.js programs that only connect to a cluster. With a history, its clients are under `workload`. */
+  /** The services that only connect to a cluster. With a history, its clients are under `workload`. */
   #listUsers(): string[] {
     const hasCluster = [...this.#links.values()].some((link) => this.#joinsEquals(link) && this.#isOwn(link.ends[0]));
     if (!hasCluster || this.#operations === "history") return [];
@@ -103,8 +104,8 @@ export class ClusterSurveyor {
       [...this.#serving].some(
         (server) => server === id || (this.#groups.has(server) && this.#topology.areAlike(id, server)),
       );
-    return [...this.#groups].flatMap(([id, { run, cluster }]) =>
-      run !== undefined && cluster === undefined && !isServer(id) ? id : [],
+    return [...this.#groups].flatMap(([id, group]) =>
+      isService(group) && group.cluster === undefined && !isServer(id) ? id : [],
     );
   }
 

@@ -22,8 +22,8 @@ export class ProtectedWrites implements TraceListener {
     this.#run = views.run;
     this.#leases = views.of(leasesView);
     this.#work = views.of(workView);
-    const { files = [], ownPrograms = [], scripts = [] } = views.run.stack ?? {};
-    const programs = new Set([...files, ...ownPrograms, ...scripts]);
+    const { services = [], ownPrograms = [], scripts = [] } = views.run.stack ?? {};
+    const programs = new Set([...services, ...ownPrograms, ...scripts]);
     views.of(callsView).listen((call, phase) => {
       if (phase === "sent" && programs.has(call.from) && isWrite(call)) this.#writes.push(call);
     });

@@ -1,4 +1,4 @@
-// Finds the Node.js services of a stack, and the dependencies that each connects to.
+// Finds the services of a stack, and the dependencies that each connects to.
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import { getOrAdd } from "../../trace/maps.ts";
@@ -6,6 +6,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
 import type { ServiceGroup, ServiceSurvey } from "./survey.ts";
+import { isService } from "../../lab/scenario/services.ts";
 
 const FIRST_WRITES_MAX = 6;
 /** Loading a package costs about as much as this many records. */
@@ -23,6 +24,7 @@ export class ServiceSurveyor {
   /** The first node of each member's group. */
   readonly #heads: ReadonlyMap<string, string>;
   readonly #files: ReadonlySet<string>;
+  readonly #services: ReadonlySet<string>;
   readonly #clients: ReadonlySet<string>;
   readonly #traffic = new Map<string, Traffic>();
   readonly #intervals = new Set<Micros>();
@@ -30,25 +32,27 @@ export class ServiceSurveyor {
   constructor({ nodeList: { groups, members, clientIds } }: Scenario) {
     this.#heads = new Map(groups.flatMap(({ ids }) => ids.map((id) => [id, ids[0] as string])));
     this.#files = new Set(members.flatMap(({ id, group }) => (group.run === undefined ? [] : id)));
+    this.#services = new Set(members.flatMap(({ id, group }) => (isService(group) ? id : [])));
     this.#clients = new Set(clientIds);
   }
 
   onStep({ from, to, connection, request }: Step, site: string): void {
     if (connection === undefined) return;
     const [client, server] = connection.isFromClient ? [from, to] : [to, from];
-    // A balancer or a proxy stands for the clients behind it.
-    const isOfClients = this.#clients.has(client) || (this.#heads.has(client) && !this.#files.has(client));
-    if (isOfClients && this.#files.has(server)) this.#open(server);
+    // A balancer or a proxy stands for the clients behind it. A command in front of a Node.js file may be one, such as nginx.
+    const callers = this.#files.has(server) ? this.#files : this.#services;
+    const isOfClients = this.#clients.has(client) || (this.#heads.has(client) && !callers.has(client));
+    if (isOfClients && this.#services.has(server)) this.#open(server);
     const dependency = this.#heads.get(server);
-    if (!this.#files.has(client) || dependency === undefined || dependency === this.#heads.get(client)) return;
+    if (!this.#services.has(client) || dependency === undefined || dependency === this.#heads.get(client)) return;
     const { dependencies, writes } = this.#open(client);
     if (!dependencies.has(dependency)) dependencies.set(dependency, site);
     const isWrite = request !== undefined && request.isHandshake !== true && request.isRead !== true;
     if (isWrite && request.control === undefined && writes.size < FIRST_WRITES_MAX) writes.add(site);
   }
 
-  onTimer(name: string, delayMs: number): void {
-    if (name.startsWith("setInterval")) this.#intervals.add(Math.ceil(delayMs / 1_000) * 1_000_000);
+  onInterval(periodMs: number): void {
+    this.#intervals.add(Math.ceil(periodMs / 1_000) * 1_000_000);
   }
 
   /** @param startUpRecords  The records before the stack was at work. @returns `undefined` without a service. */

@@ -13,6 +13,7 @@ import { getOrAdd } from "../../trace/maps.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { createImportance } from "./importance.ts";
 import { ServiceSurveyor } from "./service-surveyor.ts";
+import { CallPeriods } from "./call-periods.ts";
 
 /** More sites are paths with names in them. The most frequent stay; a search treats the others as new ones. */
 const SITES_MAX = 1_000;
@@ -51,6 +52,9 @@ export class Surveyor {
   /** For each client: true if it runs a script. */
   readonly #clients: ReadonlyMap<string, boolean>;
   readonly #members: ReadonlySet<string>;
+  /** The services that run as commands. */
+  readonly #commands: ReadonlySet<string>;
+  readonly #periods = new CallPeriods();
   readonly #readView: Steering["readView"];
   readonly #actions: ClientAction[] = [];
   readonly #sites = new Map<string, SiteLog>();
@@ -75,7 +79,7 @@ export class Surveyor {
   #hasFiniteScript = false;
 
   constructor(scenario: Scenario, { cluster, faults, readView, isFounded }: Steering) {
-    const { workloads, memberIds } = scenario.nodeList;
+    const { workloads, members, memberIds } = scenario.nodeList;
     this.#scenario = scenario;
     this.#readView = readView;
     this.#log = new StepLog(scenario);
@@ -83,6 +87,7 @@ export class Surveyor {
     this.#sessions = new SessionSurveyor(scenario);
     this.#services = new ServiceSurveyor(scenario);
     this.#members = new Set(memberIds);
+    this.#commands = new Set(members.flatMap(({ id, group }) => (group.service === true ? id : [])));
     this.#clients = new Map(workloads.flatMap(({ spec, ids }) => ids.map((id) => [id, spec.run !== undefined])));
     faults.observe((step) => {
       if (!isFounded()) this.#startedAt = cluster.kernel.now;
@@ -94,7 +99,9 @@ export class Surveyor {
     for (const id of memberIds) {
       const node = cluster.node(id);
       node.onTimer = (name, delayMs) => {
-        this.#services.onTimer(name, delayMs);
+        // The one timer of a command is set to whichever of its threads wakes next.
+        if (this.#commands.has(id)) return;
+        if (name.startsWith("setInterval")) this.#services.onInterval(delayMs);
         this.#noteDuration(delayMs);
         if (delayMs >= LATE_MIN_MS && delayMs <= LATE_MAX_MS)
           this.#timers.set(Math.ceil(delayMs / 1_000), cluster.kernel.now + delayMs * 1_000);
@@ -104,6 +111,10 @@ export class Surveyor {
   }
 
   finish(result: RunResult): Survey {
+    for (const periodMs of this.#periods.listMs()) {
+      this.#noteDuration(periodMs);
+      this.#services.onInterval(periodMs);
+    }
     const own = [...this.#sites].filter(([, { step }]) => !this.#oneOffs.has(step.from));
     const lastSteps = own.flatMap(([, { step, times }]) => (step.request?.isRead === true ? [] : (times.at(-1) ?? [])));
     const timing = findWindow(this.#scenario, { clients: this.#actions, lastSteps, startedAt: this.#startedAt });
@@ -190,6 +201,7 @@ export class Surveyor {
     if (isScript !== undefined && !this.#preparing.has(from))
       this.#actions.push({ time, isScript, isChange: request !== undefined && request.isRead !== true });
     if (type === "disk") this.#note(from, "disk", time);
+    if (type === "call" && this.#commands.has(from)) this.#periods.onCall({ node: from, site }, time);
     for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
     const seen = getOrAdd(this.#sites, site, (): SiteLog => ({
       step,

@@ -14,6 +14,7 @@ import { identifyFailures } from "../../runner/failures/failure-ids.ts";
 import { fingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
 import { TARGET_KEYS } from "./variants.ts";
+import { isService } from "../../lab/scenario/services.ts";
 
 interface FailedCase {
   readonly loaded: LoadedScenario;
@@ -81,7 +82,7 @@ function listOwnTriggers(
   const failing = result.verdicts.flatMap(({ violation }) => violation?.nodes ?? []);
   // A failure of the data or of a client may be about any call.
   const services = failing.filter((node) =>
-    scenario.nodeList.members.some(({ id, group }) => id === node && group.run !== undefined),
+    scenario.nodeList.members.some(({ id, group }) => id === node && isService(group)),
   );
   const names = services.flatMap(createNodeNames(scenario));
   if (names.length === 0 || names.includes(from) || names.includes(to)) return [];

@@ -111,8 +111,8 @@ class Recovers implements CheckerFold {
     this.#neighbourhoods = context.views.of(neighbourhoodsView);
     this.#retransmissions = context.views.of(retransmissionsView);
     this.#breakers = context.bound(-1) < 0 ? context.views.of(aftermathView) : undefined;
-    const { files = [], hasRequests = false, hasGenerator = false } = context.run.stack ?? {};
-    const mayContinue = files.length > 0 && !hasGenerator;
+    const { services = [], hasRequests = false, hasGenerator = false } = context.run.stack ?? {};
+    const mayContinue = services.length > 0 && !hasGenerator;
     this.#requests = mayContinue && hasRequests ? context.views.of(requestInquiryView) : undefined;
     this.#inquiry = mayContinue && !context.isListed ? context.views.of(inquiryView) : undefined;
     if (this.#inquiry !== undefined) context.views.of(callEndsView);

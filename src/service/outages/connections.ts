@@ -56,9 +56,9 @@ export class ConnectionLog implements TraceListener {
   constructor(views: Views) {
     const { run } = views;
     this.#run = run;
-    const files = new Set(run.stack?.files);
+    const services = new Set(run.stack?.services);
     this.#services = new Map(
-      run.nodes.filter(({ id }) => files.has(id)).map((node) => [node.id, findClusterName(node)]),
+      run.nodes.filter(({ id }) => services.has(id)).map((node) => [node.id, findClusterName(node)]),
     );
     views.of(callsView).listen((call, phase) => {
       if (phase === "returned" && call.request.isHandshake !== true && this.#services.has(call.from))

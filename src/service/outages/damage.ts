@@ -35,7 +35,7 @@ export class Damage implements TraceListener {
     this.#neighbourhoods = views.of(neighbourhoodsView);
     this.#retransmissions = views.of(retransmissionsView);
     this.#contacts = views.of(contactsView);
-    this.#services = views.run.stack?.files ?? [];
+    this.#services = views.run.stack?.services ?? [];
     views.of(callsView).listen((call, phase) => this.#harmless.size > 0 && this.#onCall(call, phase));
     views.of(leasesView).listen(({ type, node, at }, lease) => {
       if (type === "denied" || type === "ended" || type === "noticed") this.#note(node, lease?.granted.time ?? at.time);

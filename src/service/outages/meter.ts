@@ -44,7 +44,7 @@ export class OutageMeter implements TraceListener {
   constructor(views: Views) {
     this.#faults = views.of(faultLog).effective;
     this.#requests = views.of(requestLog);
-    this.#log = views.run.stack?.files?.[0] === undefined ? undefined : views.of(successLog);
+    this.#log = views.run.stack?.services?.[0] === undefined ? undefined : views.of(successLog);
     this.#leases = this.#log && views.of(leasesView);
   }
 

@@ -52,7 +52,7 @@ const ASSUMED: Observation = { until: 0, states: {}, silences: [], ongoing: [] }
 
 /** Why a run's regular work is not compared with other runs; `undefined` if it is. */
 export function findObstacle({ stack, nodes }: RunFacts): string | undefined {
-  return stack?.files?.[0] === undefined || nodes.length < 2 ? "no Node.js file talks to another node" : undefined;
+  return stack?.services?.[0] === undefined || nodes.length < 2 ? "no service talks to another node" : undefined;
 }
 
 /** Both rules share it, so that one cause gives one finding. */

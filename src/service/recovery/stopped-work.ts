@@ -115,13 +115,13 @@ async function waitLong(suspicion: Suspicion, suspects: readonly RegularWork[]):
 /** Only the clusters that do regular work are restarted. Another one may be a store, or a script that has set something up. */
 export function planRemedies({ log, all }: Pick<Suspicion, "log" | "all">, turns: Micros): RemedyPlan {
   const { run } = log;
-  const files = run.stack?.files ?? [];
+  const services = run.stack?.services ?? [];
   const clusters = all.map(({ type, cluster, latest }) =>
     type === "request" ? log.findCluster(latest.peer) : cluster,
   );
   return {
-    servers: run.nodes.flatMap(({ id, role }) => (role === "node" && !files.includes(id) ? id : [])),
-    restarted: files.filter((id) => clusters.includes(log.findCluster(id))),
+    servers: run.nodes.flatMap(({ id, role }) => (role === "node" && !services.includes(id) ? id : [])),
+    restarted: services.filter((id) => clusters.includes(log.findCluster(id))),
     patience: TIMES.patience + turns,
     afterRestart: TIMES.afterRestart + turns,
   };

@@ -209,7 +209,7 @@ function listSuccessors(all: readonly RegularWork[], log: SuccessLog, now: Micro
 /** True if the caller has become like its peer, as a standby does that gets no work: it listens for requests, or makes its peer's calls. */
 function hasJoinedPeer(work: RegularWork, log: SuccessLog): boolean {
   const peer = log.findCluster(work.latest.peer);
-  if (work.type !== "read" || peer === work.cluster || log.run.stack?.files?.includes(work.latest.peer) !== true)
+  if (work.type !== "read" || peer === work.cluster || log.run.stack?.services?.includes(work.latest.peer) !== true)
     return false;
   if (!work.isOfServer && log.run.listenTimes?.has(work.latest.node) === true) return true;
   const stoppedAt = Math.max(0, ...listDoing(work, log).map(({ lastCall }) => lastCall?.sent.time ?? 0));

@@ -117,10 +117,10 @@ function listBusyReplicas(
   isBusy: (calls: Tally) => boolean,
 ): RegularWork[] {
   const asked = all.map(({ type, cluster, latest }) => (type === "message" ? cluster : log.findCluster(latest.peer)));
-  const files = log.run.stack?.files ?? [];
-  return [...new Set(files.map((node) => log.findCluster(node)))].flatMap((cluster) => {
+  const services = log.run.stack?.services ?? [];
+  return [...new Set(services.map((node) => log.findCluster(node)))].flatMap((cluster) => {
     const work = all.find((kind) => kind.cluster === cluster && kind.ids === undefined);
-    const nodes = files.filter((node) => log.findCluster(node) === cluster);
+    const nodes = services.filter((node) => log.findCluster(node) === cluster);
     const tallies = nodes.map((node) => log.callers.get(node) ?? new Tally());
     if (work === undefined || nodes.length < 2 || asked.includes(cluster) || !tallies.every(isBusy)) return [];
     // A leader and its standby may change places.

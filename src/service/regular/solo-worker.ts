@@ -99,7 +99,7 @@ export class SoloWorkers implements TraceListener {
 export const soloWorkersView = defineView((views) => {
   const { nodes, stack } = views.run;
   return new SoloWorkers(
-    nodes.filter(({ id }) => stack?.files?.includes(id)),
+    nodes.filter(({ id }) => stack?.services?.includes(id)),
     views.of(callsView),
   );
 });

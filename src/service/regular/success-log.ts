@@ -97,11 +97,11 @@ export class SuccessLog implements TraceListener {
 
   constructor(views: Views) {
     const { run } = views;
-    const { files = [], finals = [] } = run.stack ?? {};
+    const { services = [], finals = [] } = run.stack ?? {};
     this.run = run;
     this.#faults = views.of(faultLog);
     this.#neighbourhoods = views.of(neighbourhoodsView);
-    this.#services = new Set(files);
+    this.#services = new Set(services);
     const clients = run.nodes.filter(({ id, role }) => role === "client" && id !== PROBE_NODE);
     this.#clients = new Set(clients.map(({ id }) => id).filter((id) => id !== SCRIPT_NODE && !finals.includes(id)));
     for (const node of run.nodes) this.#clusters.set(node.id, node.role === "client" ? CLIENTS : findClusterName(node));

@@ -8,6 +8,7 @@ import { withFaultIds } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { isService } from "../../lab/scenario/services.ts";
 
 /** The seed of every baseline, so that all runs of a scenario share one. */
 export const BASELINE_SEED = "survey";
@@ -105,7 +106,7 @@ export function createControl(loaded: LoadedScenario): LoadedScenario {
 }
 
 /**
- * The baseline, with the starts of each file's replicas spread over a period. Of two timers that fire together, the same one always
+ * The baseline, with the starts of each service's replicas spread over a period. Of two timers that fire together, the same one always
  * gets the lock, which looks like a leader until a restart shifts one of them.
  */
 export function createStaggeredInput(loaded: LoadedScenario, period: Micros): ScenarioInput {
@@ -114,8 +115,8 @@ export function createStaggeredInput(loaded: LoadedScenario, period: Micros): Sc
   const nodes = input.nodes.map((written, i) => {
     const { ids = [] } = groups[i] ?? {};
     const own = members.find(({ id }) => id === ids[0])?.cluster;
-    const replicas = members.filter(({ group, cluster }) => group.run !== undefined && cluster === own);
-    if (written.run === undefined || replicas.length < 2) return written;
+    const replicas = members.filter(({ group, cluster }) => isService(group) && cluster === own);
+    if (!isService(written) || replicas.length < 2) return written;
     const stepMs = Math.ceil((period * STAGGER_SHARE) / replicas.length / 1_000);
     return { ...written, stagger: ids.map((id) => `${replicas.findIndex((replica) => replica.id === id) * stepMs}ms`) };
   });

@@ -42,8 +42,8 @@ export class WorkMeter implements TraceListener {
   constructor(views: Views) {
     this.#declared = views.of(declaredCounts);
     this.#faults = views.of(faultLog);
-    const hasFiles = views.run.stack?.files?.[0] !== undefined && views.run.isLive !== true;
-    this.#logs = hasFiles ? { writes: views.of(writeLog), successes: views.of(successLog) } : undefined;
+    const hasServices = views.run.stack?.services?.[0] !== undefined && views.run.isLive !== true;
+    this.#logs = hasServices ? { writes: views.of(writeLog), successes: views.of(successLog) } : undefined;
   }
 
   on(): void {

@@ -45,12 +45,12 @@ export class WriteLog implements TraceListener {
 
   constructor(views: Views) {
     const { run } = views;
-    const { files = [], finals = [] } = run.stack ?? {};
+    const { services = [], finals = [] } = run.stack ?? {};
     const clients = run.nodes.filter(({ id, role }) => role === "client" && id !== PROBE_NODE && !finals.includes(id));
     this.run = run;
     this.effects = views.of(attemptLog).effects;
     this.#clients = new Set(clients.map(({ id }) => id));
-    this.#services = new Set(files);
+    this.#services = new Set(services);
     this.#exemptions = (run.protectedCalls ?? [])
       .filter(({ by }) => by === "none")
       .map(({ call }) => createCallMatcher(parseCallPattern(call) as CallPattern, run.names ?? ((node) => [node])));

@@ -26,7 +26,7 @@ class WorkCounts implements TraceListener {
   readonly calls = new Map<string, Counts>();
 
   constructor(views: Views) {
-    const services = views.run.stack?.files ?? [];
+    const services = views.run.stack?.services ?? [];
     if (services.length === 0) return;
     views.of(callsView).listen((call, phase) => {
       const { from, request, returned } = call;

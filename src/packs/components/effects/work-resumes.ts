@@ -21,12 +21,12 @@ const EXTENSION_MAX: Micros = 300_000_000;
 export const workResumes = defineChecker("work-resumes", {
   title: "Work resumes after the faults",
   headline: "Work did not resume after the faults",
-  rule: "After the faults, a Node.js service resumes the work that goes on without them.",
+  rule: "After the faults, a service resumes the work that goes on without them.",
   details: [
     "A call or message that succeeds regularly in a control run succeeds again without a restart, and within `bound` if that is set.",
     `An election of ours gets a leader that can write, and no idle holder keeps a lock of ours, for longer than \`bound\`, by default at least ${formatDuration(SILENCE_MAX)}.`,
   ],
-  unexercised: "no call or message of a Node.js file succeeds regularly until the end",
+  unexercised: "no call or message of a service succeeds regularly until the end",
   // It applies to program files only, which no record identifies.
   needs: [],
   isAboutStoppedWork: true,

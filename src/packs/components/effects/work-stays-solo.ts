@@ -8,11 +8,11 @@ const NAME = "work-stays-solo";
 export const workStaysSolo = defineChecker(NAME, {
   title: "Work is not multiplied",
   headline: "Work kept a multiple of its usual rate",
-  rule: "After the faults, no regular write of a Node.js service keeps a multiple of its usual rate, whether one replica makes it or several.",
+  rule: "After the faults, no regular write of a service keeps a multiple of its usual rate, whether one replica makes it or several.",
   details: [
     `Work is multiplied at ${DOUBLED_RATE_MIN} times its rate without faults. Replicas may share it, they may overlap for a while, and a backlog may drain.`,
   ],
-  unexercised: "no Node.js file makes a regular write",
+  unexercised: "no service makes a regular write",
   // It applies to program files only, which no record identifies.
   needs: [],
   triggers: [],

@@ -4,6 +4,7 @@ import type { Scenario } from "../../../lab/scenario/model.ts";
 import { listFirstIds } from "../../../lab/scenario/nodes.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
 import { groupBy } from "../../../trace/maps.ts";
+import { isService } from "../../../lab/scenario/services.ts";
 
 /** Nodes that replace each other. */
 export interface Replicas {
@@ -19,7 +20,8 @@ export function listReplicas(scenario: Scenario, { sites }: Survey): Replicas[] 
       .map(({ name, from, to }) => `${ids.includes(from) ? `to ${to}` : "from"} ${name.split(" ").slice(3).join(" ")}`);
   const alike = groupBy(scenario.nodeList.groups, ({ spec, ids, index }) => {
     const calls = [...new Set(describeCalls(ids))].sort();
-    return spec.run === undefined || calls.length === 0 ? String(index) : JSON.stringify([spec.run, spec.args, calls]);
+    const code = [spec.run, spec.args, spec.image, spec.command];
+    return isService(spec) && calls.length > 0 ? JSON.stringify([code, calls]) : String(index);
   });
   return [...alike.values()].map((groups) => {
     const nodes = groups.flatMap(listFirstIds);

@@ -42,7 +42,7 @@ export interface Service extends SurveyedSubject {
   readonly readsClock: boolean;
   /** True if it has connections, and all clients of the scenario can rest. */
   readonly hasRestingLoad: boolean;
-  /** Of a Node.js service: what it did at its start. */
+  /** Of a service: what it did at its start. */
   readonly starts: readonly ServiceGroup[];
 }
 
