@@ -8,11 +8,14 @@ export interface Revision {
   readonly metrics: readonly string[];
   /** The names of the built-in incidents that it adds or changes, in which `*` is any text. */
   readonly incidents: readonly string[];
+  /** True if it changes every row of a scenario in which a service runs as a command. */
+  readonly changesCommandServices?: true;
 }
 
 /** Append an entry for each such change. Version 1 of the accepted results has revision 0, which precedes them all. */
 export const REVISIONS: readonly Revision[] = [
   { metrics: ["downtime", "recovery", "wait", "extra-delay", "failed-calls"], incidents: [] },
+  { metrics: [], incidents: [], changesCommandServices: true },
 ];
 
 export const REVISION = REVISIONS.length;
@@ -22,8 +25,14 @@ export function listRedefinedMetrics(first = 0, second = 0, revisions = REVISION
   return revisions.slice(Math.min(first, second), Math.max(first, second)).flatMap(({ metrics }) => metrics);
 }
 
-/** True for a built-in incident that was added or changed after this revision. */
-export function isRevisedSince({ name, faults }: PlannedRow, revision: number, revisions = REVISIONS): boolean {
-  const patterns = revisions.slice(revision).flatMap(({ incidents }) => incidents);
+/** True for a row that was added or changed after this revision. */
+export function isRevisedSince(
+  { name, faults, hasCommandService }: PlannedRow,
+  revision: number,
+  revisions = REVISIONS,
+): boolean {
+  const later = revisions.slice(revision);
+  if (hasCommandService && later.some(({ changesCommandServices }) => changesCommandServices)) return true;
+  const patterns = later.flatMap(({ incidents }) => incidents);
   return faults === undefined && patterns.some((pattern) => matchesName(name, pattern));
 }

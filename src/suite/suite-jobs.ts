@@ -28,6 +28,7 @@ import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type WrittenTiming } from "./timeline-jobs.ts";
 import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
 import { chooseRemedy } from "./incidents/remedy.ts";
+import { describeCommandServices } from "../lab/scenario/services.ts";
 
 const NO_INCIDENTS =
   "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
@@ -103,7 +104,8 @@ export async function planSuite(
 ): Promise<SuitePlan> {
   const { scenario, input } = loaded;
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(scenario);
-  const settings = describeSettings(loaded);
+  const ofCommands = describeCommandServices(scenario);
+  const settings = { ...describeSettings(loaded), ...(ofCommands.length > 0 && { hasCommandService: true as const }) };
   const conditions = { ...settings, load: describeLoad(scenario), faults: describeFaults(input.faults ?? []) };
   const written = hasWrittenRow(loaded)
     ? [{ name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...conditions }]
@@ -144,7 +146,7 @@ export async function planSuite(
   );
   const notes = [
     ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
-    ...(incidents.length === 0 ? [NO_INCIDENTS] : []),
+    ...(incidents.length === 0 ? [NO_INCIDENTS] : ofCommands),
     ...listShortRows(incidents, lengths),
   ];
   return {

@@ -107,6 +107,8 @@ export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margi
   /** Why it cannot run, as a clause. */
   readonly obstacle?: string | undefined;
   readonly isUnused?: boolean | undefined;
+  /** True if a service of its scenario runs as a command. */
+  readonly hasCommandService?: true;
 }
 
 export interface TimingOutcome extends IncidentOutcome {
