@@ -4,11 +4,14 @@
 // uses the internal binding behind those listeners. Where a version of Node.js lacks that, a signal waits for the limit of the event.
 import { closeSync, existsSync, readFileSync, writeSync } from "node:fs";
 import { Worker } from "node:worker_threads";
+import { captureFrames, toPath } from "../sim/node/loader/caller-file.ts";
+import { LOADING } from "../sim/node/loader/progress.ts";
 
 /** Time for the main thread to take the signal, and then for it to obey the inspector, which a blocking system call prevents; real ms. */
 const TAKE_MS = 1_400;
 const OBEY_MS = 450;
 const END = Symbol.for("faultline.endAtSignal");
+const OWN_FOLDER = toPath(new URL("..", import.meta.url).href);
 const MESSAGE = "Interrupted while a program was computing, so this run has no result.\n";
 
 /** The inspector interrupts any JavaScript, and needs no port within one process. */
@@ -47,6 +50,17 @@ function hasAddressSpace(): boolean {
   return Number(/^Max address space +(\d+)/m.exec(limits)?.[1] ?? Infinity) >= ADDRESS_SPACE_MIN;
 }
 
+/** The inspector runs this on top of the interrupted code. */
+function describePlace(): string {
+  if (LOADING.lastFile === undefined) return "";
+  const frame = captureFrames(describePlace, Infinity).find((caller) => {
+    const file = caller.getFileName() ?? "";
+    return file !== "" && !file.startsWith("node:") && !toPath(file).startsWith(OWN_FOLDER);
+  });
+  const place = frame && `It was at ${toPath(frame.getFileName() ?? "")}:${frame.getLineNumber() ?? 1}. `;
+  return `${place ?? ""}The last file that began to load was ${LOADING.lastFile}.\n`;
+}
+
 /** @param codes  The exit code for each signal. */
 export function watchSignals(codes: Readonly<Record<string, number>>): SignalWatch {
   // A run replaces these for its programs.
@@ -56,6 +70,7 @@ export function watchSignals(codes: Readonly<Record<string, number>>): SignalWat
   const end = (code: number): void => {
     try {
       write(2, MESSAGE);
+      write(2, describePlace());
       // Node.js would print that it waits for a debugger.
       close(2);
     } finally {

@@ -33,6 +33,7 @@ import { HostNames } from "./network/host-names.ts";
 import { Hosts } from "./tcp/hosts.ts";
 import { FaultActivity } from "../trace/fault-activity.ts";
 import { EPOCH_MS } from "../trace/units.ts";
+import type { Aside } from "../system/ports/machine.ts";
 
 export interface SimWorldOptions {
   readonly kernel: Kernel;
@@ -76,6 +77,8 @@ export class SimWorld {
   readonly clusters: Clusters;
   /** Called when a process listens on a port. It must write no record. */
   onListen: ((id: NodeId, port?: number) => void) | undefined;
+  /** @internal */
+  readonly asideListeners: ((id: NodeId, aside: Aside) => void)[] = [];
   /** Called with the result of each command of a fault `exec`. It must write no record. */
   onExecEnd: ((fault: string, result: ExecResult) => void) | undefined;
   /** Resolves the target `holder(KEY)`. It must write no record. */
@@ -122,6 +125,7 @@ export class SimWorld {
       errors: this.#errors,
       hostNames: new HostNames(ids, options.hostNames ?? new Map(), rng),
       faults,
+      onAside: (id, aside) => this.asideListeners.forEach((listener) => listener(id, aside)),
       onListen: (id, port) => this.onListen?.(id, port),
       shims: options.shims,
       kernelRevision: options.kernelRevision,

@@ -107,6 +107,8 @@ function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]):
   const near = nearest(name, hosts);
   const listed = `${hosts.slice(0, HOSTS_LISTED).join(", ")}${hosts.length > HOSTS_LISTED ? ", …" : ""}`;
   const hint =
-    near === undefined ? `The hosts are ${listed}; "name" and "aliases" add others.` : `Did you mean "${near}"?`;
+    near === undefined
+      ? `The hosts are ${listed}; "name" and "aliases" add others. If the call is harmless, as an update check is, switch it off, or silence this warning with the node { program: http-stub, aliases: [${name}] }.`
+      : `Did you mean "${near}"?`;
   return { kind: "unknown-host", text: `A program looked up the host "${name}", which no node has. ${hint}` };
 }

@@ -1,4 +1,4 @@
-import { fitLine, isUnrelatedLine } from "../../trace/log-lines.ts";
+import { fitLine, isErrorLine, isUnrelatedLine } from "../../trace/log-lines.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
@@ -78,7 +78,7 @@ export class PrintedLines implements TraceListener, RunHooks {
     const all = this.#lines.get(node) ?? [];
     const lastNamed = Math.max(violation.record, ...(violation.related ?? []));
     const end = all.findLastIndex(({ id, time }) => time < violation.time || id <= lastNamed) + 1;
-    const last = all.slice(Math.max(0, end - LINES_QUOTED), end);
+    const last = chooseLast(all.slice(0, end));
     const times = { failedAt: violation.time, firstFaultAt: this.#firstFaultAt };
     const contiguous = last
       .slice(last.findLastIndex(({ isBeforeGap }) => isBeforeGap) + 1)
@@ -86,6 +86,13 @@ export class PrintedLines implements TraceListener, RunHooks {
     const named = all.filter((line) => isNamedBy(violation, line) && !contiguous.includes(line));
     return [...named.slice(-LINES_QUOTED), ...contiguous];
   }
+}
+
+/** A long error ends with its stack or its advice. So the first error among the lines that were printed together is quoted too. */
+function chooseLast(lines: readonly Line[]): Line[] {
+  const last = lines.slice(-LINES_QUOTED);
+  const head = lines.find(({ time, text }) => time === last[0]?.time && isErrorLine(text));
+  return head === undefined || last.includes(head) ? last : [head, ...last.slice(1)];
 }
 
 function isNamedBy({ record, related = [] }: Violation, { id, lastId }: Line): boolean {

@@ -12,6 +12,7 @@ export const smtpConfig = z
       .union([portSchema, z.array(portSchema).min(1)], { error: "a port, or a list of ports" })
       .optional()
       .describe(`Ports for SMTP. Port 465 begins with TLS. Default ${SMTP_PORTS.join(", ")}.`),
+    auth: z.boolean().optional().describe("Whether it offers a login, which accepts any credentials. Default true."),
     httpPort: portSchema.optional().describe(`Port on which steps read the mails. Default ${HTTP_PORT}.`),
   })
   .refine(({ port = SMTP_PORTS, httpPort = HTTP_PORT }) => ![port].flat().includes(httpPort), {

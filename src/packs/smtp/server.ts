@@ -20,7 +20,8 @@ export const mailServer: Program<SmtpConfig> = {
   ambient: "refuse",
   start(env, config) {
     const mails = openMails(env, config);
-    for (const port of new Set([config.port ?? SMTP_PORTS].flat())) serveSmtp(env, port, mails);
+    for (const port of new Set([config.port ?? SMTP_PORTS].flat()))
+      serveSmtp(env, { port, offersAuth: config.auth ?? true }, mails);
     serveHttp(env, [config.httpPort ?? HTTP_PORT], (request, connection) =>
       connection.respond(answerInbox(mails, request)),
     );
@@ -29,7 +30,16 @@ export const mailServer: Program<SmtpConfig> = {
   },
 };
 
-function serveSmtp(env: NodeEnv, port: number, mails: Mail[]): void {
+function serveSmtp(
+  env: NodeEnv,
+  { port, offersAuth }: { readonly port: number; readonly offersAuth: boolean },
+  mails: Mail[],
+): void {
+  const onAuthDeclined = (): void =>
+    env.machine?.noteAside?.({
+      type: "difference",
+      text: `A client hung up after the stub ${env.id} had offered a login. If your mail server offers none, give ${env.id} config: { auth: false }.`,
+    });
   const onReady = (): void => {
     const socket = typeof listener === "string" ? undefined : listener.accept();
     if (socket === undefined) return;
@@ -39,7 +49,7 @@ function serveSmtp(env: NodeEnv, port: number, mails: Mail[]): void {
       socket.flush();
       env.observer.point("call.effect", { peer: socket.peer, port: socket.peerPort });
     };
-    new Session(socket, { name: env.id, beginsWithTls: port === TLS_PORT, onMail });
+    new Session(socket, { name: env.id, beginsWithTls: port === TLS_PORT, offersAuth, onMail, onAuthDeclined });
   };
   const listener = openTcp(env).listen({ port, backlog: BACKLOG, onReady });
 }

@@ -9,6 +9,9 @@ export interface SessionOptions {
   /** The server's host name. */
   readonly name: string;
   readonly beginsWithTls: boolean;
+  readonly offersAuth: boolean;
+  /** Runs if a client leaves right after that offer, as one with blank credentials does. */
+  readonly onAuthDeclined: () => void;
   /** Runs before the mail is acknowledged. */
   readonly onMail: (mail: Mail) => void;
 }
@@ -27,6 +30,7 @@ export class Session {
   #parser = new CommandParser();
   #tls: OptionalTls | undefined;
   #envelope: { readonly from: string; readonly to: string[] } | undefined;
+  #lastVerb = "";
   #phase: "handshake" | "greeted" | "introduced" | "closed" = "handshake";
 
   constructor(socket: Connection, options: SessionOptions) {
@@ -73,6 +77,7 @@ export class Session {
   }
 
   #run(verb: string, argument: string): string {
+    this.#lastVerb = verb;
     switch (verb) {
       case "EHLO":
       case "HELO":
@@ -80,6 +85,7 @@ export class Session {
       case "STARTTLS":
         return this.#startTls();
       case "AUTH":
+        if (!this.#options.offersAuth) return "502 Command not implemented";
         return this.#isIdle ? answerAuth(argument) : OUT_OF_ORDER;
       case "MAIL": {
         const from = parseAddress("FROM", argument);
@@ -120,7 +126,8 @@ export class Session {
     this.#envelope = undefined;
     if (!isExtended) return `250 ${this.#options.name}`;
     const lines = [this.#options.name, "PIPELINING", "8BITMIME", "SMTPUTF8", ...(this.#tls ? [] : ["STARTTLS"])];
-    return `${lines.map((line) => `250-${line}\r\n`).join("")}250 AUTH PLAIN LOGIN`;
+    if (this.#options.offersAuth) lines.push("AUTH PLAIN LOGIN");
+    return lines.map((line, i) => `250${i === lines.length - 1 ? " " : "-"}${line}`).join("\r\n");
   }
 
   /** The server forgets all that preceded the handshake (RFC 3207). */
@@ -134,6 +141,7 @@ export class Session {
   }
 
   #close(): void {
+    if (this.#options.offersAuth && this.#lastVerb === "EHLO") this.#options.onAuthDeclined();
     this.#phase = "closed";
     this.#socket.close();
   }

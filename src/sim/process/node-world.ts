@@ -9,6 +9,7 @@ import type { ServiceRegistry } from "./sim-machine.ts";
 import type { NetworkInterface } from "./sim-transport.ts";
 import type { HostNames } from "../network/host-names.ts";
 import type { FaultActivity } from "../../trace/fault-activity.ts";
+import type { Aside } from "../../system/ports/machine.ts";
 
 /** Changes to a program that runs a file or a command. */
 export interface Version {
@@ -68,6 +69,7 @@ export interface NodeWorld {
   readonly faults: FaultActivity;
   /** Called when a process listens on a port. */
   readonly onListen: (id: NodeId, port?: number) => void;
+  readonly onAside: (id: NodeId, aside: Aside) => void;
   /** Services that every machine has. */
   readonly services: ServiceRegistry;
   /** The `realTls` of each node's program. */

@@ -49,6 +49,14 @@ export interface LookUp {
 /** The connections on which a real executable speaks real TLS, and not the simulated one. */
 export type RealTls = "outgoing" | "all";
 
+/** @internal A fact about the simulation of a process, and not about the process itself. It is no record, and changes no digest. */
+export type Aside =
+  /** A native add-on failed to load, or was loaded as a placeholder. */
+  | { readonly type: "addon-refused" | "addon-replaced"; readonly name: string }
+  /** A stand-in did something that the original may not do. */
+  | { readonly type: "difference"; readonly text: string }
+  | { readonly type: "real-read"; readonly path: string; readonly bytes: number };
+
 export interface Machine {
   /** This machine's service; it lives until the machine loses its power. From the first call in a cluster on, every machine has one. */
   service<Service extends MachineService>(definition: ServiceDefinition<Service>): Service;
@@ -66,6 +74,8 @@ export interface Machine {
   countStarts?(node: NodeId): number;
   /** Reports that the process serves from now on, as one does that listens on a port. */
   reportReady?(): void;
+  /** @internal */
+  noteAside?(aside: Aside): void;
   /** Begins a query to the name servers. */
   beginLookUp?(name: string): LookUp;
   /** The `realTls` of the program on a machine. */

@@ -107,7 +107,7 @@ function convert(service: Service, readNode: (image: ContainerImage) => Converte
   if (MYSQL.test(product)) return toStore(readMysqlService(service, image));
   if (MONGODB.test(product)) return toStore(readMongodbService(service, image));
   if (POSTGRES.test(product)) return { kind: "store", ...readPostgresService(service, image) };
-  if (isMailCatcher(product, image)) return { kind: "store", ...readMailService(service) };
+  if (isMailCatcher(product, image)) return { kind: "store", ...readMailService(service, image) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
   if (POOLER.test(product)) return { kind: "pooler", gaps: [] };
   if (OTHER_LANGUAGE.test(product)) return omit(`only Node.js programs run, and this is ${product}`);

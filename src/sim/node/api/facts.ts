@@ -7,7 +7,7 @@ import { passThrough, type Shim, type Shims } from "./shim.ts";
 /** Fixed hardware, independent of the real machine. */
 const CORES = 4;
 const MACHINE_MEMORY = { total: 8 * 1_024 ** 3, free: 4 * 1_024 ** 3 };
-const USER = { uid: 1_000, gid: 1_000, username: "node", homedir: "/home/node", shell: "/bin/sh" };
+export const USER = { uid: 1_000, gid: 1_000, username: "node", homedir: "/home/node", shell: "/bin/sh" };
 /** Members of `process` that Node.js lacks on Windows. */
 export const USER_CALLS = {
   getuid: () => USER.uid,

@@ -14,7 +14,7 @@ import { mainProcess } from "../patches/main-realm.ts";
 import { outsideNodes as outside, refuse, sandbox } from "../patches/sandbox.ts";
 import { adaptRustArgon2, loadArgon2, type AddonExports as Exports } from "./argon2.ts";
 import { findHostPrebuild } from "./host-builds.ts";
-import { isInTryBlock } from "./try-blocks.ts";
+import { hasFallback } from "./try-blocks.ts";
 
 /** Functions of bcrypt that use the thread pool. Each has a variant that ends with `_sync`. */
 const BCRYPT_JOBS = ["gen_salt", "encrypt", "compare"];
@@ -71,19 +71,23 @@ export class Addons {
     const name = (owner ?? basename(file)).replace(BUILD_NAME, "");
     // Packages initialise their add-on while they load.
     const allowsCalls = (): boolean => this.#loading.at(-1)?.includes("node_modules") === true;
-    if (this.#isRetrying) return createOpaque(`native add-on ${name}`, { advice: ADVICE, allowsCalls });
+    if (this.#isRetrying) {
+      this.#process.env.machine?.noteAside?.({ type: "addon-replaced", name });
+      return createOpaque(`native add-on ${name}`, { advice: ADVICE, allowsCalls });
+    }
     this.#failed.add(name);
+    this.#process.env.machine?.noteAside?.({ type: "addon-refused", name });
     throw Object.assign(new Error(`${describeFailure(name)} ${ADVICE}`), { code: "ERR_DLOPEN_FAILED" });
   }
 
-  /** Loads a file. If an add-on makes that fail and no caller would catch the error, loads it again with placeholders. */
+  /** Loads a file. If an add-on makes that fail and no caller has a fallback, loads it again with placeholders. */
   withRetry<T>(file: string, load: () => T): T {
     this.#loading.push(file);
     try {
       return load();
     } catch (error) {
       const name = this.#findCause(error);
-      if (name === undefined || outside(() => isInTryBlock(this.#isOwnFile))) throw error;
+      if (name === undefined || outside(() => hasFallback(this.#isOwnFile))) throw error;
       return this.#retry(name, load);
     } finally {
       this.#loading.pop();

@@ -10,6 +10,7 @@ import { codeFile, writtenCodeFile, type CodeFile } from "./code-file.ts";
 import { listHostNames } from "./host-builds.ts";
 import { resolveImport } from "./resolve-import.ts";
 import { nativeModuleClass, resolveRequire, type Requirer, type ResolveOptions } from "./resolve-require.ts";
+import { LOADING } from "./progress.ts";
 
 /** Endings that `require` tries. */
 const ENDINGS = ["", ".js", ".json", "/index.js", "/index.json"];
@@ -27,6 +28,7 @@ export class NodeFiles {
   /** @throws {SyntaxError} for invalid TypeScript. */
   read(path: string): CodeFile {
     const file = this.border.toHost(path);
+    LOADING.lastFile = file;
     return this.#cross(() => {
       const bytes = this.#search(path)?.place.file?.read();
       return bytes === undefined ? codeFile(file) : writtenCodeFile(file, Buffer.from(bytes));
@@ -34,8 +36,9 @@ export class NodeFiles {
   }
 
   /** The file that `require(request)` leads to. @throws `MODULE_NOT_FOUND`, as Node.js does. */
-  resolveRequire(given: string, parent?: Requirer, options?: ResolveOptions): string {
+  resolveRequire(given: string, asker?: Partial<Requirer> | null, options?: ResolveOptions): string {
     const { border } = this;
+    const parent = asker ? this.#completeRequirer(asker) : undefined;
     const request = border.normalize(given);
     const written = this.#findWritten(request, parent?.path ?? "/", ENDINGS);
     if (written !== undefined) return written;
@@ -63,10 +66,15 @@ export class NodeFiles {
     return this.border.toHost(posix.resolve(this.#process.cwd, this.border.normalize(path)));
   }
 
+  /** Packages such as resolve-from pass a plain object. Node.js reads only its `filename` and `paths`, and needs neither. */
+  #completeRequirer({ id = "", filename = null, paths = [] }: Partial<Requirer>): Requirer {
+    return { id, filename, path: filename ? posix.dirname(filename) : this.#process.cwd, paths };
+  }
+
   #toHostRequirer(parent: Requirer): Requirer {
     const filename = parent.filename && this.border.toHost(parent.filename);
     const path = filename ? hostDirname(filename) : this.border.toHost(parent.path);
-    return new HostRequirer({ id: filename ?? parent.id, filename, path }, () => {
+    return new HostRequirer({ id: filename ?? parent.id, filename, path, pathsKey: parent.paths.join("\0") }, () => {
       // The host has other folders above the project. Entries that the program has added keep their side.
       const usual = listModuleFolders(parent.path);
       const first = parent.paths.findIndex((folder) => usual.includes(folder));
@@ -144,12 +152,14 @@ class HostRequirer implements Requirer {
   readonly id: string;
   readonly filename: string | null;
   readonly path: string;
+  readonly pathsKey: string | undefined;
   readonly #listPaths: () => string[];
 
-  constructor({ id, filename, path }: Omit<Requirer, "paths">, listPaths: () => string[]) {
+  constructor({ id, filename, path, pathsKey }: Omit<Requirer, "paths">, listPaths: () => string[]) {
     this.id = id;
     this.filename = filename;
     this.path = path;
+    this.pathsKey = pathsKey;
     this.#listPaths = listPaths;
   }
 

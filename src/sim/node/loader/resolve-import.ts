@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { sandbox } from "../patches/sandbox.ts";
 import { type Package, packageAt, findPackage, resolveTarget } from "./packages.ts";
-import { resolveByTsconfig } from "./tsconfig-paths.ts";
+import { resolveByJsconfig, resolveByTsconfig } from "./tsconfig-paths.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
 
 /** Export conditions of `import`. */
@@ -36,8 +36,7 @@ function resolve(specifier: string, from: string): string {
   if (/^\.{0,2}\//.test(specifier)) return fileUrl(new URL(specifier, pathToFileURL(from)), from);
   const aliased = resolveByTsconfig(specifier, from);
   if (aliased !== undefined) return fileUrl(pathToFileURL(aliased), from);
-  if (specifier.startsWith("#")) return importsTarget(specifier, from);
-  if (!URL.canParse(specifier)) return packageTarget(specifier, from);
+  if (!URL.canParse(specifier)) return bareTarget(specifier, from);
   if (specifier.startsWith("node:"))
     throw failure("ERR_UNKNOWN_BUILTIN_MODULE", `No such built-in module: ${specifier}`);
   if (specifier.startsWith("data:")) return specifier;
@@ -47,6 +46,16 @@ function resolve(specifier: string, from: string): string {
     "ERR_UNSUPPORTED_ESM_URL_SCHEME",
     `Only URLs with a scheme in: file, data, and node are supported by the default ESM loader. Received protocol '${scheme}'`,
   );
+}
+
+function bareTarget(specifier: string, from: string): string {
+  try {
+    return specifier.startsWith("#") ? importsTarget(specifier, from) : packageTarget(specifier, from);
+  } catch (error) {
+    const aliased = resolveByJsconfig(specifier, from);
+    if (aliased === undefined) throw error;
+    return pathToFileURL(aliased).href;
+  }
 }
 
 /** URL of an existing file, with symbolic links resolved. */

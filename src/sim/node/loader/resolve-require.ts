@@ -3,7 +3,7 @@ import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { deprecate } from "node:util";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
-import { resolveByTsconfig } from "./tsconfig-paths.ts";
+import { resolveByJsconfig, resolveByTsconfig } from "./tsconfig-paths.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
 import { mainProcess } from "../patches/main-realm.ts";
 
@@ -13,6 +13,8 @@ export interface Requirer {
   readonly filename: string | null;
   readonly path: string;
   readonly paths: readonly string[];
+  /** Stands for `paths` in the cache, where those are costly to list. */
+  readonly pathsKey?: string | undefined;
 }
 
 export interface ResolveOptions {
@@ -25,7 +27,8 @@ const createResolveCache = (): Map<string, string> => new Map();
 /** On the host: the file, or the name of a built-in module, that `require(request)` leads to. @throws `MODULE_NOT_FOUND`, as Node.js does. */
 export function resolveRequire(request: string, parent: Requirer | undefined, options?: ResolveOptions): string {
   if (options !== undefined) return outside(() => nativeModuleClass._resolveFilename(request, parent, false, options));
-  const key = `${parent?.path ?? ""}\0${request}${isTypeScript(parent?.filename ?? "") ? "\0" : ""}`;
+  const searched = request.startsWith("./") ? "" : (parent?.pathsKey ?? "");
+  const key = `${parent?.path ?? ""}\0${searched}\0${request}${isTypeScript(parent?.filename ?? "") ? "\0" : ""}`;
   const resolved = sandbox.cached(createResolveCache);
   let file = resolved.get(key);
   if (file === undefined) {
@@ -43,7 +46,7 @@ function find(request: string, parent: Requirer | undefined): string {
   } catch (error) {
     const source = /^(?:\.{0,2}\/|\.{1,2}$)/.test(request)
       ? typeScriptFile(resolve(parent?.path ?? "", request))
-      : undefined;
+      : resolveByJsconfig(request, parent?.filename ?? "");
     if (source === undefined) throw error;
     return source;
   }

@@ -21,6 +21,7 @@ import type { Runtime } from "./runtime.ts";
 import { openStandardInput } from "./standard-input.ts";
 import { createRuntime } from "./workers/create-runtime.ts";
 import { Subprocess } from "./workers/subprocess.ts";
+import { USER } from "../api/facts.ts";
 
 /** Receives each complete line that a process prints; runs as node code. */
 export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => void;
@@ -58,7 +59,7 @@ export function createProcess(env: NodeEnv, options: ProcessOptions): { runtime:
   const shims = findShims(file);
   const node = shims.process;
   const fill = (value: EnvValue): string => fillPlaceholders(value, env, options.group);
-  Object.assign(node.variables, options.baseEnv);
+  Object.assign(node.variables, { HOME: USER.homedir }, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
   if (options.localhost !== undefined) Network.of(node).tcp.forwarded = parseForwards(options.localhost);
   node.programFolder = dirname(file);

@@ -1,35 +1,57 @@
+// Decides whether a program is prepared for an add-on that fails to load, from the `try` blocks on the stack.
+//
+//   try { sharp = require("sharp"); } catch {}                                  a fallback
+//   try { hash = require("./native-hash.js"); } catch { hash = slowHash; }      a fallback, one file further out
+//   try { serve(require(controller)); } catch (error) { report(error); }        none: a framework catches the errors of all files
 import { existsSync } from "node:fs";
 import { getLineInfo, tokenizer, tokTypes } from "acorn";
+import { getOrAdd } from "../../../trace/maps.ts";
 import { sandbox } from "../patches/sandbox.ts";
 import { captureFrames, toPath } from "./caller-file.ts";
 import { codeFile } from "./code-file.ts";
 
 /** A line and a column as one number that sorts like them. */
 type Position = number;
-type Range = readonly [from: Position, to: Position];
 
-const toPosition = (line: number, column: number): Position => line * (1 << 28) + column;
-const createRangeCache = (): Map<string, readonly Range[]> => new Map();
-
-/** True if a caller on the stack, in one of these files, stands within a `try` block. */
-export function isInTryBlock(isOwnFile: (path: string) => boolean): boolean {
-  const known = sandbox.cached(createRangeCache);
-  return captureFrames(isInTryBlock, Infinity).some((frame) => {
-    const file = toPath(frame.getFileName() ?? "");
-    if (!isOwnFile(file)) return false;
-    const ranges = known.get(file) ?? findTryBlocks(existsSync(file) ? codeFile(file).text : "");
-    known.set(file, ranges);
-    const at = toPosition(frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0);
-    return ranges.some(([from, to]) => from <= at && at <= to);
-  });
+interface TryBlock {
+  readonly from: Position;
+  readonly to: Position;
+  /** True if it keeps a module that it names, and so is about that module. */
+  readonly keepsModule: boolean;
 }
 
-function findTryBlocks(text: string): Range[] {
+const KEPT_MODULE = /(?:=|\breturn)\s*require\(\s*(["'])[^"']*\1\s*\)/;
+
+const toPosition = (line: number, column: number): Position => line * (1 << 28) + column;
+const createBlockCache = (): Map<string, readonly TryBlock[]> => new Map();
+
+/**
+ * Any `try` counts in the packages that ask for the add-on, and in the project's file that asks for those. Beyond that file, the error
+ * would discard code of the project, which only a block that is about one module expects.
+ *
+ * @param isOwnFile  True for the files of the program, with its packages.
+ */
+export function hasFallback(isOwnFile: (path: string) => boolean): boolean {
+  const known = sandbox.cached(createBlockCache);
+  let asker: string | undefined;
+  for (const frame of captureFrames(hasFallback, Infinity)) {
+    const file = toPath(frame.getFileName() ?? "");
+    if (!isOwnFile(file)) continue;
+    if (!file.includes("node_modules")) asker ??= file;
+    const isNear = asker === undefined || asker === file;
+    const blocks = getOrAdd(known, file, () => findTryBlocks(existsSync(file) ? codeFile(file).text : ""));
+    const at = toPosition(frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0);
+    if (blocks.some(({ from, to, keepsModule }) => from <= at && at <= to && (isNear || keepsModule))) return true;
+  }
+  return false;
+}
+
+function findTryBlocks(text: string): TryBlock[] {
   const locate = (offset: number): Position => {
     const { line, column } = getLineInfo(text, offset);
     return toPosition(line, column);
   };
-  const ranges: Range[] = [];
+  const blocks: TryBlock[] = [];
   /** For each open brace, its offset if it begins a `try` block. */
   const braces: (number | undefined)[] = [];
   let isAfterTry = false;
@@ -37,11 +59,12 @@ function findTryBlocks(text: string): Range[] {
     for (const { type, start } of tokenizer(text, { ecmaVersion: "latest", allowHashBang: true })) {
       if (type === tokTypes.braceL || type === tokTypes.dollarBraceL) braces.push(isAfterTry ? start : undefined);
       const from = type === tokTypes.braceR ? braces.pop() : undefined;
-      if (from !== undefined) ranges.push([locate(from), locate(start)]);
+      if (from !== undefined)
+        blocks.push({ from: locate(from), to: locate(start), keepsModule: KEPT_MODULE.test(text.slice(from, start)) });
       isAfterTry = type === tokTypes._try;
     }
   } catch {
     // Without a parser, a few regular expressions look like divisions. The blocks before them are right.
   }
-  return ranges;
+  return blocks;
 }

@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, sep } from "node:path";
 import { sandbox } from "../patches/sandbox.ts";
@@ -7,7 +7,9 @@ import { isTypeScript, typeScriptFile } from "./typescript.ts";
 /** Lists the paths that a specifier may stand for. */
 type Matcher = (specifier: string) => string[];
 
-/** The parts of the nearest `tsconfig.json` that decide what an import gives. */
+type ConfigName = "tsconfig.json" | "jsconfig.json";
+
+/** The parts of the nearest such file that decide what an import gives. */
 interface Settings {
   readonly matcher: Matcher | null;
   readonly hasPlainNamespaces: boolean;
@@ -26,8 +28,21 @@ const loadLibrary = (): typeof import("get-tsconfig") =>
  * @param from  Path of the importing file.
  */
 export function resolveByTsconfig(specifier: string, from: string): string | undefined {
-  if (!isTypeScript(from) || /^[./]/.test(specifier) || from.includes(join(sep, "node_modules", sep))) return undefined;
-  for (const path of findSettings(dirname(from)).matcher?.(specifier) ?? []) {
+  return isTypeScript(from) ? resolveAlias(specifier, from, "tsconfig.json") : undefined;
+}
+
+/**
+ * Resolves a bare specifier by `paths` of the nearest `jsconfig.json`. In production a loader does that, and the file repeats its aliases
+ * for the editor. Node.js itself ignores the file, so ask only for a name that is not found otherwise.
+ */
+export function resolveByJsconfig(specifier: string, from: string): string | undefined {
+  const file = resolveAlias(specifier, from, "jsconfig.json");
+  return file && realpathSync(file);
+}
+
+function resolveAlias(specifier: string, from: string, name: ConfigName): string | undefined {
+  if (/^[./]/.test(specifier) || from.includes(join(sep, "node_modules", sep))) return undefined;
+  for (const path of findSettings(dirname(from), name).matcher?.(specifier) ?? []) {
     const file = typeScriptFile(path) ?? JS_ENDINGS.map((ending) => path + ending).find(isFile);
     if (file !== undefined) return file;
   }
@@ -36,23 +51,27 @@ export function resolveByTsconfig(specifier: string, from: string): string | und
 
 /** True if the compiler turns `import * as name` of this file into a plain `require`, as it does without `esModuleInterop`. */
 export function hasPlainNamespaces(path: string): boolean {
-  return findSettings(dirname(path)).hasPlainNamespaces;
+  return findSettings(dirname(path), "tsconfig.json").hasPlainNamespaces;
 }
 
-function findSettings(folder: string): Settings {
+function findSettings(folder: string, name: ConfigName): Settings {
   const known = sandbox.cached(createSettingsCache);
-  const settings = known.get(folder) ?? readSettings(folder);
-  known.set(folder, settings);
+  const settings = known.get(join(folder, name)) ?? readSettings(folder, name);
+  known.set(join(folder, name), settings);
   return settings;
 }
 
-function readSettings(folder: string): Settings {
+function readSettings(folder: string, name: ConfigName): Settings {
   const { getTsconfig, createPathsMatcher } = sandbox.cached(loadLibrary);
   try {
-    const found = getTsconfig(folder);
-    const { module, esModuleInterop } = found?.config.compilerOptions ?? {};
+    const found = getTsconfig(folder, name);
+    const { module, esModuleInterop, paths = {} } = found?.config.compilerOptions ?? {};
+    const matcher = found && createPathsMatcher(found);
+    // By `baseUrl` alone, a project's redis.js would answer for an optional package that is not installed.
+    const isAlias = (specifier: string): boolean =>
+      name === "tsconfig.json" || Object.keys(paths).some((alias) => specifier.startsWith(alias.replace(/\*.*/, "")));
     return {
-      matcher: found && createPathsMatcher(found),
+      matcher: matcher && ((specifier) => (isAlias(specifier) ? matcher(specifier) : [])),
       hasPlainNamespaces: module?.toLowerCase() === "commonjs" && esModuleInterop !== true,
     };
   } catch {

@@ -25,14 +25,16 @@ export class RealFiles {
   readonly project: string;
   readonly #outside: Outside;
   readonly #border: Border;
+  readonly #machine: NodeProcess["env"]["machine"];
   readonly #root: string;
   /** Folders of the host whose real files the process can read. */
   readonly #visible: readonly string[];
   readonly #entries = new Map<string, RealEntry | undefined>();
 
-  constructor({ outside, border, cwd, programFolder = "/" }: NodeProcess) {
+  constructor({ env, outside, border, cwd, programFolder = "/" }: NodeProcess) {
     this.#outside = outside;
     this.#border = border;
+    this.#machine = env.machine;
     this.#root = cwd;
     const started = outside(() => process.cwd());
     this.project = border.toNodeIfOwn(started);
@@ -64,13 +66,15 @@ export class RealFiles {
 
   read(path: string): Buffer {
     const file = this.#use(path);
-    return this.#outside(() => fs.readFileSync(file));
+    const content = this.#outside(() => fs.readFileSync(file));
+    this.#machine?.noteAside?.({ type: "real-read", path, bytes: content.length });
+    return content;
   }
 
   /** Reads from an offset until the target is full or the file ends. @returns the number of bytes. */
   readInto(path: string, target: Buffer, from: number): number {
     const file = this.#use(path);
-    return this.#outside(() => {
+    const bytes = this.#outside(() => {
       const fd = fs.openSync(file, "r");
       try {
         for (let count = 0; ;) {
@@ -82,6 +86,8 @@ export class RealFiles {
         fs.closeSync(fd);
       }
     });
+    this.#machine?.noteAside?.({ type: "real-read", path, bytes });
+    return bytes;
   }
 
   resolveLinks(path: string): string {

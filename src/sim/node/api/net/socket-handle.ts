@@ -17,6 +17,9 @@ const nodeKeepAlive = (seconds: number): KeepAliveOptions => ({
   probes: 10,
 });
 
+/** Before a socket is open, libuv only notes that keepalive is on. It applies this delay when it opens the socket. */
+const EARLY_KEEP_ALIVE_SECONDS = 60;
+
 /** A connect or shutdown request of Node.js. */
 interface Request {
   readonly oncomplete: (status: number, handle: SocketHandle, request: Request, ...can: readonly boolean[]) => void;
@@ -49,6 +52,8 @@ export class SocketHandle extends Handle {
   /** Further addresses of the name, each tried when the one before refuses or is silent for `attemptMs`. */
   #fallbacks: { readonly addresses: string[]; readonly attemptMs: number } | undefined;
   #attempt: Timer | undefined;
+  /** Linux keeps these times while keepalive is off. */
+  #keepAliveTimes = LINUX_KEEP_ALIVE;
   #isClosed = false;
 
   constructor(network: Network, accepted?: { readonly connection: Connection; readonly isMapped: boolean }) {
@@ -194,9 +199,12 @@ export class SocketHandle extends Handle {
   setNoDelay(): number {
     return 0;
   }
-  /** @param seconds  0 keeps the system's defaults. */
+  /** @param seconds  0 keeps the socket's times. Node.js repeats an early call once the socket has connected. */
   setKeepAlive(isOn: boolean, seconds = 0): number {
-    this.#connection?.keepAlive.set(isOn ? (seconds > 0 ? nodeKeepAlive(seconds) : LINUX_KEEP_ALIVE) : undefined);
+    if (this.#connection === undefined)
+      this.#keepAliveTimes = isOn ? nodeKeepAlive(EARLY_KEEP_ALIVE_SECONDS) : LINUX_KEEP_ALIVE;
+    else if (isOn && seconds > 0) this.#keepAliveTimes = nodeKeepAlive(seconds);
+    this.#connection?.keepAlive.set(isOn ? this.#keepAliveTimes : undefined);
     return 0;
   }
 
