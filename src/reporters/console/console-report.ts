@@ -31,6 +31,7 @@ import {
 } from "../../trace/warnings.ts";
 import { formatCostLines } from "./cost-lines.ts";
 import { adviseOnCounts } from "../../trace/work-counts.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 /** A failed run fits one screen, with its steps and its commands. */
 const FAILURE_LINES_MAX = 30;
@@ -55,6 +56,7 @@ export function consoleReport(given: ConsoleReport): string {
   const failure = listFailureParts(report);
   const parts: Part[] = [
     { paragraph: "scenario", lines: [...head(result), ...(isBrief ? [] : formatAbout(result)), ...listDamage(result)] },
+    listGaps(result),
     isBrief ? listBriefStory(result) : { paragraph: "story", lines: story(result) },
     ...(isBrief ? [] : tables),
     ...(hasFailed && failure.length === 0 ? [{ paragraph: "evidence", lines: formatOutcome(result) }] : failure),
@@ -206,11 +208,23 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false, linesMa
   const needsStory =
     result.clusterExplanation === undefined && Array.isArray((result.scenario as Partial<ScenarioInput>).allowErrors);
   const parts = [
+    listGaps(result),
     ...listFailureParts(report, { hasTitle }),
     ...(needsStory ? [listBriefStory(result)] : []),
     listNotes(result, []),
   ];
   return joinParts(parts, report.isVerbose === true ? Infinity : linesMax);
+}
+
+/** What the simulator has refused, skipped or replaced may be the cause of a failure, so it comes before the program is blamed. */
+function listGaps(result: RunResult): Part {
+  const gaps = listRunWarnings(result).filter((warning) => isGapOfFailure(warning, result));
+  const lines = gaps.map(({ kind, text }) => formatWarningLine(kind, text));
+  return { paragraph: "gaps", rank: "warnings", linesMin: 1, ...keepFirst(lines) };
+}
+
+function isGapOfFailure({ kind }: Warning, { outcome }: RunResult): boolean {
+  return kind === "not-simulated" && outcome === "violated";
 }
 
 /** The error of a run, and whatever weakens its verdict. */
@@ -224,7 +238,8 @@ function listNotes(result: RunResult, ofRules: readonly string[]): Part {
   for (const reason of result.unproven ?? []) lines.push(`${pc.yellow("?")} ${reason}`);
   // The last line of a run says that nothing was checked, unless it has more to say.
   const warnings = result.exitCode === 0 && isOnlyUnchecked(result) ? [] : listRunWarnings(result);
-  for (const warning of warnings) lines.push(formatWarningLine(labelWarning(warning), warning.text));
+  for (const warning of warnings)
+    if (!isGapOfFailure(warning, result)) lines.push(formatWarningLine(labelWarning(warning), warning.text));
   for (const note of listRemarks(result)) lines.push(`${pc.yellow("!")} ${note}`);
   lines.push(...ofRules);
   for (const fault of result.faults)
