@@ -35,7 +35,7 @@ export const commandConfig = z.strictObject({
   volumes: z
     .array(absolutePath)
     .optional()
-    .describe("With `image`: folders that exist even if the image lacks them. All files of a node outlive a restart."),
+    .describe("Folders that exist even if the machine or its image lacks them. All files of a node outlive a restart."),
   tmpfs: z.array(absolutePath).optional().describe("With `image`: folders that are empty at each start."),
   readOnly: z
     .array(z.union([absolutePath, z.literal("/")], { error: "an absolute path, such as /etc/app" }))

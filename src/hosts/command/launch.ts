@@ -20,7 +20,7 @@ import { switchImage } from "../image/switch-image.ts";
 import { LOG_LEVEL } from "../process/turns.ts";
 import type { Box } from "./box.ts";
 import { findSignal } from "./signals.ts";
-import { copyFile, ImageView, listCopiedFolder, type MountPoint } from "./image-view.ts";
+import { COPY_MAX, copyFile, ImageView, listCopiedFolder, type MountPoint } from "./image-view.ts";
 import { parseAddress } from "./network.ts";
 import { COMMAND_DEFAULTS, type CommandConfig } from "./config.ts";
 import { findSocketOption } from "./constant-names.ts";
@@ -66,7 +66,7 @@ export class Launch {
   readonly #texts: TextFiles;
   /** The guest's paths of the programs and files that its operator's commands name. */
   readonly #tools: readonly string[];
-  /** The real files in the folders of `files`. */
+  /** The real files in the folders of `files`, and in the copy of its project. */
   readonly #copied: string[] = [];
   readonly #listed: readonly string[];
 
@@ -82,7 +82,7 @@ export class Launch {
     this.#config = config;
     this.#spec = spec;
     const view = (this.#view =
-      image === undefined ? new SystemView(config) : new ImageView(config, { ...spec, image }));
+      image === undefined ? new SystemView(config, spec) : new ImageView(config, { ...spec, image }));
     const [first, ...rest] = [...view.completeCommand(spec), ...(spec.addedArgs ?? [])];
     if (typeof first !== "string")
       throw createCommandError(
@@ -93,6 +93,7 @@ export class Launch {
     const { workingFolder } = view;
     const files = listRealFiles(spec).map(([path, real]) => [resolve(workingFolder, path), resolve(real)] as const);
     this.#texts = new TextFiles(spec, view, workingFolder);
+    if (view instanceof SystemView) readGiven(() => this.#copyProject(view.copied));
     for (const [path, real] of files) readGiven(() => this.#give(path, real));
     this.#fileVariables = Object.fromEntries((spec.envFile ?? []).flatMap((path) => Object.entries(readEnvFile(path))));
     const searched = readWord({ ...view.variables, ...this.#fileVariables, ...spec.env }["PATH"] ?? "");
@@ -286,6 +287,18 @@ export class Launch {
     const { path: program, file } = this.#view.findProgram(first, "", new Map());
     checkProgramFile(file, first);
     return [program, ...files];
+  }
+
+  #copyProject(paths: ReadonlyMap<string, string>): void {
+    const bytes = [...paths.values()].reduce((sum, real) => sum + statSync(real).size, 0);
+    if (paths.size > COPY_MAX.entries || bytes > COPY_MAX.bytes)
+      throw createCommandError(
+        `With cwd, each run copies config.folder; expected at most ${COPY_MAX.entries} entries and ${COPY_MAX.bytes / 1_024 / 1_024} MiB beside its packages. Name a smaller folder, or leave out cwd.`,
+      );
+    for (const [path, real] of paths) {
+      this.#given.set(path, isFile(real) ? copyFile(real) : { kind: "folder" });
+      this.#copied.push(real);
+    }
   }
 
   /** A file of `files` is a copy that the guest may change, unless it lies in a folder that it may only read. */

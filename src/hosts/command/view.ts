@@ -7,6 +7,7 @@ import { DATA_FOLDER, listMachineEntries, MEMORY_FOLDER } from "./root-files.ts"
 import type { MachineFacts, RootEntry, Setting } from "./root-files.ts";
 import type { CommandConfig } from "./config.ts";
 import { listRunPaths } from "./run-paths.ts";
+import { planProjectCopy } from "./project-copy.ts";
 
 export const APP = "/app";
 const SYSTEM_FOLDERS = ["/usr", "/bin", "/sbin", "/lib", "/lib64"];
@@ -52,20 +53,25 @@ export interface View {
 }
 
 export class SystemView implements View {
-  readonly workingFolder = DATA_FOLDER;
+  readonly workingFolder: string = DATA_FOLDER;
+  /** With `cwd`: the real paths of which the node has a copy, by the guest's. */
+  readonly copied: ReadonlyMap<string, string> = new Map();
   readonly memoryFolders = [MEMORY_FOLDER];
   readonly mounts = new Map<string, string>();
   /** Entries of the root that are links on the real machine, such as /bin, and their targets. */
   readonly links = new Map<string, string>();
   readonly #folder: string;
+  /** The real folder behind {@link workingFolder}, if that lies in /app. */
+  readonly #cwd: string | undefined;
+  readonly #volumes: readonly string[];
   /** The folders for PATH that lie outside the system. */
   readonly #programFolders: string[] = [];
   readonly #installations = new Map<string, string>();
 
   /** @throws {ScenarioError} for a folder or a mount that does not exist. */
-  constructor(config: CommandConfig) {
-    if ((config.volumes ?? config.tmpfs) !== undefined)
-      throw createCommandError("The node has no image; expected config.volumes and config.tmpfs only with one.");
+  constructor(config: CommandConfig, { cwd }: CommandSpec = {}) {
+    if (config.tmpfs !== undefined)
+      throw createCommandError("The node has no image; expected config.tmpfs only with one.");
     this.#folder = requireReal(resolve(config.folder ?? "."), "config.folder");
     const software = readdirSync("/etc").flatMap((name) => (SOFTWARE_IN_ETC.test(name) ? `/etc/${name}` : []));
     for (const path of [...SYSTEM_FOLDERS, ...DEVICES, ...software].filter((one) => existsSync(one))) {
@@ -73,10 +79,27 @@ export class SystemView implements View {
       if (lstatSync(path).isSymbolicLink() && isInSystem(real)) this.links.set(path, real);
       else this.mounts.set(path, real);
     }
-    this.mounts.set(APP, this.#folder);
+    this.#cwd = cwd && requireReal(resolve(cwd), "cwd");
+    if (this.#cwd === undefined) this.mounts.set(APP, this.#folder);
+    else {
+      if (!isBelow(this.#cwd, this.#folder) || isFile(this.#cwd))
+        throw createCommandError(
+          `cwd is ${this.#cwd}; expected a folder within ${this.#folder}. Name the root of the project in config.folder.`,
+        );
+      const plan = readGiven(() =>
+        planProjectCopy({ path: APP, real: this.#folder, reports: join(this.#folder, REPORTS) }),
+      );
+      this.workingFolder = join(APP, relative(this.#folder, this.#cwd));
+      this.copied = plan.copied;
+      for (const [name, real] of plan.mounted) this.mounts.set(name, real);
+    }
     for (const [name, path] of Object.entries(config.mounts ?? {}))
       this.mounts.set(name, requireReal(resolve(this.#folder, path), "config.mounts"));
     for (const folder of listNamedFolders()) this.#addProgramFolder(folder);
+    this.#volumes = config.volumes ?? [];
+    const covered = this.#volumes.find((path) => this.findReal(path) !== undefined);
+    if (covered !== undefined)
+      throw createCommandError(`The node may only read ${covered}; expected a folder such as /data in config.volumes.`);
   }
 
   get variables(): Record<string, string> {
@@ -94,11 +117,12 @@ export class SystemView implements View {
 
   findProgram(word: string, _path: string, given: ReadonlyMap<string, string>): { path: string; file: string } {
     const path = given.has(word) ? word : this.addProgram(word);
-    return { path, file: given.get(word) ?? (this.findReal(path) as string) };
+    return { path, file: given.get(word) ?? this.copied.get(path) ?? (this.findReal(path) as string) };
   }
 
   listRootEntries(facts: MachineFacts, given: ReadonlyMap<string, RootEntry>): Map<string, RootEntry> {
     const entries = listMachineEntries(facts, this.mounts);
+    for (const name of this.#volumes) entries.set(name, { kind: "folder" });
     for (const [name, target] of this.links) entries.set(name, { kind: "link", target });
     for (const [name, entry] of given) entries.set(name, entry);
     // On the real machine a link leads out of the root, so nothing is created below one.
@@ -121,8 +145,8 @@ export class SystemView implements View {
 
   /** Makes the first word of a command visible. @returns the guest's path of it. @throws {ScenarioError} if there is no such file. */
   addProgram(word: string): string {
-    if (isAbsolute(word) && !isInSystem(word) && isFile(this.findReal(word))) return word;
-    const real = word.includes("/") ? resolve(this.#folder, word) : this.#search(word);
+    if (isAbsolute(word) && !isInSystem(word) && isFile(this.copied.get(word) ?? this.findReal(word))) return word;
+    const real = word.includes("/") ? resolve(this.#cwd ?? this.#folder, word) : this.#search(word);
     if (!isFile(real)) throw createCommandError(`The program ${word} was not found: ${real} is no file.`);
     // A link may lead into another installation, as that of a virtual environment of Python does.
     const target = realpathSync(real);
@@ -136,6 +160,7 @@ export class SystemView implements View {
 
   /** Gives an argument that names a file beside the scenario, such as `./server.py` or `--config=etcd.yml`, the guest's path. */
   translate(argument: string): string {
+    if (this.#cwd !== undefined) return argument;
     const [, flag = "", path = ""] = /^(-[\w.-]+=)?(.*)$/s.exec(argument) ?? [];
     const real = resolve(this.#folder, path);
     if (!/^\.\.?\/|^[\w-][\w./-]*\.\w+$/.test(path) || !isFile(real)) return argument;
@@ -148,6 +173,7 @@ export class SystemView implements View {
    * shows only these, so that another file in that folder changes no run.
    */
   listNamedEntries(texts: readonly string[]): string[] {
+    if (this.#cwd !== undefined) return [];
     const entries = readdirSync(this.#folder).filter((name) => name !== REPORTS);
     const named = new Set<string>();
     const pending = [...texts];

@@ -61,7 +61,7 @@ export const processFields = {
     .min(1)
     .optional()
     .describe(
-      "With `run`: working directory, relative to the scenario file; default the folder of the file's package. With `image`: replaces its WORKDIR.",
+      "With `run`: working directory, relative to the scenario file; default the folder of the file's package. With `command`: a folder within `config.folder`, of which the node then has a copy that it may change. With `image`: replaces its WORKDIR.",
     ),
 };
 
@@ -86,15 +86,13 @@ const NOT_WITH_COMMAND = {
   program: "only one of program, run and command",
   run: "only one of program, run and command",
   args: "no args with command; add them to its list",
-  cwd: "no cwd with command; it starts in /simdata, and config.folder names the folder that it sees as /app",
   localhost: "no localhost with command; pass the name of the other node in its arguments or in env",
 };
 
 /** For `superRefine`: refuses keys that mean nothing for a command. */
 export function checkFitsCommand(spec: object, context: z.RefinementCtx): void {
   for (const [key, message] of Object.entries(NOT_WITH_COMMAND))
-    if (Reflect.get(spec, key) !== undefined && !(key === "cwd" && Reflect.get(spec, "image") !== undefined))
-      context.addIssue({ code: "custom", message, path: [key] });
+    if (Reflect.get(spec, key) !== undefined) context.addIssue({ code: "custom", message, path: [key] });
 }
 
 export const afterSchema = oneOrMore(z.string().min(1), "the name of a node or group, or a list of them");

@@ -1,0 +1,42 @@
+// A command with `cwd` works in its project, and may keep its database or its uploads there. So each node has a copy of the project on its
+// own disk. Installed packages are most of a project, and are only mounted.
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
+
+/** These change from one run to the next. */
+const LEFT_OUT = /^(?:\.git|__pycache__)$|\.accepted$/;
+
+/** Real paths by the guest's. */
+export interface ProjectCopy {
+  /** Files and folders, each after its parent. */
+  readonly copied: Map<string, string>;
+  readonly mounted: Map<string, string>;
+}
+
+/** @param place.reports  A real folder that is left out. */
+export function planProjectCopy(place: {
+  readonly path: string;
+  readonly real: string;
+  readonly reports: string;
+}): ProjectCopy {
+  const plan: ProjectCopy = { copied: new Map([[place.path, place.real]]), mounted: new Map() };
+  const addEntries = (folder: string, realFolder: string): void => {
+    for (const entry of readdirSync(realFolder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      const path = join(folder, entry.name);
+      const real = join(realFolder, entry.name);
+      if (LEFT_OUT.test(entry.name) || real === place.reports || !existsSync(real)) continue;
+      const status = statSync(real);
+      if (status.isFile()) plan.copied.set(path, real);
+      if (!status.isDirectory()) continue;
+      // A link may lead back up, or into a large folder elsewhere.
+      if (entry.isSymbolicLink() || entry.name === "node_modules" || existsSync(join(real, "pyvenv.cfg"))) {
+        plan.mounted.set(path, realpathSync(real));
+      } else {
+        plan.copied.set(path, real);
+        addEntries(path, real);
+      }
+    }
+  };
+  addEntries(place.path, place.real);
+  return plan;
+}
