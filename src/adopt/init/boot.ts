@@ -10,9 +10,10 @@ import type { RunResult } from "../../trace/result.ts";
 import { listWarnings } from "../../trace/warnings.ts";
 import type { Status, Terminal } from "../terminal.ts";
 import { createScenario } from "./format-scenarios.ts";
-import { findErrorLine, findObstacle, type BootObservations } from "./obstacle.ts";
+import { findErrorLine, findNativeUse, findObstacle, type BootObservations } from "./obstacle.ts";
 import { findUnprepared } from "./preparation.ts";
 import type { Obstacle, StackDraft } from "./stack-draft.ts";
+import { CAN_RUN_COMMANDS, withRealNode } from "./real-node.ts";
 
 export interface Boot {
   /** The draft, with the port and the account of the database that its service was seen to use. */
@@ -26,19 +27,40 @@ export interface Boot {
 }
 
 const LINES_KEPT = 200;
-/** One for the user of the database, one for its name, one for a seed, and one for the port. */
+/** One for the user of the database, one for its name, one for a seed, and one for the port. Each node may also become a command. */
 const CORRECTIONS_MAX = 4;
 
 export async function bootStack(stack: StackDraft, folder: string, terminal: Terminal): Promise<Boot> {
   const early = findUnprepared(resolve(folder), stack.nodes);
   if (early !== undefined) return { stack, successes: [], gaps: [], obstacle: early };
-  const start = (draft: StackDraft): Promise<BootObservations> =>
-    terminal.withStatus((status) => observe(draft, status));
+  return terminal.withStatus(({ signal, show }) => {
+    // A log gets a line for each text that is shown, however often the stack starts.
+    let isShown = false;
+    const describe = (): string => {
+      isShown = true;
+      return `Starting ${stack.name} in the simulator`;
+    };
+    const onTime = (): void => {
+      if (!isShown) show(describe);
+    };
+    return correctStack(stack, resolve(folder), (draft) => observe(draft, { signal, onTime }));
+  });
+}
+
+/** Starts the stack until nothing that it shows changes the draft. */
+async function correctStack(
+  stack: StackDraft,
+  project: string,
+  start: (draft: StackDraft) => Promise<BootObservations>,
+): Promise<Boot> {
+  let current = stack;
   try {
-    let current = stack;
     let observed = await start(stack);
-    for (let count = 0; count < CORRECTIONS_MAX; count++) {
-      const corrected = withObservedAccount(withObservedPort(current, observed), observed);
+    for (let count = 0; count < CORRECTIONS_MAX + stack.nodes.length; count++) {
+      const native = CAN_RUN_COMMANDS ? findNativeUse(current, observed) : undefined;
+      const corrected = native
+        ? withRealNode(current, native, project)
+        : withObservedAccount(withObservedPort(current, observed), observed);
       const next = corrected === current ? withoutFailedSeed(current, observed) : corrected;
       if (next === current) break;
       current = next;
@@ -56,13 +78,13 @@ export async function bootStack(stack: StackDraft, folder: string, terminal: Ter
       stack: current,
       successes: listSuccesses(current, observed),
       gaps,
-      obstacle: findObstacle(current, observed, { mask, project: resolve(folder) }),
+      obstacle: findObstacle(current, observed, { mask, project }),
       lacksHost: listWarnings(result).some(({ kind }) => kind === "unknown-host"),
     };
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     return {
-      stack,
+      stack: current,
       successes: [],
       gaps: listOldImages(stack, error),
       obstacle: { kind: "scenario", text: error.message },
@@ -79,17 +101,25 @@ function listOldImages({ nodes }: StackDraft, { code }: ScenarioError): string[]
   );
 }
 
-async function observe(stack: StackDraft, { signal, show }: Status): Promise<BootObservations> {
+async function observe(
+  stack: StackDraft,
+  { signal, onTime }: Pick<Status, "signal"> & { readonly onTime: () => void },
+): Promise<BootObservations> {
   const ports = new Map<string, number[]>();
   const lines = new Map<string, string[]>();
   const errors = new Map<string, string>();
   const exits = new Map<string, number>();
   const steady = new Map<string, boolean>();
   const statuses: number[] = [];
+  const refusedAddons = new Map<string, Set<string>>();
   const crashed = new Set<string>();
   let stop = (): void => undefined;
   const connect = ({ cluster }: Steering): void => {
     stop = () => cluster.kernel.stop();
+    cluster.asideListeners.push((id, aside) => {
+      if (aside.type === "addon-refused") refusedAddons.set(id, new Set(refusedAddons.get(id)).add(aside.name));
+      else if (aside.type === "addon-replaced") refusedAddons.get(id)?.delete(aside.name);
+    });
     const { onListen } = cluster;
     cluster.onListen = (id, port) => {
       if (port !== undefined) ports.set(id, [...(ports.get(id) ?? []), port]);
@@ -122,10 +152,10 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
     extensions: [() => ({ connect })],
     listeners: [listener],
     signal,
-    onTime: () => show(() => `Starting ${stack.name} in the simulator`),
+    onTime,
     guardsMemory: true,
   });
-  return { result, ports, lines, errors, exits, steady, status: statuses.at(-1) };
+  return { result, ports, lines, errors, exits, steady, refusedAddons, status: statuses.at(-1) };
 }
 
 /** The draft with another port, if the guess was wrong. */

@@ -20,7 +20,14 @@ import {
   listens,
   toWorkerRole,
 } from "./project.ts";
-import { findFreeName, toScenarioName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
+import {
+  findFreeName,
+  OPEN_FILE,
+  toScenarioName,
+  type FrontService,
+  type NodeDraft,
+  type StackDraft,
+} from "./stack-draft.ts";
 import { prepareDatabase, settleAccounts } from "./stores/accounts.ts";
 import { findDatabase } from "./stores/addresses.ts";
 import { connectProcess, createDefaultVariables, createMissingStores } from "./stores/connect.ts";
@@ -36,6 +43,8 @@ const LOCAL_ENV_FILES = [".env.development", ".env.local", ".env.development.loc
 
 const isService = (part: Part): part is PlacedService => "actions" in part;
 const lacksEnvFile = (part: Part): part is PlacedService => isService(part) && part.lacksEnvFile === true;
+const isMainService = (part: Part): boolean =>
+  isService(part) && findMain(part.actions) !== undefined && part.node.isSetUp !== true;
 const toNode = (part: Part): NodeDraft => (isService(part) ? part.node : part);
 
 /**
@@ -46,25 +55,23 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
   const project = resolve(folder);
   const found: FoundCompose | undefined =
     from.length === 0 ? findCompose(folder) : { paths: from.length > 1 ? from : from.flatMap(withOverride) };
-  const compose = found && draftFromCompose(found.paths, project);
+  const compose = found && readServices(found, project);
   const notes = [found?.note ?? [], compose?.notes ?? []].flat();
   const gaps = [...(compose?.gaps ?? [])];
   let { parts = [], front } = compose ?? {};
   // Many Compose files hold only the stores, and the service runs beside them.
-  const isLocal = !parts.some(
-    (part) => isService(part) && findMain(part.actions) !== undefined && part.node.isSetUp !== true,
-  );
+  const isLocal = !parts.some(isMainService);
   if (isLocal) {
     const local = draftLocalService({ folder: project, dotEnv: compose?.dotEnv }, parts.map(toNode));
     gaps.push(...local.gaps);
     notes.push(...(local.notes ?? []));
-    if (local.parts.length === 0 && from.length === 0) return { gaps };
-    if (local.parts.length === 0) {
+    if (local.parts.length === 0 && compose === undefined) return { gaps };
+    if (local.parts.length === 0 && from.length > 0) {
       const message = ["No service runs a Node.js file.", ...gaps].join("\n  ");
       const expected = "a service that is built from Node.js code, or a start script in package.json";
       throw new ScenarioError({ code: "COMPOSE", file: from.join(", "), message, expected });
     }
-    parts = [...parts, ...local.parts];
+    parts = [...parts, ...(local.parts.length > 0 ? local.parts : [createOpenService(project, parts.map(toNode))])];
     front = local.front;
   } else gaps.push(...listIdleWorkers(parts.filter(isService)));
   const names = parts.some(lacksEnvFile) ? listVariableNames(readProjectCode(project)) : [];
@@ -78,7 +85,7 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
   const own = isFile(join(project, "package.json")) ? "package.json" : "server.js";
   const origin = [
     ...(found?.paths ?? []).map((path) => formatPath(project, resolve(path))),
-    ...(isLocal ? [own] : []),
+    ...(isLocal && (found === undefined || isFile(join(project, own))) ? [own] : []),
   ].join(" and ");
   return {
     name: toScenarioName(compose?.name ?? basename(project)),
@@ -88,6 +95,19 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
     notes: mergeLines(notes),
     gaps: mergeLines([...gaps, ...joined.gaps, ...listOutsideHosts(joined.nodes)]),
   };
+}
+
+/** If no command of the project can be followed, its services stay in the stack, each with a file to fill in. */
+function readServices({ paths }: FoundCompose, project: string): ComposeDraft {
+  const draft = draftFromCompose(paths, project);
+  const hasStart = draft.parts.some(isMainService) || findProjectStart({ folder: project }).actions.length > 0;
+  return hasStart ? draft : draftFromCompose(paths, project, { keepsOpen: true });
+}
+
+/** The place for the user's service, beside a Compose file that has only its stores. */
+function createOpenService(project: string, stores: readonly NodeDraft[]): NodeDraft {
+  const env = createDefaultVariables(stores, {});
+  return { name: findFreeName(["app", "service"], stores), run: join(project, OPEN_FILE), env, variables: env };
 }
 
 /** A Compose file with one service may leave its workers to scripts. With more services, it most likely has them. */

@@ -2,8 +2,16 @@
 import { isAbsolute } from "node:path";
 import { Document, isCollection, isScalar, visit } from "yaml";
 import { findPackageFolder, formatPath } from "./files.ts";
-import { createBalancer, findFreeName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
+import {
+  createBalancer,
+  findFreeName,
+  OPEN_FILE,
+  type FrontService,
+  type NodeDraft,
+  type StackDraft,
+} from "./stack-draft.ts";
 import { asSlowLoad, SLOW_LOAD_LENGTH } from "../../suite/incidents/incident-base.ts";
+import { quotePlaceholders } from "../../sim/node/loader/environment.ts";
 
 /** Without a health check the path is a guess, so every answer of the service itself counts. */
 const ANY_ANSWER = ["2xx", "3xx", 400, 401, 403, 404];
@@ -90,31 +98,42 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
       env && Object.fromEntries(Object.entries(env).map(([name, value]) => [name, escapeBraces(value)])),
     ]),
   );
-  return nodes.map(({ name, program, run, args, cwd, count, aliases, after, ready, restart, localhost, ...node }) => {
-    const init = (node.init ?? []).map(toPath);
-    const all = {
-      name,
-      program,
-      run: run && toPath(run),
-      args: args?.map(escapeBraces),
-      cwd:
-        cwd === undefined || (cwd === findPackageFolder(run ?? "") && run?.includes("node_modules") !== true)
-          ? undefined
-          : toPath(cwd),
-      count: count === 1 ? undefined : count,
-      aliases,
-      after,
-      ready,
-      restart,
-      stopGrace: node.stopGrace,
-      localhost,
-      envFile: node.envFile?.map(toPath),
-      files: Object.fromEntries(Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)])),
-      env: shared.get(JSON.stringify(node.env)),
-      config: withoutEmpty({ ...node.config, init: init.length > 1 ? init : init[0] }),
-    };
-    return withoutEmpty(all);
-  });
+  return nodes.map(
+    ({ name, program, run, args, cwd, count, aliases, after, ready, restart, localhost, real, ...node }) => {
+      const init = (node.init ?? []).map(toPath);
+      const all = {
+        name,
+        program,
+        ...(real === undefined
+          ? { run: run && toPath(run), args: args?.map(escapeBraces) }
+          : {
+              command: real.command.map(quotePlaceholders),
+              init: real.init.map((words) => words.map(quotePlaceholders)),
+            }),
+        cwd:
+          cwd === undefined ||
+          (real === undefined && cwd === findPackageFolder(run ?? "") && run?.includes("node_modules") !== true)
+            ? undefined
+            : toPath(cwd),
+        count: count === 1 ? undefined : count,
+        aliases,
+        after,
+        ready,
+        restart,
+        stopGrace: node.stopGrace,
+        localhost,
+        envFile: node.envFile?.map(toPath),
+        files: Object.fromEntries(Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)])),
+        env: shared.get(JSON.stringify(node.env)),
+        config: withoutEmpty({
+          folder: real && toPath(real.project),
+          ...node.config,
+          init: init.length > 1 ? init : init[0],
+        }),
+      };
+      return withoutEmpty(all);
+    },
+  );
 }
 
 /** A scenario would replace these names by those of the node. */
@@ -135,6 +154,8 @@ function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): st
   const document = new Document(copy, { anchorPrefix: "env" });
   visit(document, {
     Pair(_, { key, value }, path) {
+      if (String(key) === "run" && isScalar(value) && String(value.value).endsWith(OPEN_FILE))
+        value.comment = " Fill in the Node.js file that starts this service.";
       if (String(key) === "expect" && isCollection(value)) value.flow = true;
       if (["duration", "until"].includes(String(key)) && isScalar(value) && value.value === SLOW_LOAD_LENGTH)
         value.comment = " at least three turns of your slowest job";

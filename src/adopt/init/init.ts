@@ -63,7 +63,7 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
   const stack = booted?.stack ?? (found.nodes === undefined ? undefined : found);
   const style = findStyle(folder, packageFile, stack?.nodes ?? []);
   const scenarios = stack && formatScenarios(stack, resolve(folder, "scenarios"), hasDeployment);
-  if (["install", "build", "source"].includes(booted?.obstacle?.kind ?? ""))
+  if (["install", "build", "source", "open"].includes(booted?.obstacle?.kind ?? ""))
     for (const [name, text] of scenarios ?? []) scenarios?.set(name, markAsDraft(text));
   const templates = scenarios === undefined ? createExamples(style) : createTemplates(scenarios, style);
   for (const step of [packageFile, ...templates.map((template) => templateStep(folder, template))]) {

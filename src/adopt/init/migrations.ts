@@ -13,10 +13,13 @@ const MIGRATE =
 const SEED = /^((db|database|knex|typeorm|sequelize|prisma|drizzle)[:_-])?seeds?([:_-](run|all))?$/;
 /** Tools that only print their help without a verb. Their manuals suggest a bare script, and `npm run migrate up`. */
 const NEEDS_VERB = /node_modules[\\/](node-pg-migrate|db-migrate|migrate-mongo)[\\/]/;
+/** How a file runs the migrations itself, with Knex, TypeORM, Umzug or Kysely. */
+const MIGRATING_CALL = /\bmigrate\s*\.latest\(|\.runMigrations\(|\bumzug\s*\.up\(|\.migrateToLatest\(/;
 const SQL_FOLDERS = "{,db/,sql/,database/,src/,src/db/}";
 
 export function isMigration(action: CommandEffect): boolean {
-  return action.type === "sql" || (action.type === "node" && findRole(action) !== undefined);
+  if (action.type !== "node") return action.type === "sql";
+  return findRole(action) !== undefined || MIGRATING_CALL.test(readCode(action.file));
 }
 
 export interface MigrationSearch {

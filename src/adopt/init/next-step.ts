@@ -20,7 +20,8 @@ export function listCommands(folder: string, commands: readonly string[]): strin
 
 export function describeStack({ origin, nodes, notes }: StackDraft, project: string, colors: Colors): string {
   const width = Math.max(...nodes.map(({ name }) => name.length));
-  const describe = ({ program, run = "", args = [], init = [] }: NodeDraft): string => {
+  const describe = ({ program, run = "", args = [], init = [], real }: NodeDraft): string => {
+    if (real !== undefined) return real.command.join(" ");
     const files = init.filter((path) => path === resolve(path)).map((path) => formatPath(project, path));
     if (program === undefined) return [formatPath(project, run), ...args].join(" ");
     return files.length === 0 ? program : `${program}, with ${files.join(", ")}`;

@@ -4,9 +4,11 @@ import { basename, dirname, join, parse, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { findPackageFolder, formatPath, isFolder } from "./files.ts";
+import { findPackageFolder, formatPath, isFolder, listAncestors, listDependencies } from "./files.ts";
 import { findBuild, findPreparation } from "./preparation.ts";
 import type { NodeDraft, Obstacle, StackDraft } from "./stack-draft.ts";
+import { findCustomLoader } from "./commands/follow.ts";
+import type { NativeUse } from "./real-node.ts";
 
 export interface BootObservations {
   readonly result: RunResult;
@@ -19,12 +21,18 @@ export interface BootObservations {
   readonly exits: ReadonlyMap<string, number>;
   /** True for a node whose first process still ran at the end. */
   readonly steady: ReadonlyMap<string, boolean>;
+  /** The native add-ons that failed to load on each node. */
+  readonly refusedAddons: ReadonlyMap<string, ReadonlySet<string>>;
   /** The answer to the first request; 0 for none. */
   readonly status: number | undefined;
 }
 
 const ERROR_LINE = /error|fail|invalid|missing|required|cannot|could not|unable|not (found|set|defined)|E[A-Z]{5,}/i;
 const VARIABLE = /(?<![\w-])(?!ERR_|MODULE_)[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b/g;
+/** No package has such a name. */
+const NO_PACKAGE = /^(?:[~#$]|@\/)/;
+/** Prisma opens its engine with `process.dlopen`. */
+const NATIVE_API = /native add-on \.?[^.\s]+|node:sqlite|process\.dlopen/;
 const LINES_SHOWN = 4;
 const CALLERS_SHOWN = 3;
 
@@ -59,9 +67,31 @@ export function findObstacle(
       : thrown.message.split("\n").slice(0, LINES_SHOWN);
   const summary = summarize(id, observed);
   const text = mask([summary, ...quoted.map((line) => `    ${line.slice(0, 200)}`)].join("\n"));
-  const node = stack.nodes.find(({ name }) => name === id || name === id.replace(/\d+$/, ""));
+  const node = findDraft(stack, id);
   const missing = node && diagnoseMissingFile(quoted.join("\n"), node, project);
   return { text, ...(missing ?? diagnose(quoted.join("\n"), node?.name ?? id, node?.variables ?? {})) };
+}
+
+function findDraft({ nodes }: StackDraft, id: string): NodeDraft | undefined {
+  return nodes.find(({ name }) => name === id) ?? nodes.find(({ name }) => name === id.replace(/\d+$/, ""));
+}
+
+/** The native code that a node has called, or about whose absence it has complained in a start that failed. */
+export function findNativeUse(
+  stack: StackDraft,
+  { result, refusedAddons, lines }: BootObservations,
+): NativeUse | undefined {
+  if (result.outcome === "holds") return undefined;
+  const [called] = NATIVE_API.exec(String(result.error?.facts["api"])) ?? [];
+  const uses = called === undefined ? [] : [{ id: result.error?.node ?? "", what: called }];
+  for (const [id, names] of refusedAddons) {
+    const thrown = (result.errors ?? []).flatMap(({ node, message }) => (node === id ? message : []));
+    const output = [...thrown, ...(lines.get(id) ?? [])].join("\n");
+    for (const name of names) if (output.includes(name)) uses.push({ id, what: `native add-on ${name}` });
+  }
+  const [use] = uses;
+  const node = use && findDraft(stack, use.id);
+  return use && node && { node, what: use.what.replace(/^native/, "the native") };
 }
 
 function summarize(id: string, { result, exits, ports, status = 0 }: BootObservations): string {
@@ -90,12 +120,22 @@ function describeAbort({ code, message, node, facts }: NonNullable<RunResult["er
 
 function diagnoseMissingFile(
   text: string,
-  { run = "", cwd = dirname(run) }: NodeDraft,
+  { run = "", cwd = dirname(run), loaders }: NodeDraft,
   project: string,
 ): Omit<Obstacle, "text"> | undefined {
-  const missing = /Cannot find (?:module|package) ['"]([^'"]+)/.exec(text)?.[1];
-  if (missing !== undefined && !/^[./]/.test(missing))
-    return { kind: "install", commands: [findPreparation(project, findPackageFolder(cwd)).install] };
+  const missing = /(?:Cannot find (?:module|package)|Invalid module) ['"]([^'"]+)/.exec(text)?.[1];
+  if (missing !== undefined && !/^[./]/.test(missing)) {
+    const loader = findCustomLoader(loaders);
+    const isDeclared = listAncestors(cwd)
+      .flatMap(listDependencies)
+      .some((name) => `${missing}/`.startsWith(`${name}/`));
+    if (isDeclared || (loader === undefined && !NO_PACKAGE.test(missing)))
+      return { kind: "install", commands: [findPreparation(project, findPackageFolder(cwd)).install] };
+    return {
+      kind: "source",
+      advice: `list the alias ${missing} under compilerOptions.paths of a jsconfig.json, because the simulator does not run ${loader ?? "module hooks"}`,
+    };
+  }
   // `require` names the path as it is written, and `import` from the working directory.
   const requirer = /^Require stack:\n- (.*)/m.exec(text)?.[1];
   const path = missing && resolve(cwd, requirer === undefined ? "." : dirname(requirer), missing);

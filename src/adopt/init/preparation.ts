@@ -4,7 +4,7 @@ import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
 import { shellWord } from "../../trace/replay-line.ts";
 import { listWorkspaces } from "./commands/workspaces.ts";
 import { findPackageFolder, formatPath, isFile, isFolder, listAncestors, readPackage } from "./files.ts";
-import type { NodeDraft, Obstacle } from "./stack-draft.ts";
+import { OPEN_FILE, type NodeDraft, type Obstacle } from "./stack-draft.ts";
 
 /** The commands for one package, to be run in the project's folder. */
 export interface Preparation {
@@ -51,6 +51,8 @@ const BUILT_FILE = /(^|\/)(dist|build|out|lib)\/.*\.[cm]?js$/;
 
 /** Everything that must be installed and built before the stack can start, so that the user learns it at once. */
 export function findUnprepared(project: string, nodes: readonly NodeDraft[]): Obstacle | undefined {
+  const open = nodes.filter(({ run }) => run?.endsWith(OPEN_FILE));
+  if (open.length > 0) return describeOpenFiles(open);
   const missing = [...new Set(nodes.flatMap(({ run }) => run ?? []))].filter((run) => findEntryFile(run) === undefined);
   const tools = missing.filter((file) => file.includes("node_modules"));
   const unbuilt = missing.filter((file) => !tools.includes(file));
@@ -70,6 +72,14 @@ export function findUnprepared(project: string, nodes: readonly NodeDraft[]): Ob
   if (commands.length === 0)
     return { kind: "other", text, advice: "create that file, for which no build was found, or correct run" };
   return { kind: installs.length > 0 ? "install" : "build", text, commands };
+}
+
+function describeOpenFiles(nodes: readonly NodeDraft[]): Obstacle {
+  const text = `The file that starts ${nodes.map(({ name }) => name).join(", ")} is not known.`;
+  const commands = [...new Set(nodes.flatMap(({ build }) => build ?? []))];
+  return commands.length > 0
+    ? { kind: "build", text, commands }
+    : { kind: "open", text, advice: `replace ${OPEN_FILE} by that file` };
 }
 
 /** The command that most likely writes a file: the build of its package, the compiler there, or the build of the project. */

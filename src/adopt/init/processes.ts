@@ -1,11 +1,11 @@
 // The nodes for what a service's command does: the service itself, and the migrations and workers before it.
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
-import type { CommandEffect, Start } from "./commands/follow.ts";
+import { findCustomLoader, type CommandEffect, type Start } from "./commands/follow.ts";
 import { redact } from "./compose/variables.ts";
 import { createEnvironment, readLayer, type VariableLayer } from "./environment.ts";
-import { formatPath } from "./files.ts";
-import { findFreeName, toScenarioName, type NodeDraft } from "./stack-draft.ts";
+import { formatPath, readCode } from "./files.ts";
+import { findFreeName, OPEN_FILE, toScenarioName, type NodeDraft } from "./stack-draft.ts";
 
 /** A service that runs code of the project. */
 export interface ServiceDraft {
@@ -79,9 +79,18 @@ export function createProcesses(
       .map(
         ([path, source]) => [path.startsWith(context.project) ? formatPath(action.cwd, path) : path, source] as const,
       );
-    const start = { run: action.file, args: maskArguments(action.args), cwd: action.cwd };
+    const start = { run: action.file, args: maskArguments(action.args), cwd: action.cwd, loaders: action.loaders };
+    const loader = findCustomLoader(action.loaders);
+    if (loader !== undefined) {
+      const hasAliases = readCode(join(action.cwd, "jsconfig.json")).includes('"paths"');
+      gaps.add(`${loader} does not run before it${hasAliases ? "; the paths of jsconfig.json stand in for it" : ""}.`);
+    }
     const process = { ...start, files: Object.fromEntries(given), ...environment };
-    if (findEntryFile(action.file) === undefined && !action.file.includes("node_modules"))
+    if (
+      findEntryFile(action.file) === undefined &&
+      !action.file.includes("node_modules") &&
+      !action.file.endsWith(OPEN_FILE)
+    )
       gaps.add(`${formatPath(context.project, action.file)} does not exist; build the project first.`);
     for (const key of own) replaced.add(key);
     if (action === actions.at(-1)) {
@@ -94,7 +103,14 @@ export function createProcesses(
       other.isSetUp === true && other.run === process.run && String(other.args) === String(process.args);
     const earlier = context.others.find(isSame);
     if (earlier === undefined)
-      nodes.push({ name, ...process, after, isSetUp: action.isBackground !== true, isOptional: action.isOptional });
+      nodes.push({
+        name,
+        ...process,
+        after,
+        owner: node.name,
+        isSetUp: action.isBackground !== true,
+        isOptional: action.isOptional,
+      });
     if (action.isBackground !== true) after = [earlier?.name ?? name];
   }
   return {

@@ -1,5 +1,8 @@
 // The stack that `init` finds in a project, before it becomes a scenario. Paths are absolute.
 
+/** The name of the file of a service whose command could not be followed. The user replaces it. */
+export const OPEN_FILE = "FILL-IN.js";
+
 /** A group of nodes. */
 export interface NodeDraft {
   readonly name: string;
@@ -7,6 +10,20 @@ export interface NodeDraft {
   readonly run?: string;
   readonly args?: readonly string[] | undefined;
   readonly cwd?: string;
+  /** The loaders and compilers that the real Node.js needs for it. */
+  readonly loaders?: readonly string[] | undefined;
+  /** Present if its file runs on the real Node.js: its whole command, and those that prepare a new disk. */
+  readonly real?: {
+    readonly command: readonly string[];
+    readonly init: readonly (readonly string[])[];
+    readonly project: string;
+  };
+  /** The service in whose container it runs, if it is not that service itself. */
+  readonly owner?: string;
+  /** The folders that its container gets as volumes. */
+  readonly volumes?: readonly string[];
+  /** With {@link OPEN_FILE}: the command that writes what is missing. */
+  readonly build?: string | undefined;
   readonly count?: number | undefined;
   readonly aliases?: readonly string[] | undefined;
   readonly after?: readonly string[] | undefined;
@@ -62,7 +79,7 @@ export interface StackDraft {
 
 /** The first thing that keeps a stack from starting. */
 export interface Obstacle {
-  readonly kind: "install" | "build" | "source" | "scenario" | "other";
+  readonly kind: "install" | "build" | "source" | "open" | "scenario" | "other";
   readonly text: string;
   /** The change that removes it. */
   readonly advice?: string;

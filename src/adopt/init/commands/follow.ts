@@ -3,7 +3,7 @@ import { basename, join, relative } from "node:path";
 import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
 import { isFile, isFolder, readPackage, readText } from "../files.ts";
 import { changeFolder, locate, locateDotEnv, locateProgram, type ShellContext } from "./shell-context.ts";
-import { listScriptCommands } from "./shell-script.ts";
+import { listScriptCommands, type ScriptCommand } from "./shell-script.ts";
 import { joinWords } from "./shell-words.ts";
 import {
   findDrizzleMigrations,
@@ -24,6 +24,8 @@ export interface Start {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly envFiles: readonly string[];
+  /** Loaders and compilers that the real Node.js needs for it, such as `--import=tsx`. The simulator loads the modules itself. */
+  readonly loaders?: readonly string[];
   /** True if the next command does not wait for its end. */
   readonly isBackground?: boolean;
   /** True for a seed that no command of the project runs before the service. */
@@ -45,6 +47,13 @@ const AS_USER = /^(gosu|su-exec)$/;
 const ENV_LOADERS = /^(dotenv|dotenvx|env-cmd)$/;
 const RUNNERS =
   /^(node|nodejs|nodemon|tsx|ts-node|ts-node-dev|tsnd|ts-node-esm|babel-node|pm2|pm2-runtime|pm2-docker|forever)$/;
+const RUNNER_LOADERS: Readonly<Record<string, string>> = {
+  tsx: "--import=tsx",
+  "ts-node": "--require=ts-node/register",
+  "ts-node-dev": "--require=ts-node/register",
+  tsnd: "--require=ts-node/register",
+  "ts-node-esm": "--loader=ts-node/esm",
+};
 const PRELOADS = /^(-r|--require|--import|--loader|--experimental-loader)$/;
 /** Other flags of those programs whose value is the next word. */
 const WITH_VALUE =
@@ -53,7 +62,7 @@ const WITH_VALUE =
 const COMPILERS = /^(ts-node|tsx|source-map-support|tsconfig-paths|@swc-node|esbuild-register)(\/|$)/;
 /** Commands that only prepare a container, wait for a store, or build. */
 const PREPARATION =
-  /^((npm|pnpm|yarn) (i|ci|install|(run )?build\S*)( |$)|yarn$|corepack enable|(prisma generate|nest build|sleep|echo|printf|set|exit|true|:|wait|trap|shift|umask|ulimit|chmod|chown|mkdir|nc|pg_isready|tsc|rimraf)( |$))/;
+  /^((npm|pnpm|yarn) (i|ci|install|(run )?build\S*)( |$)|yarn$|corepack enable|(prisma generate|nest build|sleep|echo|printf|set|exit|true|:|wait|trap|shift|read|unset|shopt|break|continue|umask|ulimit|chmod|chown|mkdir|nc|pg_isready|tsc|rimraf)( |$))/;
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 const DEPTH_MAX = 24;
 
@@ -79,12 +88,14 @@ export function followShellScript(
   args: readonly string[] = [],
   depth = 0,
 ): CommandEffect[] {
-  return listScriptCommands(text, args, context).flatMap((command): CommandEffect[] => {
+  const follow = (command: ScriptCommand): CommandEffect[] => {
     const actions = followCommand(command.words, command.context, depth);
     if (!command.isCertain) return actions.length === 0 ? [] : [skip(command.words)];
     const last = actions.at(-1);
     return command.isBackground && last?.type === "node" ? actions.with(-1, { ...last, isBackground: true }) : actions;
-  });
+  };
+  const isSkipped = (command: ScriptCommand): boolean => follow(command).some(({ type }) => type === "skipped");
+  return listScriptCommands(text, args, { context, isSkipped }).flatMap(follow);
 }
 
 /** Words with a value stay out of the text, because they may hold a secret. */
@@ -238,7 +249,7 @@ function followRunner(
   depth: number,
 ): CommandEffect[] | undefined {
   let context = from;
-  const skipped: CommandEffect[] = [];
+  const loaders = [RUNNER_LOADERS[program] ?? []].flat();
   const preloads: string[] = [];
   const rest = [...words];
   if (program !== "node" && /^(start|watch)$/.test(rest[0] ?? "")) rest.shift();
@@ -251,8 +262,9 @@ function followRunner(
     if (program === "node" && /^(-e|--eval|-p|--print)$/.test(flag)) return undefined;
     if (flag.startsWith("--env-file")) context = withEnvFiles(context, [value]);
     else if (PRELOADS.test(flag) && value === "dotenv/config") context = withEnvFiles(context, [".env"]);
-    else if (PRELOADS.test(flag) && !COMPILERS.test(value)) {
-      if (flag.endsWith("loader")) skipped.push(skip([flag, value]));
+    else if (PRELOADS.test(flag)) {
+      if (flag.endsWith("loader") || COMPILERS.test(value))
+        loaders.push(`${flag === "-r" ? "--require" : flag}=${value}`);
       else preloads.push(`${flag} ${/\s/.test(value) ? JSON.stringify(value) : value}`);
     }
   }
@@ -264,7 +276,10 @@ function followRunner(
   const [given = program === "nodemon" ? "." : undefined, ...others] = rest;
   if (given === undefined) return undefined;
   const bin = /node_modules\/\.bin\/(.*)/.exec(given)?.[1];
-  if (bin !== undefined) return followCommand([bin, ...others], context, depth);
+  if (bin !== undefined)
+    return followCommand([bin, ...others], context, depth).map((action) =>
+      action.type === "node" ? { ...action, loaders: [...loaders, ...(action.loaders ?? [])] } : action,
+    );
   // A configuration of pm2 names its program.
   const isConfig = program.startsWith("pm2") && /\.(json|ya?ml)$|\.config\.c?js$/.test(given);
   const name = isConfig
@@ -278,7 +293,12 @@ function followRunner(
     const outer = context.env?.["NODE_OPTIONS"] ?? context.variables?.["NODE_OPTIONS"] ?? [];
     context = { ...context, env: { ...context.env, NODE_OPTIONS: [outer, preloads].flat().join(" ") } };
   }
-  return [...skipped, createStart(findFile(locate(name, context)), args, context)];
+  return [{ ...createStart(findFile(locate(name, context)), args, context), loaders }];
+}
+
+/** The first of {@link Start.loaders} that does something which the simulator may not do, as it is written on a command line. */
+export function findCustomLoader(loaders: readonly string[] = []): string | undefined {
+  return loaders.find((loader) => !COMPILERS.test(loader.replace(/^.*?=/, "")))?.replace("=", " ");
 }
 
 /** A file keeps its path, which may lead through a link. A folder that is not built yet means the `main` of its package. */

@@ -26,6 +26,7 @@ interface Block {
 
 const KEYWORD = /^(if|then|elif|else|fi|while|until|for|do|done|case|esac|\{|\})$/;
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
+const DECLARATION = /^(local|readonly|declare|typeset)$/;
 const FUNCTION = /^(?:function ([\w-]+)|([\w-]+) ?\(\))/;
 /** Bounds a function that calls itself. */
 const CALLS_MAX = 5;
@@ -41,6 +42,8 @@ interface Script {
   readonly functions: Map<string, readonly ShellCommand[]>;
   readonly locals: Record<string, string>;
   readonly commands: ScriptCommand[];
+  /** True for a command that has no counterpart in the scenario. */
+  readonly isSkipped: (command: ScriptCommand) => boolean;
   context: ShellContext;
   hasEnded: boolean;
 }
@@ -50,12 +53,18 @@ interface Call {
   /** Unknown under a condition that is unknown. */
   readonly runs: Truth;
   readonly depth: number;
+  /** Of a function: the place of its first command among those of the script. */
+  readonly firstCommand?: number;
 }
 
 /** Lists the commands of a script in order, with their variables expanded. Every command is taken to succeed. */
-export function listScriptCommands(text: string, args: readonly string[], context: ShellContext): ScriptCommand[] {
+export function listScriptCommands(
+  text: string,
+  args: readonly string[],
+  { context, isSkipped }: Pick<Script, "context" | "isSkipped">,
+): ScriptCommand[] {
   const { functions, rest } = extractFunctions(parseShell(text));
-  const script: Script = { functions, locals: {}, commands: [], context, hasEnded: false };
+  const script: Script = { functions, locals: {}, commands: [], context, isSkipped, hasEnded: false };
   runCommands(rest, script, { args, runs: true, depth: 0 });
   return script.commands;
 }
@@ -154,21 +163,34 @@ interface ExpandedCommand {
 }
 
 function runCommand({ words, runs, isBackground }: ExpandedCommand, script: Script, call: Call): void {
-  const { context, functions, locals } = script;
+  const { context, functions } = script;
   const [first = "", ...args] = words;
-  const assignments = (/^(export|local|readonly)$/.test(first) ? args : words).map((word) => ASSIGNMENT.exec(word));
   const body = call.depth < CALLS_MAX ? functions.get(first) : undefined;
   const certainty = and(call.runs, runs);
   const isCertain = certainty === true;
-  if (assignments.every((match) => match !== null)) {
-    const values = Object.fromEntries(assignments.map(([, key = "", value = ""]) => [key, value]));
-    if (first === "export" && isCertain) script.context = { ...context, env: { ...context.env, ...values } };
-    else if (first !== "export" && runs === true) Object.assign(locals, values);
+  if (first === "export") {
+    if (isCertain) exportVariables(args, script, call);
+  } else if (DECLARATION.test(first) || words.every((word) => ASSIGNMENT.test(word))) {
+    if (runs === true) Object.assign(script.locals, readAssignments(words));
   } else if (first === "cd") script.context = changeFolder(args[0] ?? ".", context);
-  else if (body !== undefined) runCommands(body, script, { args, runs: certainty, depth: call.depth + 1 });
-  else if (!/^(return|local)$/.test(first)) script.commands.push({ words, context, isCertain, isBackground });
+  else if (body !== undefined)
+    runCommands(body, script, { args, runs: certainty, depth: call.depth + 1, firstCommand: script.commands.length });
+  else if (first !== "return") script.commands.push({ words, context, isCertain, isBackground });
   const endsScript = first === "exit" || (first === "exec" && args.length > 0);
   if (isCertain && endsScript) script.hasEnded = true;
+}
+
+function readAssignments(words: readonly string[]): Record<string, string> {
+  const matches = words.map((word) => ASSIGNMENT.exec(word)).filter((match) => match !== null);
+  return Object.fromEntries(matches.map(([, key = "", value = ""]) => [key, value]));
+}
+
+/** A function that starts a proxy goes on to export its address. If the proxy is left out, its address must be left out too. */
+function exportVariables(words: readonly string[], script: Script, { firstCommand = Infinity }: Call): void {
+  const { context, locals, commands, isSkipped } = script;
+  if (commands.slice(firstCommand).some(isSkipped)) return;
+  const named = Object.entries(locals).filter(([name]) => words.includes(name));
+  script.context = { ...context, env: { ...context.env, ...Object.fromEntries(named), ...readAssignments(words) } };
 }
 
 /** Takes a pattern of a `case` from the start of the words. @returns true if a branch begins there. */

@@ -21,6 +21,7 @@ export interface ContainerImage {
 }
 
 interface Build {
+  readonly known?: ReadonlyMap<string, ContainerImage> | undefined;
   readonly context: string;
   readonly target?: string | undefined;
   readonly args?: Readonly<Record<string, string | null>> | undefined;
@@ -28,11 +29,18 @@ interface Build {
 
 const INTO_FOLDER = /(^|\/)\.?$/;
 
-/** The image of a service: its Dockerfile's stage, or only a name. */
-export function readImage({ build, image = "", folder }: Pick<Service, "build" | "image" | "folder">): ContainerImage {
+/**
+ * The image of a service: its Dockerfile's stage, or only a name.
+ *
+ * @param known  The images that a `FROM` may name, as far as their content is known.
+ */
+export function readImage(
+  { build, image = "", folder }: Pick<Service, "build" | "image" | "folder">,
+  known?: Build["known"],
+): ContainerImage {
   if (build === undefined) return { base: image, env: {}, ports: [], copies: [] };
   const { context = folder, dockerfile = "Dockerfile", dockerfile_inline: inline } = build;
-  return readDockerfile(inline ?? readText(resolve(context, dockerfile)) ?? "", { ...build, context });
+  return readDockerfile(inline ?? readText(resolve(context, dockerfile)) ?? "", { ...build, context, known });
 }
 
 /** The files of this machine that a container has: those of its image, and then its mounts. */
@@ -41,7 +49,7 @@ export function listCopies({ volumes = [] }: Service, { copies }: ContainerImage
 }
 
 /** Reads the stage `target`, or the last one, with the stages that it is built on. */
-function readDockerfile(text: string, { context, target, args: given = {} }: Build): ContainerImage {
+function readDockerfile(text: string, { context, target, args: given = {}, known: bases }: Build): ContainerImage {
   const stages = new Map<string, ContainerImage>();
   const args: Record<string, string> = {};
   let names: string[] = [];
@@ -63,7 +71,7 @@ function readDockerfile(text: string, { context, target, args: given = {} }: Bui
           ?.getValue() ?? "",
       );
       names = [`${count++}`, (instruction.getBuildStage() ?? "").toLowerCase()];
-      image = stages.get(base.toLowerCase()) ?? { ...empty, base };
+      image = stages.get(base.toLowerCase()) ?? { ...empty, base, ...bases?.get(base), context };
       hasOwnCommand = false;
     } else {
       const keyword = instruction.getKeyword();

@@ -13,12 +13,14 @@ import { isMailCatcher, readMailService } from "./mail-service.ts";
 import { readMongodbService } from "./mongodb-service.ts";
 import { readMysqlService } from "./mysql-service.ts";
 import { readNodeService, type NodeService } from "./node-service.ts";
-import { findOwnServices, findProduct, readOwnImage } from "./own-image.ts";
+import { findOwnServices, findProduct, readExtendedImage, readOwnImage } from "./own-image.ts";
 import { readPostgresService } from "./postgres-service.ts";
 import { describeOmitted, readRedisService } from "./redis-service.ts";
 import { isSentinel, readSentinelService } from "./sentinel-service.ts";
 import type { StoreService } from "./store-service.ts";
 import { redact } from "./variables.ts";
+import { findBuild } from "../preparation.ts";
+import { isFile } from "../files.ts";
 
 const REDIS = /^(redis|valkey|keydb|dragonfly|redismod|redis-stack|redis-stack-server|(redis|valkey)-sentinel)$/;
 const MYSQL = /^(mysql|mysql-server|mariadb|percona|percona-server)$/;
@@ -55,26 +57,45 @@ type Converted = NodeService &
     readonly kind: "store" | "proxy" | "pooler" | "node" | "unknown" | "none";
     /** Directives of Redis that are not taken over. */
     readonly omitted?: readonly string[];
+    readonly build?: string | undefined;
   };
 
-/** @throws {ScenarioError} for a file that Compose would refuse too. */
-export function draftFromCompose(paths: readonly string[], project: string): ComposeDraft {
+/**
+ * @param options.keepsOpen  Keeps a service whose command cannot be followed, with a file to fill in. Beside other services, it is more
+ * likely a front end or a tool, and is left out.
+ * @throws {ScenarioError} for a file that Compose would refuse too.
+ */
+export function draftFromCompose(paths: readonly string[], project: string, { keepsOpen = false } = {}): ComposeDraft {
   const { name, services, dotEnv, gaps: fileGaps } = readCompose(paths, { mask: redact });
   const exact = readCompose(paths).services;
   const readNode = (key: string, image: ContainerImage): Converted => {
     const service = services.get(key) as Service;
     const found = readNodeService({ service, exactVariables: exact.get(key)?.variables ?? {}, image, dotEnv });
-    return { ...found, kind: found.process === undefined ? "none" : "node" };
+    if (found.open === undefined) return { ...found, kind: found.process === undefined ? "none" : "node" };
+    const { reason, unbuilt } = found.open;
+    if (!keepsOpen) return { kind: "none", gaps: [`left out, because ${reason}; add a node with run: FILE.`] };
+    return {
+      ...found,
+      kind: "node",
+      gaps: [...found.gaps, `${reason}.`],
+      build: unbuilt && findBuild(project, unbuilt),
+    };
   };
   const converted = new Map(
-    [...services].map(([key, service]) => [key, convert(service, (image) => readNode(key, image))]),
+    [...services].map(([key, service]) => [
+      key,
+      convert(service, (image) => readNode(key, readExtendedImage(service, project) ?? image)),
+    ]),
   );
   const notes: string[] = [];
   const unknown = new Map([...services].filter(([key]) => converted.get(key)?.kind === "unknown"));
   for (const key of findOwnServices(unknown, project, ![...converted.values()].some(({ kind }) => kind === "node"))) {
-    const own = readNode(key, readOwnImage(project));
-    if (own.kind !== "node") continue;
+    const image = readOwnImage(project);
+    const own = readNode(key, image);
+    // Without a Dockerfile, nothing but a name suggests that the image is this project's.
+    if (image.base === "" && (own.kind !== "node" || own.open !== undefined)) continue;
     converted.set(key, own);
+    if (own.kind !== "node") continue;
     notes.push(`${key}: the code of this repository runs in place of the image "${services.get(key)?.image ?? ""}".`);
   }
   const stack = new ComposeStack(services, converted);
@@ -110,7 +131,8 @@ function convert(service: Service, readNode: (image: ContainerImage) => Converte
   if (isMailCatcher(product, image)) return { kind: "store", ...readMailService(service, image) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
   if (POOLER.test(product)) return { kind: "pooler", gaps: [] };
-  if (OTHER_LANGUAGE.test(product)) return omit(`only Node.js programs run, and this is ${product}`);
+  if (OTHER_LANGUAGE.test(product))
+    return omit(`init follows only Node.js programs, and this is ${product}; add a node with command: [PROGRAM, …]`);
   if (image.context !== undefined || product === "node") return readNode(image);
   return { ...omit(`the image "${image.base}" is not simulated`), kind: "unknown" };
 }
@@ -151,7 +173,7 @@ class ComposeStack {
 
   createPart(key: string): NodeDraft | PlacedService | undefined {
     const service = this.#services.get(key) as Service;
-    const { kind, process, server, port } = this.#converted.get(key) as Converted;
+    const { kind, process, server, port, build } = this.#converted.get(key) as Converted;
     const group = this.#findGroup(key);
     if (group !== undefined) return group.keys[0] === key ? this.#createGroup(group) : undefined;
     if (server?.program === "redis-sentinel") return undefined;
@@ -179,10 +201,11 @@ class ComposeStack {
     // A worker never listens, and Compose only waits for its start.
     const ready = port === undefined && conditions.length > 0 && !isSetUp ? "1s" : undefined;
     const count = service.deploy?.replicas ?? service.scale;
+    const volumes = (service.volumes ?? []).flatMap(({ source = "", target }) => (isFile(source) ? [] : target));
     const lifecycle = { restart: findRestart(service), stopGrace: findStopGrace(service) };
     return {
       ...process,
-      node: { ...common, count, after: this.#listAwaited(key, []), ready, ...lifecycle, isSetUp },
+      node: { ...common, count, after: this.#listAwaited(key, []), ready, ...lifecycle, isSetUp, volumes, build },
     };
   }
 

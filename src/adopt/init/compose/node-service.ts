@@ -1,4 +1,5 @@
 // A service of a Compose file that runs code of the project.
+import { existsSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { followCommand, followShellScript, type CommandEffect } from "../commands/follow.ts";
 import { listCopiedPaths, locateDotEnv, locateProgram, type ShellContext } from "../commands/shell-context.ts";
@@ -11,10 +12,13 @@ import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { listCopies, type ContainerImage } from "./dockerfile.ts";
 import { findMovedFiles } from "./moved-files.ts";
 import { redact } from "./variables.ts";
+import { OPEN_FILE } from "../stack-draft.ts";
 
 export interface NodeService {
   /** Absent if the service is left out. */
   readonly process?: Omit<ServiceDraft, "node"> & { readonly context: ShellContext };
+  /** Present if its command could not be followed: why. Its process then has {@link OPEN_FILE}. */
+  readonly open?: { readonly reason: string; readonly unbuilt?: string } | undefined;
   readonly port?: number | undefined;
   readonly gaps: readonly string[];
 }
@@ -48,6 +52,7 @@ export function readNodeService(source: ServiceSource): NodeService {
     );
   const { words, actions: own } = followService(service, image, context);
   let actions = withServerLast(own);
+  let open: NodeService["open"];
   if (findMain(actions) === undefined && actions.at(-1)?.type !== "sql") {
     const shown = `"${words
       .slice(0, 3)
@@ -56,8 +61,15 @@ export function readNodeService(source: ServiceSource): NodeService {
     // A script that is too intricate to follow most likely ends in the project's start.
     const isScript = words.some((word) => word.endsWith(".sh") && locateProgram(word, context) !== undefined);
     actions = isScript || image.context !== service.build?.context ? findProjectStart(context).actions : [];
-    if (actions.length === 0) return { gaps: [`left out, because ${shown}; add a node with run: FILE.`] };
-    gaps.push(`${shown}, so the start script of package.json stands in for it.`);
+    if (actions.length > 0) gaps.push(`${shown}, so the start script of package.json stands in for it.`);
+    else {
+      open = explainOpenStart(own.at(-1), context, shown);
+      const { folder: cwd } = context;
+      actions = [
+        ...own.slice(0, -1),
+        { type: "node", file: join(cwd, OPEN_FILE), cwd, args: [], env: {}, envFiles: [] },
+      ];
+    }
   }
   const main = findMain(actions);
   const folder = findPackageFolder(main?.cwd ?? context.folder) ?? context.folder;
@@ -69,7 +81,23 @@ export function readNodeService(source: ServiceSource): NodeService {
     (readsEnvFile && (dotEnv === undefined || isExampleEnv(dotEnv)));
   const defaults = dotEnv === undefined ? [] : [readLayer(dotEnv)];
   const port = main && findPort(source, main.file, main.env["PORT"] ?? context.variables["PORT"]);
-  return { process: { actions, defaults, layers, context, lacksEnvFile, moved: findMovedFiles(context) }, port, gaps };
+  return {
+    process: { actions, defaults, layers, context, lacksEnvFile, moved: findMovedFiles(context) },
+    port,
+    gaps,
+    open,
+  };
+}
+
+/** @param last  The command at which the way ended. */
+function explainOpenStart(last: CommandEffect | undefined, context: ShellContext, reason: string): NodeService["open"] {
+  if (last?.type !== "skipped") return { reason };
+  const [program = ""] = last.text.split(" ");
+  const path = posix.resolve(context.workdir ?? "/", program);
+  const unmade = (context.copies ?? []).filter(({ source }) => !existsSync(source) && !source.includes("*"));
+  const [unbuilt] = /[/.]/.test(program) ? listCopiedPaths(path, unmade) : [];
+  if (unbuilt !== undefined) return { reason: `its start script ${program} does not exist before the build`, unbuilt };
+  return { reason: reason.startsWith(`"${program}`) ? reason : `${reason}, but to "${last.text}"` };
 }
 
 function followService(

@@ -48,13 +48,34 @@ export function findOwnServices(unknown: ReadonlyMap<string, Service>, project: 
 export function readOwnImage(project: string): ContainerImage {
   const read = (dockerfile: string): ContainerImage =>
     readImage({ build: { context: project, dockerfile }, folder: project });
-  const paths = globSync("{,*/,*/*/}Dockerfile", { cwd: project, ignore: ["**/node_modules/**"], deep: 3 })
+  const rank = (path: string): number => (basename(path) === "Dockerfile" ? 0 : /dev/i.test(path) ? 2 : 1);
+  const paths = globSync("{,*/,*/*/}{Dockerfile,*.Dockerfile,Dockerfile.*}", {
+    cwd: project,
+    ignore: ["**/node_modules/**"],
+    deep: 3,
+  })
     .filter((path) => !/test|e2e|example|container|docs?\//i.test(path))
-    .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+    .sort((a, b) => rank(a) - rank(b) || a.length - b.length || (a < b ? -1 : 1));
   // A Dockerfile beside a package.json builds that package, with its folder as the context.
   const isOfProject = (path: string): boolean =>
-    !isFile(join(project, path, "../package.json")) &&
+    (!path.includes("/") || !isFile(join(project, path, "../package.json"))) &&
     read(path).copies.some(({ source }) => [project, join(project, "package.json")].includes(source)) &&
     findProduct(read(path).base) === "node";
   return read(paths.find((path) => path === "Dockerfile" || isOfProject(path)) ?? "Dockerfile");
+}
+
+/** A Dockerfile that adds only a script to the project's published image, read on top of that image. `undefined` for any other. */
+export function readExtendedImage(service: Service, project: string): ContainerImage | undefined {
+  const { base, context, copies } = readImage(service);
+  const product = findProduct(base);
+  const hasCode = copies.some(
+    ({ source }) => basename(source) === "package.json" || isFile(join(source, "package.json")),
+  );
+  if (context === undefined || hasCode || !base.includes("/") || OTHER_PRODUCT.test(product)) return undefined;
+  const own = readOwnImage(project);
+  // The folder of a clone may have any name, but a Dockerfile often names its working directory after the product.
+  const isOwn =
+    findOwnServices(new Map([["", { ...service, image: base }]]), project, false).length > 0 ||
+    basename(own.workdir ?? "") === product;
+  return isOwn && own.base !== base ? readImage(service, new Map([[base, own]])) : undefined;
 }
