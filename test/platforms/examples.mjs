@@ -16,7 +16,9 @@ const NEEDS_INSTALL = "examples/mqtt/**";
 const files = globSync("examples/**/*.{yaml,ts}", { cwd: root, ignore: ["**/node_modules/**", NEEDS_INSTALL] })
   .filter((file) => {
     const text = readFileSync(join(root, file), "utf8");
-    return IS_SCENARIO.test(text) && !HAS_REAL_PROGRAM.test(text);
+    const base = /^extends: (\S+)/m.exec(text)?.[1];
+    const inherited = base === undefined ? "" : readFileSync(join(root, file, "..", base), "utf8");
+    return IS_SCENARIO.test(text) && !HAS_REAL_PROGRAM.test(text + inherited);
   })
   .sort();
 

@@ -97,6 +97,10 @@ export function createProcesses(
       nodes.push({ ...node, ...process, after });
       continue;
     }
+    if (action.output !== undefined && !/^\/dev\/|\blogs?\b/.test(action.output))
+      gaps.add(
+        `the output of ${basename(action.file)} is not written to ${action.output}; supply that file under files.`,
+      );
     const role = findRole(action) ?? toScenarioName(basename(action.file).replace(/\.\w+$/, ""));
     const name = findFreeName([role, `${node.name}-${role}`], [...context.others, node, ...nodes]);
     const isSame = (other: NodeDraft): boolean =>

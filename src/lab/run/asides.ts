@@ -1,37 +1,66 @@
 // Turns what the simulator has noted beside the records into warnings and notes.
+import type { TraceListener } from "../../trace/listeners.ts";
+import { getOrAdd, groupBy } from "../../trace/maps.ts";
+import { isCleanExit, isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
+import type { TraceRecord } from "../../trace/record.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
-import { addNotes, addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
+import { addNotes, addWarnings, type RunFindings, type RunHooks, type Steering } from "./extension.ts";
 
 const MEGABYTE = 1_000_000;
 /** Reading this much takes about as long as the start of a service. */
 const HEAVY_READ_BYTES = 500 * MEGABYTE;
 
-/**
- * Names what was refused or replaced in a run that then failed without a fault. Other runs do not mention it: many packages try an
- * add-on, and work as well without it.
- */
-export function watchStandIns(): RunHooks {
-  const suspects = new Map<string, Warning>();
-  const suspect = (subject: string, node: string, text: string): void => {
-    const nodes = new Set(suspects.get(subject)?.nodes).add(node);
-    suspects.set(subject, { kind: "not-simulated", text, nodes: [...nodes] });
-  };
-  return {
-    connect({ cluster }) {
-      cluster.asideListeners.push((node, aside) => {
-        if (aside.type === "difference") suspect(aside.text, node, aside.text);
-        // The use of a placeholder ends the run with an error of its own.
-        else if (aside.type === "addon-replaced") suspects.delete(aside.name);
-        else if (aside.type === "addon-refused")
-          suspect(
-            aside.name,
-            node,
-            `Faultline refused to load the native add-on ${aside.name}. If the program needs it, run the node with command: [node, FILE].`,
-          );
-      });
-    },
-    review: (findings) => (failsWithoutFault(findings) ? addWarnings(findings, [...suspects.values()]) : findings),
-  };
+interface Suspect {
+  readonly node: string;
+  /** The name of an add-on, or else the text. */
+  readonly subject: string;
+  readonly text: string;
+  /** Many packages try an add-on, and work as well without it. So one counts only once its process has mentioned it, or has died. */
+  isFelt: boolean;
+}
+
+/** Names what was refused or replaced in a run that then failed without a fault. */
+export class StandIns implements TraceListener, RunHooks {
+  readonly triggers = ["point:stdout", "point:stderr", "state:process"];
+  readonly listeners = [this];
+  /** By node and subject. */
+  readonly #suspects = new Map<string, Suspect>();
+
+  connect({ cluster }: Steering): void {
+    cluster.asideListeners.push((node, aside) => {
+      if (aside.type === "difference") this.#add({ node, subject: aside.text, text: aside.text, isFelt: true });
+      // The use of a placeholder ends the run with an error of its own.
+      if (aside.type === "addon-replaced") this.#suspects.delete(`${node} ${aside.name}`);
+      if (aside.type !== "addon-refused") return;
+      const text = `Faultline refused to load the native add-on ${aside.name}. If the program needs it, run the node with command: [node, FILE].`;
+      this.#add({ node, subject: aside.name, text, isFelt: false });
+    });
+  }
+
+  on(record: TraceRecord): void {
+    for (const suspect of this.#suspects.values()) {
+      if (suspect.node !== record.node) continue;
+      if (record.kind === "point") suspect.isFelt ||= String(record.fields["text"]).includes(suspect.subject);
+      else if (isProcessRecord(record)) suspect.isFelt ||= isOwnEnd(record) && !isCleanExit(record);
+    }
+  }
+
+  review(findings: RunFindings): RunFindings {
+    if (this.#suspects.size === 0 || !failsWithoutFault(findings)) return findings;
+    const isQuoted = (subject: string): boolean =>
+      findings.verdicts.some(({ violation }) => violation?.message.includes(subject));
+    const felt = [...this.#suspects.values()].filter(({ isFelt, subject }) => isFelt || isQuoted(subject));
+    const warnings = [...groupBy(felt, ({ text }) => text)].map(([text, suspects]): Warning => ({
+      kind: "not-simulated",
+      text,
+      nodes: suspects.map(({ node }) => node),
+    }));
+    return addWarnings(findings, warnings);
+  }
+
+  #add(suspect: Suspect): void {
+    getOrAdd(this.#suspects, `${suspect.node} ${suspect.subject}`, () => suspect);
+  }
 }
 
 function failsWithoutFault({ verdicts, faults, unproven }: RunFindings): boolean {

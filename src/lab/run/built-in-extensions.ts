@@ -15,7 +15,7 @@ import { writeBackAfterSetUp } from "./write-back.ts";
 import { RestartLoops } from "./restart-loops.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 import { listWords, plural } from "../../trace/words.ts";
-import { watchHeavyReads, watchStandIns } from "./asides.ts";
+import { StandIns, watchHeavyReads } from "./asides.ts";
 
 /** The hooks of every run, in the order in which they review its findings. */
 export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
@@ -28,7 +28,7 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
     new MissingEvidence(),
     observed,
     new Notes(scenario),
-    watchStandIns(),
+    new StandIns(),
     watchHeavyReads(),
     new SeparateClusters(scenario),
     writeBackAfterSetUp(scenario),

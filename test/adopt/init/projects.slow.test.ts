@@ -5,6 +5,7 @@ import { followShellScript } from "../../../src/adopt/init/commands/follow.ts";
 import { findRole } from "../../../src/adopt/init/processes.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { createInit, outcomeOf } from "./run-init.ts";
+import { CAN_RUN_COMMANDS } from "../../../src/adopt/init/real-node.ts";
 
 const init = createInit();
 const NO_BOOT = ["--no-boot"];
@@ -308,7 +309,7 @@ describe("the first start", () => {
         "node_modules/fast/index.js": 'module.exports = require("./fast.node");',
         "node_modules/fast/fast.node": "",
       },
-      /✗ .*native add-on fast[^]*images/,
+      CAN_RUN_COMMANDS ? /it uses the native add-on fast, so it runs as a command/ : /✗ .*native add-on fast[^]*images/,
     ],
   ])("names the one next step for %j", async (files, message) => {
     const { code, stdout } = await init({ ...APP, ...files }, []);

@@ -26,6 +26,8 @@ export interface Start {
   readonly envFiles: readonly string[];
   /** Loaders and compilers that the real Node.js needs for it, such as `--import=tsx`. The simulator loads the modules itself. */
   readonly loaders?: readonly string[];
+  /** The file into which the shell writes what it prints. */
+  readonly output?: string;
   /** True if the next command does not wait for its end. */
   readonly isBackground?: boolean;
   /** True for a seed that no command of the project runs before the service. */
@@ -92,7 +94,13 @@ export function followShellScript(
     const actions = followCommand(command.words, command.context, depth);
     if (!command.isCertain) return actions.length === 0 ? [] : [skip(command.words)];
     const last = actions.at(-1);
-    return command.isBackground && last?.type === "node" ? actions.with(-1, { ...last, isBackground: true }) : actions;
+    if (last?.type !== "node") return actions;
+    const { isBackground, output } = command;
+    return actions.with(-1, {
+      ...last,
+      ...(isBackground && { isBackground }),
+      ...(output !== undefined && { output }),
+    });
   };
   const isSkipped = (command: ScriptCommand): boolean => follow(command).some(({ type }) => type === "skipped");
   return listScriptCommands(text, args, { context, isSkipped }).flatMap(follow);

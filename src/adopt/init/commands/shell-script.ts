@@ -11,6 +11,7 @@ export interface ScriptCommand {
   /** False under a condition that is unknown. */
   readonly isCertain: boolean;
   readonly isBackground: boolean;
+  readonly output: ShellCommand["output"];
 }
 
 /** `undefined` is unknown. */
@@ -97,7 +98,7 @@ function runCommands(list: readonly ShellCommand[], script: Script, call: Call):
   /** The success of the commands so far, as `$?` has it. */
   let status: Truth = true;
   let isCondition = false;
-  for (const { words: written, before, after } of list) {
+  for (const { words: written, before, after, output } of list) {
     const { context, locals } = script;
     const known = { ...context.variables, ...context.env, ...locals };
     const expand = (word: string): readonly string[] => expandWord(word, known, call.args);
@@ -122,7 +123,7 @@ function runCommands(list: readonly ShellCommand[], script: Script, call: Call):
     status = keyword === undefined ? combineStatus(status, before, succeeds) : succeeds;
     const runs = blocks.reduce((all, block) => and(all, block.runs), isReached);
     if (isTest || runs === false) continue;
-    runCommand({ words: expanded, runs, isBackground: after === "&" }, script, call);
+    runCommand({ words: expanded, runs, isBackground: after === "&", output }, script, call);
     if (script.hasEnded || (runs === true && /^(return|exit)$/.test(expanded[0] ?? ""))) return;
   }
 }
@@ -160,9 +161,10 @@ interface ExpandedCommand {
   /** Unknown under a condition of its own function that is unknown. */
   readonly runs: Truth;
   readonly isBackground: boolean;
+  readonly output: ShellCommand["output"];
 }
 
-function runCommand({ words, runs, isBackground }: ExpandedCommand, script: Script, call: Call): void {
+function runCommand({ words, runs, isBackground, output }: ExpandedCommand, script: Script, call: Call): void {
   const { context, functions } = script;
   const [first = "", ...args] = words;
   const body = call.depth < CALLS_MAX ? functions.get(first) : undefined;
@@ -175,7 +177,7 @@ function runCommand({ words, runs, isBackground }: ExpandedCommand, script: Scri
   } else if (first === "cd") script.context = changeFolder(args[0] ?? ".", context);
   else if (body !== undefined)
     runCommands(body, script, { args, runs: certainty, depth: call.depth + 1, firstCommand: script.commands.length });
-  else if (first !== "return") script.commands.push({ words, context, isCertain, isBackground });
+  else if (first !== "return") script.commands.push({ words, context, isCertain, isBackground, output });
   const endsScript = first === "exit" || (first === "exec" && args.length > 0);
   if (isCertain && endsScript) script.hasEnded = true;
 }

@@ -65,6 +65,22 @@ describe("a native add-on", () => {
     expect(await output({ "main.js": source, ...PACKAGES })).toEqual(["ERR_DLOPEN_FAILED"]);
   });
 
+  it.each([
+    [
+      "a framework's try, which is no fallback",
+      `try { console.log(typeof require("./routes.js").hash); } catch {}`,
+      "function",
+    ],
+    [
+      "a try that is about that file",
+      `try { const fast = require("./routes.js"); } catch { console.log("slow"); }`,
+      "slow",
+    ],
+  ])("is loaded by a file of the project under %s", async (_name, source, printed) => {
+    const files = { "main.js": source, "routes.js": `module.exports = require("plain");` };
+    expect(await output({ ...files, ...PACKAGES })).toEqual([printed]);
+  });
+
   it("is no obstacle while it is only loaded", async () => {
     const source = `import { hash } from "plain"; import wrapped from "wrapped"; console.log(typeof hash, typeof wrapped.Database);`;
     expect(await output({ "main.mjs": source, ...PACKAGES })).toEqual(["function function"]);

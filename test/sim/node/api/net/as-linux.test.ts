@@ -44,6 +44,19 @@ describe("a connection between two machines", () => {
   });
 });
 
+it.each([
+  ["before", "socket.setKeepAlive(true, 0)", [expect.stringMatching(/^700\d\d\S* n2 ETIMEDOUT/)]],
+  ["after", `socket.on("connect", () => socket.setKeepAlive(true, 0))`, []],
+])("gives keepalive without a delay the timer that libuv does %s the connection", async (_name, call, printed) => {
+  const world = worldOf(
+    `if (require("os").hostname() === "n1") require("net").createServer().listen(80);
+    else { const socket = require("net").connect(80, "n1").on("error", ({ code }) => console.log(code)).resume(); ${call}; }`,
+    { nodes: ["n1", "n2"] },
+  );
+  world.at(1_500, () => world.cluster.node("n1").crash());
+  expect((await world.run(200_000)).printed).toEqual(printed);
+});
+
 it("leaves the file of a Unix socket after a kill, so the next start cannot listen", async () => {
   const world = worldOf(
     `require("net").createServer().on("error", (error) => console.log(error.code)).listen("a.sock");`,
