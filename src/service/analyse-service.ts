@@ -138,7 +138,7 @@ class ServiceAnalysis implements RunAnalysis {
       digest: run.trace.digest(),
       endTime,
       recordCount: run.trace.count,
-      services: run.services.all,
+      files: run.files.all,
       isLive,
       signal,
       onTime: this.#options.onFurtherTime,

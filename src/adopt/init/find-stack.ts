@@ -31,7 +31,7 @@ import {
 import { prepareDatabase, settleAccounts } from "./stores/accounts.ts";
 import { findDatabase } from "./stores/addresses.ts";
 import { connectProcess, createDefaultVariables, createMissingStores } from "./stores/connect.ts";
-import { fillAddresses, listVariableNames } from "./stores/open-addresses.ts";
+import { blankExampleLogin, fillAddresses, listVariableNames } from "./stores/open-addresses.ts";
 
 type Part = ComposeDraft["parts"][number];
 
@@ -77,7 +77,7 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
   const names = parts.some(lacksEnvFile) ? listVariableNames(readProjectCode(project)) : [];
   const addressed = parts.map((part) => withAddresses(part, parts.map(toNode), names));
   notes.push(...addressed.flatMap(({ note }) => note ?? []));
-  parts = addressed.map(({ part }) => part);
+  parts = addressed.map(({ part }) => withoutExampleLogin(part, parts.map(toNode)));
   const joined = joinParts(withMigrations(parts, front), project, isLocal);
   const files = [compose?.dotEnv ?? [], joined.nodes.flatMap(({ envFile = [] }) => envFile)].flat();
   for (const example of new Set(files.filter((path) => isExampleEnv(path) && !isFile(join(path, "../.env")))))
@@ -145,6 +145,13 @@ function withAddresses(
     part: { ...part, context, layers: [...part.layers, { exact: filled }] },
     note: `${part.node.name}: no env file has a value for ${Object.keys(filled).join(", ")}, so the address of the store is used.`,
   };
+}
+
+function withoutExampleLogin(part: Part, nodes: readonly NodeDraft[]): Part {
+  if (!lacksEnvFile(part)) return part;
+  const example = createEnvironment(part.defaults).variables;
+  const given = createEnvironment(part.layers.filter(({ isGuess }) => isGuess !== true)).variables;
+  return { ...part, layers: [...part.layers, { exact: blankExampleLogin(nodes, { example, given }) }] };
 }
 
 /** The service that `npm start` runs, with the stores that it needs beside the given ones. */

@@ -147,6 +147,8 @@ export interface CheckerOptions {
   readonly assumptions?: readonly Assumption[];
   /** @internal True if its violation means that work has stopped, so that an incident's usual remedy for that applies. */
   readonly isAboutStoppedWork?: boolean;
+  /** @internal True if a scenario that lists it has its commands analysed as services. */
+  readonly isAboutServices?: boolean;
   /** The metrics that it reports with `context.measure`. */
   readonly metrics?: MetricDefinitions;
   /** Records it asks for: `kind`, `kind:name` or `kind:prefix*`. */

@@ -1,7 +1,6 @@
 // Turns what the simulator has noted beside the records into warnings and notes.
 import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd, groupBy } from "../../trace/maps.ts";
-import { isCleanExit, isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 import { addNotes, addWarnings, type RunFindings, type RunHooks, type Steering } from "./extension.ts";
@@ -15,13 +14,13 @@ interface Suspect {
   /** The name of an add-on, or else the text. */
   readonly subject: string;
   readonly text: string;
-  /** Many packages try an add-on, and work as well without it. So one counts only once its process has mentioned it, or has died. */
+  /** Many packages try an add-on, and work as well without it. So one counts only if the project has caught its error, or its process has printed its name. */
   isFelt: boolean;
 }
 
 /** Names what was refused or replaced in a run that then failed without a fault. */
 export class StandIns implements TraceListener, RunHooks {
-  readonly triggers = ["point:stdout", "point:stderr", "state:process"];
+  readonly triggers = ["point:stdout", "point:stderr"];
   readonly listeners = [this];
   /** By node and subject. */
   readonly #suspects = new Map<string, Suspect>();
@@ -33,7 +32,7 @@ export class StandIns implements TraceListener, RunHooks {
       if (aside.type === "addon-replaced") this.#suspects.delete(`${node} ${aside.name}`);
       if (aside.type !== "addon-refused") return;
       const text = `Faultline refused to load the native add-on ${aside.name}. If the program needs it, run the node with command: [node, FILE].`;
-      this.#add({ node, subject: aside.name, text, isFelt: false });
+      this.#add({ node, subject: aside.name, text, isFelt: aside.reachesProject });
     });
   }
 
@@ -41,7 +40,6 @@ export class StandIns implements TraceListener, RunHooks {
     for (const suspect of this.#suspects.values()) {
       if (suspect.node !== record.node) continue;
       if (record.kind === "point") suspect.isFelt ||= String(record.fields["text"]).includes(suspect.subject);
-      else if (isProcessRecord(record)) suspect.isFelt ||= isOwnEnd(record) && !isCleanExit(record);
     }
   }
 
@@ -59,7 +57,7 @@ export class StandIns implements TraceListener, RunHooks {
   }
 
   #add(suspect: Suspect): void {
-    getOrAdd(this.#suspects, `${suspect.node} ${suspect.subject}`, () => suspect);
+    getOrAdd(this.#suspects, `${suspect.node} ${suspect.subject}`, () => suspect).isFelt ||= suspect.isFelt;
   }
 }
 

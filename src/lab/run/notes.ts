@@ -108,7 +108,7 @@ function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]):
   const listed = `${hosts.slice(0, HOSTS_LISTED).join(", ")}${hosts.length > HOSTS_LISTED ? ", …" : ""}`;
   const hint =
     near === undefined
-      ? `The hosts are ${listed}; "name" and "aliases" add others. If the call is harmless, as an update check is, switch it off, or silence this warning with the node { program: http-stub, aliases: [${name}] }.`
+      ? `The hosts are ${listed}; "name" and "aliases" add others. To silence this for a harmless call, such as an update check, switch the call off, or add a stub with aliases: [${name}] and a route for it.`
       : `Did you mean "${near}"?`;
   return { kind: "unknown-host", text: `A program looked up the host "${name}", which no node has. ${hint}` };
 }

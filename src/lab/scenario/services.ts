@@ -11,8 +11,8 @@ import type { ParsedScenario, Scenario } from "./model.ts";
 import { resolveNodes, type NodeGroup, type Resolved } from "./nodes.ts";
 import { hasGenerator } from "./timeline.ts";
 
-/** The rules that have nothing to check without a service. */
-const SERVICE_RULES = ["work-resumes", "work-stays-solo", "no-stale-token"];
+type Rules = readonly { readonly name: string; readonly isAboutServices?: boolean }[];
+
 const PEER_PLACEHOLDER = /"each(?:Peer|Member)"|(?<![{$])\{(?:peers|members)\}/;
 
 export function isService({ run, service }: Pick<NodeGroup, "run" | "service">): boolean {
@@ -20,10 +20,11 @@ export function isService({ run, service }: Pick<NodeGroup, "run" | "service">):
 }
 
 /** The indices of the entries of `nodes` that run a service as a command, and do not say so. */
-export function inferCommandServices(scenario: ParsedScenario): number[] {
+export function inferCommandServices(scenario: ParsedScenario, rules: Rules): number[] {
   const isOpen = ({ command, service }: NodeGroup): boolean => command !== undefined && service === undefined;
   // The clients of a generator judge a store by its history.
-  if (!scenario.nodes.some(isOpen) || !asksForServices(scenario) || scenario.workload.some(hasGenerator)) return [];
+  if (!scenario.nodes.some(isOpen) || !asksForServices(scenario, rules) || scenario.workload.some(hasGenerator))
+    return [];
   const { groups, clusters } = resolveNodes(scenario);
   return [...clusters.values()].flatMap((members) => {
     const alike = groups.filter(({ ids }) => ids.some((id) => members.includes(id)));
@@ -50,9 +51,12 @@ export function withServices<Data extends { readonly nodes: readonly object[] }>
   return { ...scenario, nodes };
 }
 
-function asksForServices({ incidents, checks }: ParsedScenario): boolean {
+function asksForServices({ incidents, checks }: ParsedScenario, rules: Rules): boolean {
   const names = [checks].flat().flatMap((entry) => (typeof entry === "string" ? entry : Object.keys(entry)));
-  return incidents !== undefined || names.some((name) => SERVICE_RULES.includes(name));
+  return (
+    incidents !== undefined ||
+    rules.some(({ name, isAboutServices }) => isAboutServices === true && names.includes(name))
+  );
 }
 
 /** Peers must be told of each other, while the replicas of a service know only their stores. */

@@ -221,7 +221,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const isOpenEnded = duration === undefined;
   const tooLarge = checkSize(data);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
-  const services = inferCommandServices(data);
+  const services = inferCommandServices(data, catalog.checkers);
   const { nodes, warnings: missingServers } = resolveDefaultServers(withServices(data, services), known.programs);
   const nodeList = resolveNodes({ ...data, nodes });
   const scenario = { ...data, nodes, duration: duration ?? timeLimit(data), isOpenEnded, catalog, nodeList };

@@ -51,8 +51,10 @@ export type RealTls = "outgoing" | "all";
 
 /** @internal A fact about the simulation of a process, and not about the process itself. It is no record, and changes no digest. */
 export type Aside =
-  /** A native add-on failed to load, or was loaded as a placeholder. */
-  | { readonly type: "addon-refused" | "addon-replaced"; readonly name: string }
+  /** A native add-on failed to load. Either a package catches that error, or the project's own code does. */
+  | { readonly type: "addon-refused"; readonly name: string; readonly reachesProject: boolean }
+  /** It was loaded as a placeholder. */
+  | { readonly type: "addon-replaced"; readonly name: string }
   /** A stand-in did something that the original may not do. */
   | { readonly type: "difference"; readonly text: string }
   | { readonly type: "real-read"; readonly path: string; readonly bytes: number };

@@ -95,6 +95,17 @@ it("says that a file which the start script generates is missing", async () => {
   expect(gaps).toEqual([expect.stringContaining("the output of settings.js is not written to config.json")]);
 });
 
+it("takes no login from an example for a Redis that has none", async () => {
+  const { nodes } = await init({
+    "compose.yaml": compose("build: ."),
+    Dockerfile: "FROM node\nCMD node server.js",
+    "package.json": '{ "dependencies": { "dotenv": "16" } }',
+    ".env.example": "REDIS_USERNAME=your-user\nREDIS_PASSWORD=your-password",
+    "server.js": SERVER,
+  });
+  expect(nodes["web"]).toMatchObject({ env: { REDIS_USERNAME: "", REDIS_PASSWORD: "" } });
+});
+
 it("lets the stub for MailDev offer a login only if MailDev has a user", async () => {
   const { nodes } = await init({
     "compose.yaml":

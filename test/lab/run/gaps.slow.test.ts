@@ -34,8 +34,8 @@ it("quotes the first line of a long error", async () => {
 
 it("says how to silence the lookup of an unknown host", async () => {
   const source = `fetch("https://updates.example.com/latest").catch(() => {});`;
-  expect((await run(source)).stdout).toContain("{ program: http-stub, aliases: [updates.example.com] }");
-  const nodes = [{ program: "http-stub", aliases: ["updates.example.com"] }];
+  expect((await run(source)).stdout).toContain("add a stub with aliases: [updates.example.com] and a route");
+  const nodes = [{ program: "http-stub", aliases: ["updates.example.com"], config: { routes: { "GET /*": {} } } }];
   expect(await run(source, { nodes })).toMatchObject({ code: 0, stdout: expect.not.stringContaining("warning") });
 });
 

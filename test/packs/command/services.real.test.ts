@@ -54,7 +54,7 @@ describe.runIf(IS_SUPPORTED)("a Python worker with a lock in Redis", () => {
   it("survives a fault that outlasts the lifetime of its lock, with one digest", () => {
     const { run } = createFolder(WORKER);
     expect(run("run fixed.yaml --no-report --seed incident.worker-is-killed.1 --verify")).toMatchObject(
-      ends(0, /killed \(for 19\.3 s\)[^]*work-resumes/),
+      ends(0, /completes POST \/reports again[^]*starts again[^]*the same in a second process/),
     );
   });
 
@@ -79,7 +79,7 @@ describe.runIf(IS_SUPPORTED && HAS_SQLITE)("a Node.js service with an outbox in 
     const { run, edit } = createFolder(OUTBOX);
     edit("app.mjs", "plan, console.error", "plan, plan");
     expect(run("run shop.yaml --no-report --seed incident.pay-answers-503.1 --verify")).toMatchObject(
-      ends(0, /work-resumes/),
+      ends(0, /work-resumes[^]*the same in a second process/),
     );
   });
 

@@ -8,9 +8,8 @@ const USUAL_PORTS = [25, 1_025];
 /** The variables that move the SMTP port of MailHog, Mailpit, MailDev and smtp4dev. */
 const PORT_VARIABLE = /^(M[HP]_SMTP_BIND_ADDR|MAILDEV_SMTP_PORT|ServerOptions__Port)$/i;
 const PORT_FLAG = /(?:^|\s)(?:-s|--smtp|--smtp-?port|--?smtp-bind-addr)[ =](?:\S*:)?(\d+)(?:\s|$)/;
-/** These offer a login only if a flag or a variable sets one up. */
-const LOGIN_ON_REQUEST = /maildev|mailpit/;
-const LOGIN_SETTING = /incoming[-_]user|smtp[-_]auth/i;
+/** MailDev offers a login only if a flag or a variable gives it a user. */
+const LOGIN_SETTING = /incoming[-_]user/i;
 
 /** True for the image of a mail catcher, and for one that installs it and starts it by its name. */
 export function isMailCatcher(product: string, { entrypoint = [], command = [] }: ContainerImage): boolean {
@@ -33,7 +32,7 @@ export function readMailService(
   const port = Number((PORT_FLAG.exec([command ?? []].flat().join(" ")) ?? /(\d+)$/.exec(address))?.[1]) || undefined;
   const given = Object.keys(variables).filter((name) => variables[name] !== "");
   const settings = [base, entrypoint, command ?? own, given].flat().join(" ");
-  const lacksAuth = LOGIN_ON_REQUEST.test(settings) && !LOGIN_SETTING.test(settings);
+  const lacksAuth = settings.includes("maildev") && !LOGIN_SETTING.test(settings);
   const config = { ...(port !== undefined && { port }), ...(lacksAuth && { auth: false }) };
   const targets = port === undefined ? USUAL_PORTS : [port];
   const published = ports.flatMap(({ target, published }) => (targets.includes(target) ? (published ?? []) : []));

@@ -51,3 +51,20 @@ export function fillAddresses(nodes: readonly NodeDraft[], variables: Variables,
   }
   return Object.fromEntries(filled);
 }
+
+/**
+ * An example shows every setting, such as `REDIS_PASSWORD=your-password`. A container that Compose leads to a Redis without a password
+ * does not have those, and would be refused with them.
+ *
+ * @returns an empty value for each.
+ */
+export function blankExampleLogin(
+  nodes: readonly NodeDraft[],
+  { example, given }: Record<"example" | "given", Variables>,
+): Variables {
+  const servers = nodes.filter(({ program }) => program === "redis");
+  const isOpen = servers.length > 0 && servers.every(({ config }) => config?.["requirepass"] === undefined);
+  if (!isOpen || !Object.keys(given).some((key) => /REDIS_HOST$/.test(key))) return {};
+  const logins = Object.keys(example).filter((key) => /REDIS_(USER(NAME)?|PASS(WORD)?)$/.test(key));
+  return Object.fromEntries(logins.filter((key) => example[key] !== "" && !(key in given)).map((key) => [key, ""]));
+}

@@ -3,7 +3,6 @@ import { CallTracker } from "../../../trace/calls/tracker.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { RunFacts } from "../facts.ts";
 import { defineView } from "./views.ts";
-import { COMMAND_PROGRAM } from "../../../sim/faults/command-fields.ts";
 
 /** The calls of a run, for rules: `context.views.of(callsView).listen((call, phase) => …)`. */
 export const callsView = defineView(({ run }) => new CallTracker(run.decoders ?? []));
@@ -14,10 +13,11 @@ export function findGroup({ names }: RunFacts, node: string): string {
 }
 
 /** Returns a name that is equal for the nodes that run the same program, also in different groups. */
-export function findProgram({ nodes }: RunFacts, node: string): string {
+export function findProgram({ nodes, stack }: RunFacts, node: string): string {
   const { program = node, cluster = program } = nodes.find(({ id }) => id === node) ?? {};
   // All commands have one program, and only their clusters tell their code apart.
-  return program === COMMAND_PROGRAM ? cluster : program;
+  const isCommand = stack?.services?.includes(node) === true && stack.files?.includes(node) !== true;
+  return isCommand ? cluster : program;
 }
 
 /** `api1 → pay POST /charges` */

@@ -19,6 +19,7 @@ const SILENCE_MIN: Micros = 1_000_000;
 const EXTENSION_MAX: Micros = 300_000_000;
 
 export const workResumes = defineChecker("work-resumes", {
+  isAboutServices: true,
   title: "Work resumes after the faults",
   headline: "Work did not resume after the faults",
   rule: "After the faults, a service resumes the work that goes on without them.",

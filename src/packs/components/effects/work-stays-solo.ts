@@ -6,6 +6,7 @@ import { RegularWorkCheck } from "../../../service/recovery/regular-work-check.t
 const NAME = "work-stays-solo";
 
 export const workStaysSolo = defineChecker(NAME, {
+  isAboutServices: true,
   title: "Work is not multiplied",
   headline: "Work kept a multiple of its usual rate",
   rule: "After the faults, no regular write of a service keeps a multiple of its usual rate, whether one replica makes it or several.",

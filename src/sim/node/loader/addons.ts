@@ -14,7 +14,7 @@ import { mainProcess } from "../patches/main-realm.ts";
 import { outsideNodes as outside, refuse, sandbox } from "../patches/sandbox.ts";
 import { adaptRustArgon2, loadArgon2, type AddonExports as Exports } from "./argon2.ts";
 import { findHostPrebuild } from "./host-builds.ts";
-import { hasFallback } from "./try-blocks.ts";
+import { findFallback } from "./try-blocks.ts";
 
 /** Functions of bcrypt that use the thread pool. Each has a variant that ends with `_sync`. */
 const BCRYPT_JOBS = ["gen_salt", "encrypt", "compare"];
@@ -76,7 +76,6 @@ export class Addons {
       return createOpaque(`native add-on ${name}`, { advice: ADVICE, allowsCalls });
     }
     this.#failed.add(name);
-    this.#process.env.machine?.noteAside?.({ type: "addon-refused", name });
     throw Object.assign(new Error(`${describeFailure(name)} ${ADVICE}`), { code: "ERR_DLOPEN_FAILED" });
   }
 
@@ -87,8 +86,15 @@ export class Addons {
       return load();
     } catch (error) {
       const name = this.#findCause(error);
-      if (name === undefined || outside(() => hasFallback(this.#isOwnFile))) throw error;
-      return this.#retry(name, load);
+      if (name === undefined) throw error;
+      const catcher = outside(() => findFallback(this.#isOwnFile));
+      if (catcher === undefined) return this.#retry(name, load);
+      this.#process.env.machine?.noteAside?.({
+        type: "addon-refused",
+        name,
+        reachesProject: !catcher.includes("node_modules"),
+      });
+      throw error;
     } finally {
       this.#loading.pop();
     }

@@ -30,20 +30,21 @@ const createBlockCache = (): Map<string, readonly TryBlock[]> => new Map();
  * would discard code of the project, which only a block that is about one module expects.
  *
  * @param isOwnFile  True for the files of the program, with its packages.
+ * @returns the file of the innermost such block.
  */
-export function hasFallback(isOwnFile: (path: string) => boolean): boolean {
+export function findFallback(isOwnFile: (path: string) => boolean): string | undefined {
   const known = sandbox.cached(createBlockCache);
   let asker: string | undefined;
-  for (const frame of captureFrames(hasFallback, Infinity)) {
+  for (const frame of captureFrames(findFallback, Infinity)) {
     const file = toPath(frame.getFileName() ?? "");
     if (!isOwnFile(file)) continue;
     if (!file.includes("node_modules")) asker ??= file;
     const isNear = asker === undefined || asker === file;
     const blocks = getOrAdd(known, file, () => findTryBlocks(existsSync(file) ? codeFile(file).text : ""));
     const at = toPosition(frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0);
-    if (blocks.some(({ from, to, keepsModule }) => from <= at && at <= to && (isNear || keepsModule))) return true;
+    if (blocks.some(({ from, to, keepsModule }) => from <= at && at <= to && (isNear || keepsModule))) return file;
   }
-  return false;
+  return undefined;
 }
 
 function findTryBlocks(text: string): TryBlock[] {

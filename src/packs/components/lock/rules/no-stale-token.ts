@@ -17,6 +17,7 @@ interface Highest {
 
 /** Judges the decisions of each `FencingGuard`, over all lives of its node, and the writes that a lock or a fence protects. */
 export const noStaleToken = defineChecker("no-stale-token", {
+  isAboutServices: true,
   unexercised: "no FencingGuard checked a token, and no lock or fence protected a write",
   title: "Only the current holder writes",
   headline: "A stale fencing token was used",
