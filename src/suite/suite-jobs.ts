@@ -104,8 +104,8 @@ export async function planSuite(
 ): Promise<SuitePlan> {
   const { scenario, input } = loaded;
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(scenario);
-  const ofCommands = describeCommandServices(scenario);
-  const settings = { ...describeSettings(loaded), ...(ofCommands.length > 0 && { hasCommandService: true as const }) };
+  const hasCommandService = scenario.nodes.some(({ service }) => service === true);
+  const settings = { ...describeSettings(loaded), ...(hasCommandService && { hasCommandService }) };
   const conditions = { ...settings, load: describeLoad(scenario), faults: describeFaults(input.faults ?? []) };
   const written = hasWrittenRow(loaded)
     ? [{ name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...conditions }]
@@ -146,7 +146,7 @@ export async function planSuite(
   );
   const notes = [
     ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
-    ...(incidents.length === 0 ? [NO_INCIDENTS] : ofCommands),
+    ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
     ...listShortRows(incidents, lengths),
   ];
   return {

@@ -12,6 +12,7 @@ import { maskSecrets } from "../../trace/secrets/masks.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import { measureFailover } from "../../runner/faults/failover.ts";
 import { hasPassed, type SearchedScenario } from "../../runner/faults/variations.ts";
+import { withoutPeerServices } from "../../runner/survey/hidden-peers.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
 
@@ -37,11 +38,11 @@ export function createSlowLoad(stepCount: number): { readonly rate: string; read
 export function findIncidentBase(loaded: LoadedScenario, survey: Survey): IncidentBase {
   const own = findOwnForm(loaded);
   const { survey: ownSurvey, obstacle = NOT_REACHED } = survey.ofIncidents ?? {};
-  const usual = { template: withoutWrittenFaults(loaded), survey };
+  const usual = { template: withoutPeerServices(withoutWrittenFaults(loaded), survey), survey };
   if (own === undefined || (survey.service?.hasFailed === true && ownSurvey === undefined))
     return { ...usual, loaded, obstacle: findObstacle(usual) };
   if (ownSurvey === undefined) return { ...usual, loaded, obstacle };
-  const searched = { template: own, survey: ownSurvey };
+  const searched = { template: withoutPeerServices(own, ownSurvey), survey: ownSurvey };
   return { ...searched, loaded, obstacle: findObstacle(searched) };
 }
 

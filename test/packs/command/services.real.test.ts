@@ -95,3 +95,24 @@ describe.runIf(IS_SUPPORTED && HAS_SQLITE)("a Node.js service with an outbox in 
     expect(run("validate shop.yaml")).toMatchObject(ends(2, /Name the root of the project in config.folder/));
   });
 });
+
+it.runIf(IS_SUPPORTED)("takes peers whose names stand only in their code for a cluster", () => {
+  const { run } = createFolder({
+    "peer.py": `import socket, time
+port = socket.socket(type=socket.SOCK_DGRAM)
+port.bind(("0.0.0.0", 7000))
+leads = socket.gethostname() == "kv1"
+print("leader" if leads else "follower")
+while leads:
+    time.sleep(1)
+    port.sendto(b"beat", ("kv2", 7000))
+while True:
+    port.sendto(*port.recvfrom(9))`,
+    "kv.yaml": `nodes: [{ name: kv, count: 2, command: [python3, ./peer.py], observe: { role: "(leader|follower)" } }]
+duration: 15s
+incidents: { only: ["* is paused"], timings: 1 }`,
+  });
+  const { text } = run("run kv.yaml --no-report");
+  expect(text).toContain("the leader of kv is paused");
+  expect(text).not.toMatch(/network calls|stopped work/);
+});
