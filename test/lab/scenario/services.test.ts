@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenarioSchema, type ParsedScenario } from "../../../src/lab/scenario/model.ts";
+import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { inferCommandServices } from "../../../src/lab/scenario/services.ts";
 import { isRevisedSince, REVISION } from "../../../src/suite/revisions.ts";
 import { workResumes } from "../../../src/packs/components/effects/work-resumes.ts";
@@ -7,9 +7,7 @@ import { workResumes } from "../../../src/packs/components/effects/work-resumes.
 const WORKER = { name: "w", count: 2, command: ["python3", "./w.py"] };
 const SUITE = { incidents: "all" };
 const infer = (nodes: object[], more: object): number[] =>
-  inferCommandServices(scenarioSchema.parse({ name: "a", duration: "1s", nodes, ...more }) as ParsedScenario, [
-    workResumes,
-  ]);
+  inferCommandServices(scenarioSchema.parse({ name: "a", duration: "1s", nodes, ...more }), [workResumes]);
 
 it.each([SUITE, { checks: ["all", "work-resumes"] }, { checks: [{ "work-resumes": { bound: "5s" } }] }])(
   "takes a command for a service with %j",
