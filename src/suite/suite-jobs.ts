@@ -29,6 +29,7 @@ import { sketchTiming, writeTimeline, type WrittenTiming } from "./timeline-jobs
 import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
 import { chooseRemedy } from "./incidents/remedy.ts";
 import { describeCommandServices } from "../lab/scenario/services.ts";
+import { listHeavyReads } from "../lab/run/asides.ts";
 
 const NO_INCIDENTS =
   "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
@@ -147,6 +148,7 @@ export async function planSuite(
   const notes = [
     ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
     ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
+    ...listHeavyReads(faultless),
     ...listShortRows(incidents, lengths),
   ];
   return {

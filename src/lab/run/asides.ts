@@ -2,12 +2,14 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd, groupBy } from "../../trace/maps.ts";
 import type { TraceRecord } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 import { addNotes, addWarnings, type RunFindings, type RunHooks, type Steering } from "./extension.ts";
 
 const MEGABYTE = 1_000_000;
 /** Reading this much takes about as long as the start of a service. */
 const HEAVY_READ_BYTES = 500 * MEGABYTE;
+const HEAVY_READS = "The programs read";
 
 interface Suspect {
   readonly node: string;
@@ -81,8 +83,13 @@ export function watchHeavyReads(): RunHooks {
       if (total < HEAVY_READ_BYTES) return findings;
       const [path, bytes] = [...bytesByPath].reduce((most, file) => (file[1] > most[1] ? file : most));
       return addNotes(findings, [
-        `The programs read ${Math.round(total / MEGABYTE)} MB of real files in one run, ${Math.round(bytes / MEGABYTE)} MB of it from ${path}. Each restart and each child process reads its files again, which takes real time and memory. The key "files" can replace a file by a smaller one.`,
+        `${HEAVY_READS} ${Math.round(total / MEGABYTE)} MB of real files in one run, ${Math.round(bytes / MEGABYTE)} MB of it from ${path}. Each restart and each child process reads its files again, which takes real time and memory. The key "files" can replace a file by a smaller one.`,
       ]);
     },
   };
+}
+
+/** That note of a run, for a table whose timings each pay the same. */
+export function listHeavyReads({ notes = [] }: Pick<RunResult, "notes">): string[] {
+  return notes.filter((note) => note.startsWith(HEAVY_READS));
 }
