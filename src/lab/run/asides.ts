@@ -7,8 +7,8 @@ import type { Warning } from "../../trace/warning-kinds.ts";
 import { addNotes, addWarnings, type RunFindings, type RunHooks, type Steering } from "./extension.ts";
 
 const MEGABYTE = 1_000_000;
-/** Reading this much takes about as long as the start of a service. */
-const HEAVY_READ_BYTES = 500 * MEGABYTE;
+/** Settings and templates stay far below this. A database of addresses or a model does not. */
+const HEAVY_READ_BYTES = 100 * MEGABYTE;
 const HEAVY_READS = "The programs read";
 
 interface Suspect {

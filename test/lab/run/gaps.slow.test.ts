@@ -41,7 +41,7 @@ it("says how to silence the lookup of an unknown host", async () => {
 
 it("names a large file that each child process reads again", async () => {
   const source = `if (process.send) require("fs").readFileSync("places.dat");
-    else for (let i = 0; i < 25; i++) require("child_process").fork(__filename);`;
+    else for (let i = 0; i < 5; i++) require("child_process").fork(__filename);`;
   const { stdout } = await run(source, { files: { "places.dat": "x".repeat(20_000_000) } });
-  expect(stdout).toMatch(/500 MB of it from \S*places.dat/);
+  expect(stdout).toMatch(/100 MB of it from \S*places.dat/);
 });
