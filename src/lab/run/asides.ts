@@ -1,4 +1,5 @@
 // Turns what the simulator has noted beside the records into warnings and notes.
+import { posix } from "node:path";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd, groupBy } from "../../trace/maps.ts";
 import type { TraceRecord } from "../../trace/record.ts";
@@ -83,7 +84,7 @@ export function watchHeavyReads(): RunHooks {
       if (total < HEAVY_READ_BYTES) return findings;
       const [path, bytes] = [...bytesByPath].reduce((most, file) => (file[1] > most[1] ? file : most));
       return addNotes(findings, [
-        `${HEAVY_READS} ${Math.round(total / MEGABYTE)} MB of real files in one run, ${Math.round(bytes / MEGABYTE)} MB of it from ${path}. Each restart and each child process reads its files again, which takes real time and memory. The key "files" can replace a file by a smaller one.`,
+        `${HEAVY_READS} ${Math.round(total / MEGABYTE)} MB of real files in one run, ${Math.round(bytes / MEGABYTE)} MB of it from ${posix.basename(path)}. Each restart and each child process reads its files again, which takes real time and memory. The key "files" can replace a file by a smaller one.`,
       ]);
     },
   };
