@@ -52,11 +52,13 @@ class BlameSession {
   readonly #deadline = new AbortController();
   readonly #timer: NodeJS.Timeout;
   readonly #signal: AbortSignal;
+  readonly #hasCommands: boolean;
   #versions: Versions | undefined;
   #unpacked: Promise<Versions> | undefined;
 
   constructor(suites: readonly SuiteRun[], options: SessionOptions) {
     this.#options = options;
+    this.#hasCommands = suites.some(({ loaded }) => loaded.scenario.nodes.some(({ command }) => command !== undefined));
     const plan = createSweepPlan([], { seeds: "1", plans: "written" });
     this.#pool = new WorkerPool({ ...findWorkerOptions(suites.map(({ loaded }) => loaded)), plan, workers: 1 });
     this.#timer = setTimeout(() => this.#deadline.abort(), options.limitMs);
@@ -92,7 +94,7 @@ class BlameSession {
     const { ref, settings } = this.#options;
     const { build: command, configFile = ".", reports } = settings;
     const build = command === undefined ? undefined : { command, folder: realpathSync(dirname(configFile)) };
-    this.#versions = new Versions({ ref, build, reports, signal: this.#signal });
+    this.#versions = new Versions({ ref, build, reports, hasCommands: this.#hasCommands, signal: this.#signal });
     this.#versions.unpack();
     return this.#versions;
   }

@@ -156,7 +156,7 @@ export class BlameSearch {
 
   async #runBase({ worst, regressions: [move] = [] }: RowResult, regression: Regression | undefined): Promise<void> {
     const { base, versions, onProgress } = this.#options;
-    onProgress(`${versions.canBuild ? `building ${base}, and running the row there` : `running the row on ${base}`}`);
+    onProgress(versions.canBuild ? `building ${base}, and running the row there` : `running the row on ${base}`);
     try {
       this.#inputs = [await this.#branch.doJob("input", {}), await this.#base.doJob("input", {})];
       const outcomes = await this.#base.playAll(this.#run.outcomes.length);

@@ -146,7 +146,7 @@ export class TrialTree {
   #linkInside(path: string, target: string): void {
     const link = join(this.#folder, path);
     if (fs.lstatSync(link, { throwIfNoEntry: false }) !== undefined) fs.unlinkSync(link);
-    fs.symlinkSync(join(this.#folder, target), link, "junction");
+    fs.symlinkSync(relative(dirname(link), join(this.#folder, target)), link, "junction");
     this.#innerLinks.set(path, target);
   }
 

@@ -35,6 +35,8 @@ export interface VersionsOptions {
   readonly build: Build | undefined;
   /** The folder of the reports, which is no part of the change even if git does not ignore it. */
   readonly reports: string;
+  /** True if a node runs a command. It sees only the project's folder, so a link to a package would lead nowhere. */
+  readonly hasCommands: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -79,7 +81,7 @@ export class Versions {
 
   /** Puts a version into the temporary folder. @returns its working directory. @throws {BrokenVersion} if its build fails. */
   async provide(hunks: readonly Hunk[], { needsBuilds }: Pick<SearchSpace, "needsBuilds">): Promise<string> {
-    const { build, signal } = this.#options;
+    const { build, hasCommands, signal } = this.#options;
     const sources = needsBuilds ? hunks : [];
     const name = sources.length === 0 ? "base" : `built-${this.name(sources)}`;
     if (build !== undefined && this.#built?.name !== name) {
@@ -91,7 +93,7 @@ export class Versions {
         `does not build with "${maskSecrets(build?.command ?? "")}": ${quoteOutput(this.#built.failure)}`,
       );
     this.#tree.switchTo(needsBuilds ? name : this.name(hunks), applyHunks(hunks));
-    if (!needsBuilds) this.#tree.providePackages("linked");
+    this.#tree.providePackages(needsBuilds || hasCommands ? "copied" : "linked");
     return this.#tree.locate(realpathSync("."));
   }
 

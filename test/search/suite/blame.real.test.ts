@@ -25,6 +25,7 @@ const FILES = {
   "worker.js": `import { Redis } from "ioredis";
 import { getRates } from "./bank.js";
 import { config } from "./config.js";
+import type { Blame } from "../../../src/trace/regression.ts";
 const DELAY_MAX = 5_000;
 const redis = new Redis("redis://redis").on("error", () => {});
 let failures = 0;
@@ -72,8 +73,8 @@ duration: 20s`,
   const blame = (flags = "--base main") => {
     const { code, stdout } = run(`run rates.yaml --json --no-report ${flags}`);
     expect(code).toBe(1);
-    const { hunks, ...rest } = JSON.parse(stdout).suite.causes[0].blame;
-    return { ...rest, places: hunks.map(({ file, line }: { file: string; line: number }) => `${file}:${line}`) };
+    const { hunks, ...rest } = JSON.parse(stdout).suite.causes[0].blame as Blame;
+    return { ...rest, places: hunks.map(({ file, line }) => `${file}:${line}`) };
   };
   const slowDown = () => {
     edit("config.js", "backoff: 1", "backoff: 20");
@@ -118,7 +119,7 @@ describe("run --base", () => {
 
   it("gives one message for two rows, with both ends of a moved timer", () => {
     const { run, edit } = createBranch("bank is unreachable, bank refuses connections");
-    const [timer] = /  setTimeout.*\n/.exec(FILES["worker.js"])!;
+    const [timer] = / {2}setTimeout.*\n/.exec(FILES["worker.js"])!;
     edit("worker.js", timer, "");
     edit("worker.js", "  } catch", `  ${timer}  } catch`);
     const { stdout } = run("run rates.yaml --base main --no-report --reporter default,github");
@@ -143,7 +144,7 @@ describe("run --base", () => {
       env: { ...env, TMPDIR: join(path, "tmp") },
     });
     let output = "";
-    child.stdout.on("data", (chunk) => (output += chunk));
+    child.stdout.on("data", (chunk) => (output += String(chunk)));
     child.stderr.on("data", (chunk) => String(chunk).includes("Looking for") && child.kill("SIGINT"));
     expect(await once(child, "close")).toEqual([1, null]);
     expect(output).toMatch(/got worse[^]*The search was interrupted/);
