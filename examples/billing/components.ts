@@ -20,7 +20,7 @@ const breaker = new CircuitBreaker({
   callTimeoutMs: 200,
   recoveryTimeoutMs: 1000,
 });
-const hlc = new HlcClock();
+const hlc = new HlcClock({ maxForwardJumpMs: 4000 });
 
 /** Calls the ledger through the breaker, and exchanges stamps with it. */
 export async function callLedger<Answer>(path: string, request: object): Promise<Answer> {
