@@ -19,3 +19,13 @@ export interface MemberChange {
 export interface Operator {
   change(change: MemberChange): void;
 }
+
+/** The steps of a deployment, as the faults `surge` and `rolling-restart` know them. */
+export interface Deployer {
+  /** Calls the listener when the process that the node is about to start is ready, or else after `limit`. */
+  awaitReady(node: string, limit: Micros, listener: () => void): void;
+  /** True for the extra replica of a group with `surge: true`. */
+  isExtra(node: string): boolean;
+  /** Lets the names of its group lead to an extra replica, or no longer. */
+  route(extra: string, isRouted: boolean): void;
+}

@@ -22,7 +22,7 @@ import type { Kernel } from "./kernel/kernel.ts";
 import type { Rng } from "./kernel/rng.ts";
 import type { NetworkConfig } from "./network/link-effect.ts";
 import { SimNetwork } from "./network/sim-network.ts";
-import type { Operator } from "./operator.ts";
+import type { Deployer, Operator } from "./operator.ts";
 import type { ExecResult } from "./process/exec-result.ts";
 import { ServiceRegistry } from "./process/sim-machine.ts";
 import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts";
@@ -84,6 +84,9 @@ export class SimWorld {
   findSoloWorker: ((candidates: readonly string[]) => string | undefined) | undefined;
   /** Present if a group of the scenario has set-up or operations. */
   operator: Operator | undefined;
+  /** Present in the run of a scenario. */
+  deployer: Deployer | undefined;
+  readonly hostNames: HostNames;
   readonly #errors: ProgramError[] = [];
   readonly #worldHandler: number;
 
@@ -106,6 +109,7 @@ export class SimWorld {
       throw new FaultlineError("DUPLICATE_NODE", `Duplicate node id in ${ids.join(", ")}.`, { ids });
     if (options.addresses?.size) Hosts.of(ids, options.addresses);
     this.network = new SimNetwork({ kernel, rng, config: options.network, ids, strict: options.strict ?? false });
+    this.hostNames = new HostNames(ids, options.hostNames ?? new Map(), rng);
     const world: NodeWorld = {
       caches: new Caches(),
       kernel,
@@ -120,7 +124,7 @@ export class SimWorld {
         (work as (cause: RecordId) => void)(cause);
       }),
       errors: this.#errors,
-      hostNames: new HostNames(ids, options.hostNames ?? new Map(), rng),
+      hostNames: this.hostNames,
       faults,
       onListen: (id, port) => this.onListen?.(id, port),
       shims: options.shims,

@@ -20,6 +20,7 @@ describe("kinds of faults that plans draw", () => {
         kind,
         "A client must be written to handle it. The incidents of a service include it.",
       ]),
+      ["abandon", "Only the clients of an `http` workload can do it. The incidents of a service include it."],
       ["damage", "no program promises to keep what its only disk has lost"],
       ["disk-write-back", "it harms nothing"],
       ["exec", "Only the scenario knows which commands its program has."],
@@ -28,7 +29,9 @@ describe("kinds of faults that plans draw", () => {
       ["join", "It needs the group's own command, so the search of a cluster makes it."],
       ["leave", "It needs the group's own command, so the search of a cluster makes it."],
       ["lull", "It breaks nothing by itself, and only prepares an `idle-drop`."],
+      ["no-answer", "Only a client with a timeout survives it. The incidents of a service include it."],
       ["refuse", "Only programs with TCP connections are affected. The incidents of a service include it."],
+      ["surge", "It needs a group with `surge: true`. The incidents of a service include it."],
       [
         "suspend",
         "It breaks the assumption of every lease that clocks run. A search tries it on the clients of long-lived connections.",

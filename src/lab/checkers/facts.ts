@@ -106,6 +106,8 @@ export interface RunFacts {
   readonly stack?: {
     /** Nodes that a supervisor starts again. */
     readonly supervised: readonly string[];
+    /** @internal The extra replicas, which run only during a deployment. */
+    readonly extras?: readonly string[];
     /** @internal Nodes of Node.js with `restart: and-report`, which a search gives to those without a policy. */
     readonly reporting?: readonly string[];
     /** The limits of the nodes that a supervisor gives up. */

@@ -72,6 +72,8 @@ export interface Workload {
   readonly canResume?: boolean;
   /** @internal True if its clients take the order `workload.lull` of the fault `lull`. */
   readonly canRest?: boolean;
+  /** @internal True if clients with these fields take the order `workload.abandon` of the fault `abandon`. */
+  readonly canAbandon?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** @internal The operations between two pauses of a client that goes on until `findUntilMs`; `undefined` if it does not. */
   readonly countRoundSteps?: (fields: Readonly<Record<string, unknown>>) => number | undefined;
   /** @internal For clients that send their requests in rounds: the timer that begins one, and the number of its requests. */

@@ -22,6 +22,7 @@ import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
 import type { Verdict } from "../../trace/verdict.ts";
+import { listExtras } from "../scenario/nodes.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
@@ -76,6 +77,7 @@ export function checkerRequest(
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
         reporting: files.filter((id) => restarts.get(id) === "and-report"),
         maxRestarts,
+        extras: [...listExtras(scenario.nodeList).keys()],
         files,
         ownPrograms: nodes.flatMap(({ id, program }) => (scenario.catalog.code.program.has(program) ? id : [])),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),

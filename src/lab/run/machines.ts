@@ -104,8 +104,6 @@ class MachineList implements Machines {
     const { cluster = spec.program } = this.#list.members.find(({ id }) => id === ids[0]) ?? {};
     const alike = (this.#list.clusters.get(cluster) ?? []) as readonly NodeId[];
     const details = {
-      ...(cluster !== spec.program && { cluster }),
-      ...(label !== ids[0] && { group: label }),
       ...(software && { software }),
       ...(stopSignal !== undefined && stopSignal !== "SIGTERM" && { stopSignal }),
     };
@@ -122,7 +120,8 @@ class MachineList implements Machines {
       const previous = spec.oneByOne === true ? ids[i - 1] : undefined;
       const peers = alike.filter((other) => other !== id);
       this.specs.push({ id, role: "node", program, config, peers, stopGrace, ...clock });
-      this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...details });
+      const names = { ...(cluster !== spec.program && { cluster }), ...(label !== id && { group: label }) };
+      this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...names, ...details });
       this.starts.push({
         id,
         after: previous === undefined ? this.#members(spec.after) : [previous],

@@ -44,9 +44,20 @@ export function checkStack(scenario: Scenario, finals: ReadonlyMap<string, Known
     ...checkHostNames(list),
     ...checkAddresses(list),
     ...checkAfter(list),
+    ...checkSurges(list),
     ...processes,
     ...checkFinally(scenario, finals),
   ];
+}
+
+/** An extra replica can neither share a fixed address, nor join a group without its operator. */
+function checkSurges({ groups }: NodeList): Problem[] {
+  return groups.flatMap(({ spec, index }): Problem[] => {
+    const key = (["address", "operator"] as const).find((other) => spec[other] !== undefined);
+    if (spec.surge !== true || key === undefined) return [];
+    const message = `A group with "${key}" cannot have an extra replica.`;
+    return [{ code: "SCENARIO_VALUE", path: ["nodes", index, "surge"], message, expected: "false", got: "true" }];
+  });
 }
 
 /** Checks the keys of an entry that are not common to all, and the hosts that they name. */

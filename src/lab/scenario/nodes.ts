@@ -47,19 +47,22 @@ declare module "./model.ts" {
 
 /** Names the nodes and clients of a scenario. Entries with one prefix share its numbers. A loaded scenario has the result as `nodeList`. */
 export function resolveNodes(scenario: Pick<Scenario, "nodes" | "workload" | "finally">): NodeList {
-  const groups = numbered(scenario.nodes, (group) => ({
+  const written = numbered(scenario.nodes, (group) => ({
     ...group,
     count: group.count + countSpares(group),
     // Programs for a protocol know the names that its own tool gives them, and many take n0 for their leader.
     firstNumber: group.protocol !== undefined && group.name === undefined ? 0 : 1,
   }));
+  const groups = written.map((group) =>
+    group.spec.surge === true ? { ...group, ids: [...group.ids, nameExtra(group)] } : group,
+  );
   const workloads = numbered(scenario.workload, ({ prefix = WORKLOAD_DEFAULTS.prefix, clients }) => ({
     prefix,
     count: clients,
   }));
   const memberIds = groups.flatMap(({ ids }) => ids);
   const groupNames = new Map(
-    groups.flatMap((group) =>
+    written.flatMap((group) =>
       group.spec.name !== undefined && group.ids.length > 1 ? [[group.spec.name, listFirstIds(group)]] : [],
     ),
   );
@@ -106,6 +109,17 @@ export function resolveNodes(scenario: Pick<Scenario, "nodes" | "workload" | "fi
 /** The nodes of a group without its spares, which come after them. */
 export function listFirstIds({ spec, ids }: Resolved<NodeGroup>): readonly string[] {
   return ids.slice(0, spec.count);
+}
+
+/** The machine on which a deployment starts the extra replica of a group. */
+export function nameExtra({ label }: Resolved<NodeGroup>): string {
+  return intern(`${label}-surge`);
+}
+
+/** The extra replica of each group with `surge: true`, and the usual replicas of that group. */
+export function listExtras({ groups }: NodeList): Map<string, readonly string[]> {
+  const surging = groups.filter(({ spec }) => spec.surge === true);
+  return new Map(surging.map((group) => [nameExtra(group), listFirstIds(group)]));
 }
 
 /** The members as `topology` knows them, in the order of `nodes`. */

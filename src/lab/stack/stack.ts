@@ -17,6 +17,7 @@ import { StartOrder, type Readiness, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPlan } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
+import { createDeployer } from "./deployer.ts";
 
 /** Interval at which the operator looks at workloads and faults. */
 const POLL: Micros = 100_000;
@@ -68,6 +69,7 @@ export class Stack {
     const tellsReadiness = scenario.script !== undefined || scenario.faults.some(countsFromReady);
     this.#order = new StartOrder(cluster, plan.starts, { output: this.#output, delegate, tellsReadiness });
     this.#operators = plan.operated.length === 0 ? undefined : this.#createOperators(plan);
+    cluster.deployer = createDeployer(cluster, this.#order, scenario.nodeList);
     this.#supervisor = new Supervisor(cluster, plan, () => this.#faults);
     this.#workloads = new WorkloadEnds(cluster, plan.clients);
     this.#finalChecks = new FinalChecks(cluster, plan.finals, this.#output);

@@ -61,7 +61,7 @@ export interface Readiness {
 
 /** Starts each node for the first time when those before it are ready. A node that was ready once stays so. */
 export class StartOrder implements TraceListener, Readiness {
-  readonly triggers: readonly string[];
+  readonly triggers = ["state:process", "state:workload", "point:stdout", "point:stderr"];
   readonly times = new Map<string, Micros>();
   readonly #cluster: SimWorld;
   readonly #output: LastLines;
@@ -80,6 +80,11 @@ export class StartOrder implements TraceListener, Readiness {
   #readyAt: Micros = 0;
   readonly #onReady: ((time: Micros) => void)[] = [];
   readonly #ends = new Map<string, StateRecord>();
+  readonly #rules: readonly StartRule[];
+  /** The nodes that have ever listened on a port. */
+  readonly #servers = new Set<string>();
+  /** The nodes whose next process a deployment waits for. */
+  readonly #deployed = new Map<string, StartRule & { readonly onReady: () => void }>();
   readonly #delegate: Delegate | undefined;
   readonly #delegated: ReadonlyMap<string, StartRule>;
 
@@ -121,17 +126,15 @@ export class StartOrder implements TraceListener, Readiness {
     this.#needed = new Map(
       needed.map((rule) => [rule.id, isHealthCheck(rule.ready) ? { ...rule, ready: "listens" } : rule]),
     );
-    this.triggers =
-      awaited.size + needed.length + this.#delegated.size + this.#unawaited.size + hooks.size === 0
-        ? []
-        : ["state:process", "state:workload", "point:stdout", "point:stderr"];
+    this.#rules = rules;
     const requests = new Map(rules.flatMap(({ id, ready }) => (isRequest(ready) ? [[id, ready]] : [])));
     cluster.onListen = (id, port) => {
+      this.#servers.add(id);
       const check = requests.get(id);
       const onReady = (): void => {
         if (this.#findRule(id) !== undefined) this.#becomeReady(id);
       };
-      // No node waits for a restart, but the rules read the answers to its probes.
+      // Even if no deployment waits for a restart, the rules read the answers to its probes.
       if (check !== undefined) this.#probes.onListen(id, { port, check, onReady });
       else if (this.#findRule(id)?.ready === "listens") onReady();
     };
@@ -140,6 +143,18 @@ export class StartOrder implements TraceListener, Readiness {
   whenReady(listener: (time: Micros) => void): void {
     if (this.#unready.size + this.#needed.size === 0) listener(this.#readyAt);
     else this.#onReady.push(listener);
+  }
+
+  /**
+   * Calls the listener when the node's next process is ready.
+   *
+   * @param predecessors  The nodes that have run its program. If those never listened, it is a worker, which is ready at its start.
+   */
+  awaitNextReady(id: string, predecessors: readonly string[], onReady: () => void): void {
+    const rule = this.#rules.find((own) => own.id === id);
+    if (rule === undefined) return onReady();
+    const isWorker = rule.ready === "listens" && !predecessors.some((node) => this.#servers.has(node));
+    this.#deployed.set(id, { ...rule, ready: isWorker ? { after: 0 } : rule.ready, onReady });
   }
 
   describeObstacle(): string | undefined {
@@ -237,7 +252,13 @@ export class StartOrder implements TraceListener, Readiness {
   }
 
   #findRule(id: string): StartRule | undefined {
-    return this.#delegated.get(id) ?? this.#unready.get(id) ?? this.#unawaited.get(id) ?? this.#needed.get(id);
+    return (
+      this.#delegated.get(id) ??
+      this.#deployed.get(id) ??
+      this.#unready.get(id) ??
+      this.#unawaited.get(id) ??
+      this.#needed.get(id)
+    );
   }
 
   #describeReason({ id, ready }: StartRule): string {
@@ -274,6 +295,8 @@ export class StartOrder implements TraceListener, Readiness {
   }
 
   #announce(id: string): void {
+    this.#deployed.get(id)?.onReady();
+    this.#deployed.delete(id);
     if (this.#delegated.has(id)) this.#delegate?.onReady(id);
     else this.markReady(id);
   }

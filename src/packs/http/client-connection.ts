@@ -16,6 +16,8 @@ export interface NoAnswer {
 
 /** Receives `onHead`, any number of `onBody` and `onEnd`; `onError` can replace the rest at any point. */
 export interface Receiver {
+  /** Called when the request has been written to an established connection. */
+  onSent?(): void;
   onHead(head: ResponseHead): void;
   onBody(data: string): void;
   /** Called when all that has arrived is delivered, and the response is incomplete. */
@@ -109,6 +111,7 @@ export class ClientConnection {
     } else this.#hello = undefined;
     this.#bytesWritten += data.length;
     this.#socket.write(data);
+    if (isRequest) this.#receiver?.onSent?.();
   }
 
   #onData(data: string): void {

@@ -19,7 +19,7 @@ export const loadBalancer: ProgramDefinition = {
   isServer: true,
   config: balancerConfig,
   isReadyOnListen: true,
-  states: { "backend>": ["up", "down"] },
+  states: { "backend>": ["up", "down", "removed"] },
   atEnd: () => "is-outside",
   load: async () => (await import("./balancer/server.ts")).balancerServer,
 };

@@ -1,4 +1,5 @@
 // The kinds of faults that act on any program, each a definition and the function that makes such a fault in a scenario.
+export { abandon } from "./abandon.ts";
 export { bandwidth } from "./bandwidth.ts";
 export { bitRot } from "./bit-rot.ts";
 export { blackhole } from "./blackhole.ts";
@@ -31,6 +32,7 @@ export { leapSecond } from "./leap-second.ts";
 export { loss } from "./loss.ts";
 export { lull } from "./lull.ts";
 export { join, leave } from "./membership.ts";
+export { noAnswer } from "./no-answer.ts";
 export { order } from "./order.ts";
 export { partition } from "./partition.ts";
 export { pause } from "./pause.ts";
@@ -49,6 +51,7 @@ export { smear } from "./smear.ts";
 export { step } from "./step.ts";
 export { stop } from "./stop.ts";
 export { strobe } from "./strobe.ts";
+export { surge } from "./surge.ts";
 export { suspend } from "./suspend.ts";
 export { wipe } from "./wipe.ts";
 export { writeBurst } from "./write-burst.ts";

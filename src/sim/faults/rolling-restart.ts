@@ -12,7 +12,7 @@ export const rollingRestart = defineFault({
   live: true,
   family: "processes",
   about:
-    "Takes nodes down and starts them again, one after the other. With `run`, `command`, `image` or `env` it is a rolling upgrade. It ends when the last one is started.",
+    "Takes nodes down and starts them again, one after the other. With `run`, `command`, `image` or `env` it is a rolling upgrade. It ends when the last one is started. The extra replica of a `surge` is not started again.",
   touches: "A node that was taken down.",
   examples: ["{ kind: rolling-restart, nodes: [all], down: 1s, gap: 3s, at: 10s }"],
   fields: {
@@ -20,13 +20,16 @@ export const rollingRestart = defineFault({
     grace: graceSchema,
     down: durationSchema({ min: 1 }).describe("Down time of each node, from the end of its process."),
     gap: durationSchema().describe("Time between a restart and the next stop."),
+    readyWithin: durationSchema({ min: 1 })
+      .optional()
+      .describe("Waits up to this long for each restarted node to be `ready`, before `gap` begins. Default: no wait."),
     ...upgradeFields,
   },
   check: checkGrace,
   toRecord: withoutFolder,
   endsItself: true,
   outages: (spec) => {
-    if (spec.how === "stop") return [];
+    if (spec.how === "stop" || spec.readyWithin !== undefined) return [];
     const [earliest, latest] = startRange(spec);
     const targets = nodesOf(spec);
     // A role may mean several nodes, so the times of later ones are uncertain.
@@ -47,13 +50,21 @@ export const rollingRestart = defineFault({
         finish();
         return;
       }
+      const goOn = (): void => (index + 1 >= nodes.length ? finish() : after(spec.gap, () => next(index + 1)));
+      const { deployer } = cluster;
+      if (deployer?.isExtra(id) === true) {
+        deployer.route(id, false);
+        cluster.node(id).standing = "spare";
+        if (takeDown(cluster, id, spec, () => after(0, goOn)) !== undefined) touch();
+        return;
+      }
       upgrade(cluster, id, spec);
       startAgain = takeDown(cluster, id, spec, () => {
         after(spec.down, () => {
           startAgain?.();
           startAgain = undefined;
-          if (index + 1 >= nodes.length) finish();
-          else after(spec.gap, () => next(index + 1));
+          if (spec.readyWithin === undefined || deployer === undefined) goOn();
+          else deployer.awaitReady(id, spec.readyWithin, () => after(0, goOn));
         });
       });
       if (startAgain !== undefined) touch();
@@ -62,7 +73,10 @@ export const rollingRestart = defineFault({
     else next(0);
     return () => startAgain?.();
   },
-  begins: ({ who, spec }) => `${who} are ${isUpgrade(spec) ? "upgraded" : "restarted"} in turn.`,
+  begins: ({ does, spec }) => {
+    const verb = isUpgrade(spec) ? "upgraded" : "restarted";
+    return `${does(`is ${verb}`, `are ${verb} in turn`)}.`;
+  },
   ends: ({ does, spec }) => `${does("has", "have")} been ${isUpgrade(spec) ? "upgraded" : "restarted"}.`,
   draws: {
     effect: ({ fc, ms }) =>

@@ -77,6 +77,9 @@ export class Connection implements Endpoint {
   #synSentAt = 0;
   /** True if no process holds the socket any more. */
   #isOrphan = false;
+  #isMute = false;
+  /** Of a mute end: the calls of `shutdown` and `close` that wait for the peer's FIN. */
+  #deferredCloses: (() => void)[] | undefined;
   #isWakeScheduled = false;
   #isFlushScheduled = false;
 
@@ -247,6 +250,11 @@ export class Connection implements Endpoint {
     this.#fail(failure);
   }
 
+  /** Discards all later writes of this end, and hides its close until the peer has closed too. Segments are still acknowledged. */
+  mute(): void {
+    this.#isMute = true;
+  }
+
   /** Withholds the segments of this end. @returns a function that sends them. */
   hold(onSegment: () => void): () => void {
     const before = this.divert;
@@ -331,6 +339,8 @@ export class Connection implements Endpoint {
     }
     if (!this.#ackTimer.isArmed) this.#ackTimer.arm(ACK_DELAY_MS);
     if (this.#wantsData) this.wake();
+    if (this.#isMute && this.hasFin) for (const close of this.#deferredCloses?.splice(0) ?? []) close();
+    if (this.#isMute) this.flush();
   }
 
   #onRetransmitTimeout(): void {
@@ -382,14 +392,16 @@ export class Connection implements Endpoint {
   }
 
   #append(data: string): void {
+    if (this.#isMute) return;
     this.#sendBuffer.write(data);
     this.#scheduleFlush();
   }
 
-  /** Performs an operation of the process after its withheld writes. */
+  /** Performs a `shutdown` or a `close` of the process after its withheld writes. */
   #inTurn(operation: () => void): void {
     const run = (): void => {
-      operation();
+      if (this.#isMute && !this.hasFin) (this.#deferredCloses ??= []).push(operation);
+      else operation();
       this.#scheduleFlush();
     };
     this.#whenDue(() => (this.#host.barrier === undefined ? run() : this.#host.barrier.run(run)));

@@ -64,6 +64,8 @@ export interface Machine {
   isDisturbed(sinceMsAgo: number): boolean;
   /** @internal How often a node's process has been started. Only the clients of a workload have a use for it. */
   countStarts?(node: NodeId): number;
+  /** @internal The extra replicas that a deployment has put behind a name for now. This is no look-up, so no fault acts on it. */
+  listExtras?(name: string): readonly NodeId[];
   /** Reports that the process serves from now on, as one does that listens on a port. */
   reportReady?(): void;
   /** Begins a query to the name servers. */

@@ -31,6 +31,9 @@ export const FAULTS = {
   reset: { endsItself: true },
   "half-open": { endsItself: true },
   refuse: {},
+  abandon: { unused: "it acts on the clients of the pair, whatever node is named" },
+  "no-answer": { unused: "it leaves a call open for good, which only a client with a timeout survives" },
+  surge: { unused: "it needs a group with an extra replica" },
   lull: { unused: "it acts on the clients of the pair, whatever node is named" },
 
   skew: { fields: { offset: "800ms" } },

@@ -29,6 +29,7 @@ export class Backend {
   #problem: string | undefined;
   #wasEverUp = false;
   #hasWarned = false;
+  #isClosed = false;
 
   constructor(env: NodeEnv, config: BalancerConfig, { id, port }: { id: NodeId; port: number }, onUp: () => void) {
     this.id = id;
@@ -66,6 +67,17 @@ export class Backend {
     }
     if (this.isUp && this.#isUsable(connection)) this.#idle.push(connection);
     else connection.close();
+  }
+
+  /** Forgets the server. Requests that are under way go on. */
+  close(): void {
+    this.#isClosed = true;
+    this.isUp = false;
+    this.#check?.close();
+    this.#checkTimeout.cancel();
+    this.#nextCheck.cancel();
+    for (const connection of this.#idle.splice(0)) connection.close();
+    this.#env.observer.state(`backend>${this.id}`, "removed");
   }
 
   #isUsable(connection: ClientConnection): boolean {
@@ -116,6 +128,7 @@ export class Backend {
   }
 
   #route(problem: string): void {
+    if (this.#isClosed) return;
     this.isUp = problem === "";
     this.#wasEverUp ||= this.isUp;
     this.#env.observer.state(`backend>${this.id}`, this.isUp ? "up" : "down", { problem });

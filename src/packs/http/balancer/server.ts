@@ -23,8 +23,24 @@ export const balancerServer: Program<BalancerConfig> = {
     const { host = "", port = config.port ?? 80 } = parseUpstream(config.to) ?? {};
     let backends: readonly Backend[] = [];
     let turn = 0;
+    const extras = new Map<string, Backend>();
+    // A deployment tells the balancer of its extra replica once that is ready, and again before it stops.
+    const updateExtras = (): void => {
+      const ids = requireMachine(env).listExtras?.(host) ?? [];
+      for (const [id, backend] of extras) {
+        if (ids.includes(id)) continue;
+        backend.close();
+        extras.delete(id);
+      }
+      for (const id of ids.filter((other) => !extras.has(other))) {
+        const backend = new Backend(env, config, { id, port }, listen);
+        backend.isUp = true;
+        extras.set(id, backend);
+      }
+    };
     const choose = (tried: readonly Backend[]): Backend | undefined => {
-      const usable = backends.filter((backend) => backend.isUp && !tried.includes(backend));
+      updateExtras();
+      const usable = [...backends, ...extras.values()].filter((backend) => backend.isUp && !tried.includes(backend));
       return usable[turn++ % usable.length];
     };
     let isListening = false;
@@ -38,7 +54,10 @@ export const balancerServer: Program<BalancerConfig> = {
     };
     const lookUp = env.timers.create("look-up", () => {
       const ids = requireMachine(env).resolveAll(host).toSorted(byCodeUnit);
-      backends = ids.map((id) => new Backend(env, config, { id, port }, listen));
+      const temporary = requireMachine(env).listExtras?.(host) ?? [];
+      backends = ids
+        .filter((id) => !temporary.includes(id))
+        .map((id) => new Backend(env, config, { id, port }, listen));
       // A fault of DNS may hide the group.
       if (ids.length === 0) lookUp.arm(LOOK_UP_INTERVAL_MS);
     });

@@ -39,7 +39,7 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
   return end.type === "unusable" ? { ...answer, problem: end.reason } : answer;
 }
 
-/** It takes the orders `workload.resume`, `workload.rest` and `workload.lull`. */
+/** It takes the orders `workload.resume`, `workload.rest`, `workload.lull` and `workload.abandon`. */
 export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProgram {
   const { client, keys, target, fields } = config;
   const setup = fields.setup?.map(toStep);
@@ -87,6 +87,7 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProg
     control(order) {
       if (order.type === "workload.resume") rounds?.resume();
       if (order.type === "workload.rest") rounds?.rest();
+      if (order.type === "workload.abandon") runner.abandoner.send(steps);
       if (order.type === "workload.lull") isResting = order["isResting"] === true;
       if (isResting) team.hadLull = true;
     },

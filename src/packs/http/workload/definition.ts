@@ -24,6 +24,7 @@ import { findRegisterProblem } from "./register-steps.ts";
 import { httpCollisions } from "./collisions.ts";
 import { withPatience } from "./patience.ts";
 import { findComparedStep } from "../../../lab/scenario/list-rules.ts";
+import { canAbandon } from "./abandoner.ts";
 
 const client: Program<HttpClientConfig> = {
   name: "http-client",
@@ -80,6 +81,7 @@ export const httpWorkload: Workload = {
   reportsEnd: true,
   canResume: true,
   canRest: true,
+  canAbandon: ({ steps = [] }) => listRequestSteps(steps as readonly RoundStep[]).some(([, step]) => canAbandon(step)),
   countRoundSteps: ({ rounds, collide, steps }) =>
     (rounds ?? collide) === undefined && findComparedStep({ steps }) < 0 ? (steps as unknown[]).length : undefined,
   rounds: { timer: ROUND_TIMER, count: ({ steps }) => (steps as unknown[]).length },

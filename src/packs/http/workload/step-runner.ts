@@ -11,6 +11,7 @@ import { fillStatement, parseDatabaseUrl } from "./sql-step.ts";
 import { WITHIN_MS, type Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
 import type { Random } from "../../../system/ports/random.ts";
+import { Abandoner } from "./abandoner.ts";
 
 /** A request after its last attempt. */
 export interface Exchange {
@@ -44,6 +45,7 @@ export class StepRunner {
   hasConnected = false;
   /** The number of the clients that run the same steps. */
   clients = 1;
+  readonly abandoner: Abandoner;
   readonly #env: NodeEnv;
   readonly #client: number;
   readonly #target: URL | undefined;
@@ -57,6 +59,7 @@ export class StepRunner {
     this.#env = env;
     this.#client = turn;
     this.#target = target;
+    this.abandoner = new Abandoner(env);
     this.#requester = new Requester(env, turn);
   }
 
@@ -105,6 +108,7 @@ export class StepRunner {
           }
           if (answer === undefined || !isSuccess(step, answer))
             return onEnd({ type: "failed", exchange, reason: `the last request got ${describeResult(result)}` });
+          this.abandoner.note(step, { request, cookies, latencyMs: result.latencyMs });
           const reason = keepValues(step, answer, names);
           if (reason !== undefined) onEnd({ type: "unusable", exchange, reason });
           else onEnd({ type: "succeeded", exchange, missedValue: judge.missedValue });

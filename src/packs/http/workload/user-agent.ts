@@ -22,6 +22,8 @@ export interface OutgoingRequest {
 
 export interface FetchOptions {
   readonly timeoutMs: number;
+  /** If set, only half of the body is sent, and the client hangs up this long afterwards. */
+  readonly hangUpMs?: number;
   readonly cookies: CookieJar;
   /** True for a status that is the answer, although it redirects. */
   readonly isFinal: (status: number) => boolean;
@@ -151,7 +153,13 @@ export class UserAgent {
     if (fetch.redirects === 0) fetch.node = this.#peers.get(connection);
     let head: ResponseHead | undefined;
     let body = "";
-    connection.send(method, this.#format(request, fetch.cookies), {
+    const { hangUpMs } = fetch;
+    const bytes = this.#format(request, fetch.cookies);
+    const unsent = hangUpMs === undefined ? 0 : Math.ceil((request.body?.length ?? 0) / 2);
+    connection.send(method, bytes.slice(0, bytes.length - unsent), {
+      onSent: () => {
+        if (hangUpMs !== undefined) this.#deadline.arm(hangUpMs);
+      },
       onHead: (received) => {
         head = received;
         this.#storeCookies(fetch.cookies, url, head);
