@@ -9,10 +9,17 @@ import type { Leases } from "./leases.ts";
  * @param pattern  A key, in which `*` stands for any text. Alone it matches only the keys that are known to be locks.
  */
 export function findHolder(leases: Leases, pattern: string, now: Micros): string | undefined {
-  const isHeld = ({ evidence, granted, renewed = granted, ttl = Infinity }: HeldLease): boolean =>
-    evidence === "announced" || now < renewed.time + ttl;
   const isMeant = (lease: HeldLease): boolean => (pattern === "*" ? leases.isLock(lease) : matches(lease.key, pattern));
-  return leases.listOpen().findLast((lease) => lease.kind === "lock" && isHeld(lease) && isMeant(lease))?.node;
+  return leases.listOpen().findLast((lease) => isHeld(lease, now) && isMeant(lease))?.node;
+}
+
+/** True if the node has a lock that has neither ended nor expired. */
+export function holdsLock(leases: Leases, node: string, now: Micros): boolean {
+  return leases.listClaimed(node).some((lease) => lease.ended === undefined && isHeld(lease, now));
+}
+
+function isHeld({ kind, evidence, granted, renewed = granted, ttl = Infinity }: HeldLease, now: Micros): boolean {
+  return kind === "lock" && (evidence === "announced" || now < renewed.time + ttl);
 }
 
 function matches(key: string, pattern: string): boolean {

@@ -1,5 +1,12 @@
 // What the faults of a run have cost, in sentences for a reader who does not know the names of the metrics.
-import { listCostlyWork, nameWork, type Measurement, type Metrics, type WorkMeasurement } from "./metrics.ts";
+import {
+  findOverlap,
+  listCostlyWork,
+  nameWork,
+  type Measurement,
+  type Metrics,
+  type WorkMeasurement,
+} from "./metrics.ts";
 import { formatSeconds } from "./units.ts";
 import { plural } from "./words.ts";
 
@@ -17,6 +24,7 @@ export function describeCosts(metrics: Metrics): CostSentence[] {
   const tell = (metric: string, measured: Measurement | undefined, text: (own: Measurement) => string) =>
     measured === undefined || measured.value === 0 ? [] : [{ metric, text: text(measured) }];
   return [
+    ...tell("overlap", findOverlap(metrics), (own) => `Two replicas led at once ${describeOverlap(own)}.`),
     ...(downtime === undefined ? [] : describeDowntime(downtime).map((text) => ({ metric: "downtime", text }))),
     ...tell("unserved", unserved, describeUnserved),
     ...tell(
@@ -31,6 +39,11 @@ export function describeCosts(metrics: Metrics): CostSentence[] {
     ),
     ...tell("extra-delay", delay, (own) => `Accepted work took ${formatTime(own)} longer than usual: ${own.of ?? ""}.`),
   ];
+}
+
+/** Continues "two replicas led at once". */
+export function describeOverlap(overlap: Measurement): string {
+  return `for ${formatTime(overlap)}: both sent ${overlap.of ?? "a write"}, which only one replica does without faults`;
 }
 
 function describeDowntime(downtime: Measurement): string[] {

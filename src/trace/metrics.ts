@@ -27,16 +27,18 @@ export const METRIC_UNITS = {
   repeated: "count",
   delay: "us",
   "extra-delay": "us",
+  overlap: "us",
 } as const;
 
 /** Version 0.11 added these. A rule or a pack may have taken their names before, and its own metric then replaces ours. */
-const UNRESERVED: readonly string[] = ["wait", "extra-delay"];
+const UNRESERVED: readonly string[] = ["wait", "extra-delay", "overlap"];
 
 export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
   unserved: "Unserved requests",
   downtime: "Downtime",
   recovery: "Time to recover after a fault",
   wait: "Longest extra wait of a client",
+  overlap: "Time with two leaders",
   lost: "Lost work",
   repeated: "Repeated work",
   delay: "Longest delay of a unit of work",
@@ -178,4 +180,9 @@ export function omitUsualDelay(metrics: Metrics): Metrics {
 export function selectAddedCosts(metrics: Metrics = {}): Metrics {
   const entries = Object.entries(metrics) as [string, Measurement][];
   return Object.fromEntries(entries.filter(([, { measuredBy, value }]) => measuredBy !== undefined && value > 0));
+}
+
+/** The time with two leaders, if there was any. A rule's own metric of that name means something else. */
+export function findOverlap({ overlap }: Metrics = {}): Measurement | undefined {
+  return overlap !== undefined && overlap.measuredBy === undefined && overlap.value > 0 ? overlap : undefined;
 }

@@ -136,7 +136,10 @@ export interface Sim<Node extends string = string> {
   metrics(): Promise<
     Readonly<
       Partial<
-        Record<"unserved" | "downtime" | "recovery" | "lost" | "repeated" | "delay" | "wait" | "extra-delay", number>
+        Record<
+          "unserved" | "downtime" | "recovery" | "lost" | "repeated" | "delay" | "wait" | "extra-delay" | "overlap",
+          number
+        >
       >
     >
   >;

@@ -17,6 +17,8 @@ import type { Span } from "../regular/tally.ts";
 import { leasesView, type Leases } from "../leases.ts";
 import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
 import type { Annotations } from "../../trace/annotations.ts";
+import { overlapLog, type OverlapLog } from "../regular/overlap.ts";
+import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/suspicion.ts";
 
 /** What a scenario does without faults. Without it, the time before the first fault shows what is usual for its clients. */
 export interface MeterBaseline {
@@ -37,6 +39,9 @@ export class OutageMeter implements TraceListener {
   readonly #requests: RequestLog;
   readonly #log: SuccessLog | undefined;
   readonly #leases: Leases | undefined;
+  readonly #overlaps: OverlapLog | undefined;
+  /** The regular work of the shared control, if an overlap needed it. */
+  #control: readonly RegularWork[] | undefined;
 
   /** The labels of the calls that the baseline makes too seldom to show a rhythm; `undefined` if it was not read. */
   #rare: readonly string[] | undefined;
@@ -45,6 +50,7 @@ export class OutageMeter implements TraceListener {
     this.#faults = views.of(faultLog).effective;
     this.#requests = views.of(requestLog);
     this.#log = views.run.stack?.files?.[0] === undefined ? undefined : views.of(successLog);
+    this.#overlaps = this.#log && views.of(overlapLog);
     this.#leases = this.#log && views.of(leasesView);
   }
 
@@ -75,6 +81,9 @@ export class OutageMeter implements TraceListener {
     const { work = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
     this.#rare = rare;
     this.baseline = { work, replies: (await runs.readBaseline(USUAL)).value };
+    // Of two timers that fire together the same one always wins, which only looks like a leader.
+    if ((this.#measureOverlap({ from: this.#faults[0]?.from ?? 0, to: Infinity })["overlap"]?.value ?? 0) > 0)
+      this.#control = (await runs.probeSharedControl(measureSharedControl(work), findGapMax(work))).value;
   }
 
   /** The reason why a run with faults has no downtime, as a clause. */
@@ -108,6 +117,7 @@ export class OutageMeter implements TraceListener {
     const lulls = this.#faults.flatMap(({ facts, from, to }) =>
       facts?.disturbs?.stopsLoad === true ? { from, to } : [],
     );
+    const overlap = this.#measureOverlap({ from, to: now });
     const finalRest = { from: this.#log?.load?.to ?? now, to: now };
 
     return (annotations) => {
@@ -118,8 +128,13 @@ export class OutageMeter implements TraceListener {
       const ofWork = work === undefined ? [] : kinds.map((kind) => readWorkSeries(kind, work, circumstances));
       const series = [...ofSteps, ...ofWork];
       if (annotations !== undefined) annotations.outage = locateOutages(series, losses);
-      return { ...unserved, ...measureTimes(series, faults), ...measureWaits(ofSteps) };
+      return { ...unserved, ...measureTimes(series, faults), ...measureWaits(ofSteps), ...overlap };
     };
+  }
+
+  #measureOverlap(span: Span): Metrics {
+    const work = this.#listWork();
+    return this.#overlaps?.measure(keepAwaited(work, this.#control ?? work), span) ?? {};
   }
 
   #listWork(): RegularWork[] {

@@ -9,6 +9,7 @@ import { faultLog, type FaultLog, type StartedFault } from "../../lab/checkers/f
 import { neighbourhoodsView, type Neighbourhoods } from "../../lab/checkers/faults/neighbourhoods.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import type { Views } from "../../lab/checkers/views/views.ts";
+import type { SeenLease } from "./probes.ts";
 
 /** A fault with one of these keys brings another version, or gives a command. */
 const ORDER_KEYS = ["run", "command", "image", "env", "order"];
@@ -50,6 +51,17 @@ export class Circumstances {
   get leaseMax(): Micros {
     const locks = this.#leases.all.filter((lease) => this.#leases.isLock(lease));
     return locks.reduce((longest, { ttl = 0 }) => Math.max(longest, ttl), 0);
+  }
+
+  /** Of the locks and of the keys that a call has found taken: the one with the longest lifetime. */
+  findLongestLease(): SeenLease | undefined {
+    const denied = new Set(this.#leases.denials.map(({ key }) => key));
+    let longest: SeenLease | undefined;
+    for (const lease of this.#leases.all) {
+      const { key, ttl = 0 } = lease;
+      if (ttl > (longest?.ttl ?? 0) && (denied.has(key) || this.#leases.isLock(lease))) longest = { key, ttl };
+    }
+    return longest;
   }
 
   /** The end of the last fault that can concern the work, or its start if it lasts. */
@@ -103,10 +115,10 @@ export class Circumstances {
     if (lasting !== undefined) return describeLasting(lasting);
 
     const { run, down } = this.#log;
-    const { supervised = [], scripts = [] } = run.stack ?? {};
+    const { supervised = [], scripts = [], extras = [] } = run.stack ?? {};
     // A process that exits with 0 has either done its work, as a migration has, or it has stopped.
     const isMissed = (node: string): boolean =>
-      down.has(node) && down.get(node)?.fields["code"] !== 0 && !supervised.includes(node);
+      down.has(node) && down.get(node)?.fields["code"] !== 0 && ![...supervised, ...extras].includes(node);
     const near = this.#neighbourhoods.listNear([work.latest.node, work.latest.peer]);
     const missed = run.nodes.find(
       ({ id, role }) => (role === "node" || scripts.includes(id)) && near.includes(id) && isMissed(id),

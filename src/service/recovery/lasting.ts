@@ -16,9 +16,9 @@ import type { LongRun, OtherRuns, Probe } from "../../lab/checkers/other-runs.ts
 import type { View } from "../../lab/checkers/views/views.ts";
 import type { Place } from "./circumstances.ts";
 import type { Inquiry } from "./inquiry.ts";
-import { findRemedy, type Remedy, type RemedyPlan } from "./probes.ts";
+import { findRemedy, isUnexplainedWait, type Remedy, type RemedyPlan } from "./probes.ts";
 import { planRemedies } from "./stopped-work.ts";
-import { describeMoment, formatRoughly } from "./words.ts";
+import { describeLateRemedy, describeMoment, formatRoughly } from "./words.ts";
 
 /** Failures of one kind. Plain data. */
 export interface Failures {
@@ -150,7 +150,7 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
   async #waitLong(usual: readonly string[]): Promise<Course<Kind>> {
     const { runs, inquiry, endTime } = this.#judged;
     const { work: all = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
-    const plan = planRemedies({ log: inquiry.log, all }, this.#turns);
+    const plan = planRemedies({ log: inquiry.log, circumstances: inquiry.circumstances, all }, this.#turns);
     const until =
       Math.max(endTime, this.#healedAt + Math.max(TIMES.wait, this.#outageMax + TIMES.outage)) + plan.patience;
     let { value: sight } = await runs.probeLongRun(this.#wait(usual, until, plan));
@@ -169,11 +169,18 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
     const [failures] = this.#listLasting(confirmed);
     if (failures === undefined || sight.remedy === undefined) return this.#findLate(confirmed.all);
     const { type } = sight.remedy;
+    const isUnexplained = isUnexplainedWait(sight.remedy);
     // A service may refuse to work while its clocks disagree, and a restart does not help then.
     const isCertain =
-      type === "restart" || (type === "none" && !inquiry.circumstances.hasLastingFault(this.#watch.place));
+      type === "restart" ||
+      ((type === "none" || isUnexplained) && !inquiry.circumstances.hasLastingFault(this.#watch.place));
     const ending = this.#describeWait(sight) + describeRemedy(sight.remedy, plan);
-    return { type: isCertain ? "failure" : "warning", failures, ending, facts: {} };
+    return {
+      type: isCertain ? "failure" : "warning",
+      failures,
+      ending,
+      facts: isUnexplained ? { isUnexplainedWait: true } : {},
+    };
   }
 
   #wait(usual: readonly string[], until: Micros, plan?: RemedyPlan): Probe<Sight<Kind, Detail>> {
@@ -250,8 +257,10 @@ function describeRemedy(remedy: Remedy, { restarted }: RemedyPlan): string {
       return ". A restart of the service ended it";
     case "none":
       return restarted.length === 0 ? "" : ". A restart did not help";
+    case "long-stop":
+    case "long-lease":
     case "clock-step":
-      return ". Setting all clocks a day ahead ended it, as with a long lease";
+      return `. ${describeLateRemedy(remedy)}`;
     case "dead-session":
       return `. It ended once ${remedy.server} had dropped a dead connection of ${remedy.client}`;
   }

@@ -13,6 +13,8 @@ import { listRegularWork, type RegularWork } from "../regular/regular-work.ts";
 import { successLog, type SuccessLog, type WorkHistory } from "../regular/success-log.ts";
 import type { Span } from "../regular/tally.ts";
 import type { LongRun, Probe } from "../../lab/checkers/other-runs.ts";
+import { formatDuration } from "../../trace/units.ts";
+import { PROOF_MIN, TIMES } from "../times.ts";
 
 /** What a probe follows. Plain data, like all its other settings. */
 export interface Watched {
@@ -44,10 +46,19 @@ export interface Observation {
   readonly ongoing: readonly Pick<RegularWork, "name" | "cluster" | "operation">[];
 }
 
+export interface SeenLease {
+  readonly key: string;
+  readonly ttl: Micros;
+}
+
 /** What brought stopped work back. `isPrompt` is false if that took so long that it may have come back by itself. */
 export type Remedy =
   | { readonly type: "dead-session"; readonly server: string; readonly client: string }
   | { readonly type: "restart"; readonly at: Micros; readonly isPrompt: boolean }
+  /** The service stayed down until this lease had expired. */
+  | { readonly type: "long-stop"; readonly lease: SeenLease }
+  /** A step of the clocks, in a run with a lease that outlasts the whole wait. */
+  | { readonly type: "long-lease"; readonly lease: SeenLease }
   | { readonly type: "clock-step" }
   | { readonly type: "none" };
 
@@ -57,6 +68,8 @@ export interface RemedyPlan {
   /** The wait after each attempt, and the longer one after the restart, in which the leases of the old processes expire. */
   readonly patience: Micros;
   readonly afterRestart: Micros;
+  /** The longest lease of the run. */
+  readonly lease: SeenLease | undefined;
 }
 
 function defineProbe<Value>(settings: readonly unknown[], carryOut: Probe<Value>["carryOut"]): Probe<Value> {
@@ -148,8 +161,22 @@ export async function findRemedy(run: LongRun, isBack: () => boolean, plan: Reme
   if (plan.restarted.length > 0) run.inject({ kind: "restart", nodes: plan.restarted, how: "kill", down: "1s" });
   if (await waitFor(plan.afterRestart))
     return { type: "restart", at: run.now, isPrompt: run.now - restartedAt <= plan.patience };
+  const { lease, restarted } = plan;
+  const isLong = lease !== undefined && lease.ttl > TIMES.wait;
+  if (lease !== undefined && !isLong && restarted.length > 0) {
+    const down = lease.ttl + PROOF_MIN;
+    run.inject({ kind: "restart", nodes: restarted, how: "kill", down: formatDuration(down) });
+    await run.waitUntil(run.now + down);
+    if (await waitFor(plan.patience)) return { type: "long-stop", lease };
+  }
   run.inject({ kind: "step", nodes: ["all"], by: "24h" });
-  return { type: (await waitFor(plan.patience)) ? "clock-step" : "none" };
+  if (!(await waitFor(plan.patience))) return { type: "none" };
+  return isLong ? { type: "long-lease", lease } : { type: "clock-step" };
+}
+
+/** True if only the passing of time helped, although no lease of the run explains that wait. Version 0.10 only warned of this. */
+export function isUnexplainedWait({ type }: { readonly type: string }): boolean {
+  return type === "long-stop" || type === "clock-step";
 }
 
 async function observe(run: LongRun, { suspects, all }: Watched, until: Micros): Promise<Observation> {

@@ -8,12 +8,13 @@ import { listDoing, listIdTallies } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { hasSucceeded, type SuccessLog } from "../regular/success-log.ts";
 import type { Sighting } from "../regular/tally.ts";
-import type { Remedy, Silence } from "./probes.ts";
+import { isUnexplainedWait, type Remedy, type Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
 import {
   capitalize,
   createWorkStep,
   describeExemption,
+  describeLateRemedy,
   nameWork,
   describeMoment,
   formatRoughly,
@@ -75,6 +76,7 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
     operation: work.operation,
     calls: [...new Set([stall, ...others].map((stopped) => nameWork(stopped.work, log.run)))].join("\n"),
     ...(end.type === "provisional" && { isProvisional: true }),
+    ...(isUnexplainedWait(end) && { isUnexplainedWait: true }),
     ...(last === undefined && { isSilenced: true }),
   };
   const text = sentence(capitalize(message));
@@ -139,8 +141,10 @@ function describeEnd(
       return `${came} only after a restart of the service, ${describeMoment(until, endTime)}`;
     case "none":
       return `${waited}. A restart did not help`;
+    case "long-stop":
+    case "long-lease":
     case "clock-step":
-      return `${waited}. A restart did not help, but setting all clocks a day ahead did, as with a long lease`;
+      return `${waited}. ${describeLateRemedy(end)}`;
     case "dead-session":
       return (
         `${waited}. It ${came} once ${end.server} had dropped a dead connection of ${end.client}. ` +
@@ -191,7 +195,10 @@ function describeLastAttempt(
 
 function listExits({ cluster }: RegularWork, log: SuccessLog): ViolationStep[] {
   return [...log.down.values()]
-    .filter(({ node, fields }) => fields["code"] === 0 && log.findCluster(node) === cluster)
+    .filter(
+      ({ node, fields }) =>
+        fields["code"] === 0 && log.run.stack?.extras?.includes(node) !== true && log.findCluster(node) === cluster,
+    )
     .slice(-2)
     .map(({ id, time, node }) => ({ record: id, time, node, text: `${node} exits with code 0.`, label: "exits" }));
 }

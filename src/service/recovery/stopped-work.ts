@@ -5,7 +5,14 @@ import { CHANCE_GAPS, GAPS, PROOF_MIN, TIMES } from "../times.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { suggestsLostState } from "../calls/refusals.ts";
 import type { ProbeResult } from "../../lab/checkers/other-runs.ts";
-import { observeUntil, tryRemedies, type Observation, type Remedy, type RemedyPlan } from "./probes.ts";
+import {
+  isUnexplainedWait,
+  observeUntil,
+  tryRemedies,
+  type Observation,
+  type Remedy,
+  type RemedyPlan,
+} from "./probes.ts";
 import { describeStall, type Stall, type StallEnd } from "./stall-story.ts";
 import { findGapMax, keepRegular, type Conclusion, type Suspicion } from "./suspicion.ts";
 import { listDoing } from "../regular/normal.ts";
@@ -113,7 +120,10 @@ async function waitLong(suspicion: Suspicion, suspects: readonly RegularWork[]):
 }
 
 /** Only the clusters that do regular work are restarted. Another one may be a store, or a script that has set something up. */
-export function planRemedies({ log, all }: Pick<Suspicion, "log" | "all">, turns: Micros): RemedyPlan {
+export function planRemedies(
+  { log, all, circumstances }: Pick<Suspicion, "log" | "all" | "circumstances">,
+  turns: Micros,
+): RemedyPlan {
   const { run } = log;
   const files = run.stack?.files ?? [];
   const clusters = all.map(({ type, cluster, latest }) =>
@@ -121,9 +131,10 @@ export function planRemedies({ log, all }: Pick<Suspicion, "log" | "all">, turns
   );
   return {
     servers: run.nodes.flatMap(({ id, role }) => (role === "node" && !files.includes(id) ? id : [])),
-    restarted: files.filter((id) => clusters.includes(log.findCluster(id))),
+    restarted: files.filter((id) => clusters.includes(log.findCluster(id)) && run.stack?.extras?.includes(id) !== true),
     patience: TIMES.patience + turns,
     afterRestart: TIMES.afterRestart + turns,
+    lease: circumstances.findLongestLease(),
   };
 }
 
@@ -151,7 +162,8 @@ async function conclude(
   const isOfTest = ({ work: { latest }, silence }: Stall): boolean =>
     silence?.isStillTried === false && (scripts.includes(latest.node) || scripts.includes(latest.peer));
   const isCertain = !isGuess(first) && !stalls.some(isOfTest);
-  const isFailure = isCertain && ["restart", "none", "bound", "provisional"].includes(end.type);
+  const isFailure =
+    isCertain && (["restart", "none", "bound", "provisional"].includes(end.type) || isUnexplainedWait(end));
   if (!isFailure) return { type: "warning", message: violation.message };
   const facts = { ...violation.facts, ...(isCutShort(suspicion, first) && { isCutShort: true }) };
   return { type: "failure", violation: { ...violation, facts } };

@@ -10,6 +10,7 @@ import type { CheckerContext } from "../../lab/checkers/checker.ts";
 import type { Conclusion } from "./suspicion.ts";
 import { findGroup, suggestExemption } from "../../lab/checkers/views/calls-view.ts";
 import type { RunFacts } from "../../lab/checkers/facts.ts";
+import type { Remedy } from "./probes.ts";
 
 const OPERATION_MAX = 60;
 const LABEL_MAX = 28;
@@ -78,4 +79,16 @@ export function report(context: CheckerContext, conclusion: Conclusion | undefin
     const { reason, work } = conclusion;
     context.unchecked(`whether work ${question}${work ? `, such as ${work.label}` : ""}, because ${reason}`);
   }
+}
+
+/** What helped after a restart had not, in sentences without the last full stop. */
+export function describeLateRemedy(remedy: Remedy & { type: "long-stop" | "long-lease" | "clock-step" }): string {
+  const step = "A restart did not help, but setting all clocks a day ahead did";
+  if (remedy.type === "clock-step")
+    return `${step}. No lease that long was seen, so look for a stored time that lies in the future`;
+  const key = truncate(remedy.lease.key, OPERATION_MAX);
+  const ttl = formatRoughly(remedy.lease.ttl);
+  return remedy.type === "long-lease"
+    ? `${step}. The lease ${key} lasts ${ttl}`
+    : `A restart helped only when the service stayed down for longer than the ${ttl} for which ${key} lives. So the new process seems to keep renewing a key that an old process has left`;
 }

@@ -117,7 +117,7 @@ function listBusyReplicas(
   isBusy: (calls: Tally) => boolean,
 ): RegularWork[] {
   const asked = all.map(({ type, cluster, latest }) => (type === "message" ? cluster : log.findCluster(latest.peer)));
-  const files = log.run.stack?.files ?? [];
+  const files = log.run.stack?.files?.filter((node) => log.run.stack?.extras?.includes(node) !== true) ?? [];
   return [...new Set(files.map((node) => log.findCluster(node)))].flatMap((cluster) => {
     const work = all.find((kind) => kind.cluster === cluster && kind.ids === undefined);
     const nodes = files.filter((node) => log.findCluster(node) === cluster);

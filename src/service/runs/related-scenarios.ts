@@ -40,7 +40,9 @@ const UNUSED_KEYS: readonly string[] = [
  * form drops or rounds those, so that their runs share a few baselines, and a saved finding needs no stored one.
  */
 export function createBaselineInput({ input, scenario }: LoadedScenario): ScenarioInput {
-  const nodes = input.nodes.map((group) => omit(group, ["stagger", group.restart === "and-report" ? "restart" : ""]));
+  const nodes = input.nodes.map((group) =>
+    omit(group, ["stagger", "surge", group.restart === "and-report" ? "restart" : ""]),
+  );
   const workload = input.workload?.map((written, i) => {
     const spec = scenario.workload[i];
     if (spec === undefined || spec.run !== undefined) return written;
