@@ -42,9 +42,10 @@ import { diagnoseDeadlock, diagnoseTransaction } from "./patterns/transactions.t
 import { findBest, isRetry } from "./requests.ts";
 import { ExplanationRows } from "./rows.ts";
 import type { RunEvidence, MarkedStep, Diagnosis } from "./diagnosis.ts";
-import { findRemedy } from "./remedies.ts";
+import { findRemedy, TWO_LEADERS_REMEDY } from "./remedies.ts";
 import { createTitle, findRepeatedId } from "./title.ts";
 import { tookEffect, AccessIndex } from "./accesses.ts";
+import { findOverlap, formatMeasurement } from "../trace/metrics.ts";
 
 export interface ExplainedLog {
   readonly result: RunResult;
@@ -99,13 +100,16 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   const aside = others.length === 0 ? [] : [`${CONTEXT_HEADING}: ${others.join(" ")}`];
   const sentences = [...new Set(diagnosis.describe(wording, faultSentences))];
   const { error } = evidence.damage;
+  const isOfTwoNodes = new Set(diagnosis.requests.map(({ node }) => node)).size > 1;
+  const overlap = diagnosis.pattern === "effect-twice" && isOfTwoNodes ? findOverlap(result.metrics) : undefined;
   const lede = [
+    ...(overlap === undefined ? [] : [`**Two replicas led at once** for ${formatMeasurement(overlap)}.`]),
     // The headline of a crash names no request.
     ...(error === undefined ? sentences : [...wording.introduce(sentences), ...sentences, ...namePackage(error)]),
     ...aside,
     ...noteMissingMap(rows, origins.sources),
   ].map(shortenUuids);
-  const remedy = findRemedy(diagnosis);
+  const remedy = overlap === undefined ? findRemedy(diagnosis) : TWO_LEADERS_REMEDY;
   const contested = describeContested(diagnosis, wording, disclosure.isBare ? undefined : findRepeatedId(violation));
   return {
     ...(diagnosis.pattern && { pattern: diagnosis.pattern }),

@@ -15,6 +15,9 @@ const REMEDIES: Readonly<Partial<Record<PatternName, string>>> = {
     "Release each connection on every path, in `finally`. While you hold one, use it and do not ask the pool for another.",
 };
 
+export const TWO_LEADERS_REMEDY =
+  "Let only the holder of a lease do this work, and stop it before the lease can have expired, even if the store does not answer. Send a fencing token with each write, so that the receiver can refuse an old leader.";
+
 const RACES: readonly PatternName[] = ["lost-update", "check-then-insert", "check-then-act", "write-skew"];
 
 export function findRemedy({ pattern, cause, remedy, requests }: Diagnosis): string | undefined {

@@ -6,6 +6,8 @@ import { listWarnings } from "../../trace/warnings.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { Incident } from "./incident.ts";
 import { findEarliestViolated } from "../../trace/headline.ts";
+import { TWO_LEADERS_REMEDY } from "../../explain/remedies.ts";
+import { findOverlap } from "../../trace/metrics.ts";
 
 type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter" | "librarySetting">;
 
@@ -38,6 +40,8 @@ export function chooseRemedy(
       ? findReason(result).what
       : listWarnings(result).flatMap((warning) => warning.rule ?? []);
   const symptom = findSymptom(rule.replace(/ .*/s, ""), result);
+  // Two leaders explain repeated work and a warning, but no crash or stall.
+  if ((symptom ?? "repeated") === "repeated" && findOverlap(result.metrics)) return { text: TWO_LEADERS_REMEDY };
   const fitting = remedies.filter(
     ({ onlyAfter }) =>
       onlyAfter === undefined || result.faults.some(({ kind, touched }) => kind === onlyAfter && touched > 0),
