@@ -56,7 +56,10 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
 
   const comparison = compareRow({ row, outcomes, judged, failures, cost }, context);
   const { change, differences = [], regressions = [], worseFailures = [], notices = [] } = comparison;
-  const isRevised = accepted !== undefined && isRevisedSince(row, findRevision(old, accepted), context.revisions);
+  const isRevised =
+    accepted !== undefined &&
+    (isRevisedSince(row, findRevision(old, accepted), context.revisions) ||
+      isJudgedMoreStrictly(outcomes, judged, findRevision(old, accepted)));
   const isUnaccepted = requiresAccepted && old === undefined && isDecided(judged);
   const acceptable = worstExitCode([
     failures.fresh.length > 0 || (isStrict && failures.all.length > 0) ? FAILED : 0,
@@ -104,6 +107,12 @@ export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOut
   const { exitCode, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
   const isNarrow = regressions.length > 0 && regressions.every((move) => move.isNarrow) && worseFailures === undefined;
   return exitCode === FAILED && isNarrow ? 2 * timings : timings;
+}
+
+/** True if each timing with the row's verdict had a milder verdict in this revision. */
+function isJudgedMoreStrictly(outcomes: readonly TimingOutcome[], { verdict }: Verdict, revision: number): boolean {
+  const deciding = outcomes.filter((outcome) => outcome.verdict === verdict);
+  return deciding.length > 0 && deciding.every(({ sinceRevision = 0 }) => sinceRevision > revision);
 }
 
 /** That of the row, or for a new row the oldest of the file. */

@@ -239,6 +239,12 @@ describe("an upgrade", () => {
     });
     expect(judge(failing, accept(eight(usage(3))), { context: { revisions } }).exitCode).toBe(1);
   });
+
+  it("only warns of a failure that the older version did not call one", () => {
+    const stricter = eight({ ...stalled([]), sinceRevision: 1 });
+    expect(judge(stricter, version1(ROW.name))).toMatchObject({ exitCode: 0, warnings: [expect.any(String)] });
+    expect(judge(stricter, accept(eight(usage(3)))).exitCode).toBe(1);
+  });
 });
 
 it("the file gives each row back its work, its zeros and its settings, whatever the other rows have", () => {
