@@ -12,7 +12,17 @@ export interface Revision {
 
 /** Append an entry for each such change. Version 1 of the accepted results has revision 0, which precedes them all. */
 export const REVISIONS: readonly Revision[] = [
-  { metrics: ["downtime", "recovery", "wait", "extra-delay", "failed-calls"], incidents: [] },
+  {
+    metrics: ["downtime", "recovery", "wait", "extra-delay", "failed-calls", "overlap"],
+    incidents: [
+      "* is deployed",
+      "* is cut from *",
+      "* is paused briefly",
+      "* never answers some calls",
+      "a clock of * jumps and is corrected",
+      "clients give up",
+    ],
+  },
 ];
 
 export const REVISION = REVISIONS.length;

@@ -16,8 +16,9 @@ export function chooseIncidents(base: IncidentBase, lengths: Lengths = new Map()
   const { only = ["*"], skip = [], add = [] } = readIncidentChoice(base.loaded.scenario);
   const { obstacle } = base;
   const builtIn = listIncidents(base);
+  const added = add.map((own) => createOwn(own, base));
   // A scenario with an obstacle may not have shown all its work.
-  if (obstacle === undefined && builtIn.length > 0) checkPatterns(base, builtIn);
+  if (obstacle === undefined && builtIn.length > 0) checkPatterns(base, [...builtIn, ...added]);
   const isChosen = (incident: Incident): boolean =>
     only.some((pattern) => matches(incident, pattern)) &&
     !skip.some((pattern) => matches(incident, pattern)) &&
@@ -27,7 +28,9 @@ export function chooseIncidents(base: IncidentBase, lengths: Lengths = new Map()
     length: lengths.get(incident.name) ?? incident.length,
     ...(obstacle !== undefined && { obstacle, isUnused: false }),
   }));
-  return [...chosen, ...add.map((own) => createOwn(own, base))];
+  // Patterns are meant for the built-in list, so only its whole name skips an added incident, unless that replaces a built-in one.
+  const isSkipped = ({ name }: Incident): boolean => skip.includes(name) && builtIn.every((row) => row.name !== name);
+  return [...chosen, ...added.filter((incident) => !isSkipped(incident))];
 }
 
 function createOwn(own: OwnIncident, { template }: IncidentBase): Incident {

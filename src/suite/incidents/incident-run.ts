@@ -122,9 +122,11 @@ function prepare(base: IncidentBase, aims: readonly Aim[]): LoadedScenario {
     : { ...settling, explore: { ...template.input.explore } };
   // To exit if the first connection fails is a usual design, which relies on a supervisor.
   const hitsStartUp = aims.some(({ incident }) => incident.position === "first" || incident.restartsUsers === true);
-  const nodes = input.nodes.map((group) =>
-    hitsStartUp && group.restart === "and-report" ? { ...group, restart: "on-failure" as const } : group,
-  );
+  const nodes = input.nodes.map((group, index) => ({
+    ...group,
+    ...(hitsStartUp && group.restart === "and-report" && { restart: "on-failure" as const }),
+    ...(aims.some(({ incident }) => incident.surgingGroup === index) && { surge: true }),
+  }));
   return withOpenEnd(recheck(template, { ...input, nodes }), base.template.scenario);
 }
 

@@ -20,6 +20,13 @@ import type { Micros } from "../../trace/record.ts";
 /** A fault without its start. */
 export type FaultDraft = { readonly kind: string } & Readonly<Record<string, Plain>>;
 
+/** Faults that prepare an incident. Its own faults wait for their call only after these have ended. */
+export interface Prelude {
+  readonly faults: readonly FaultDraft[];
+  /** The least time between their end and the incident's own faults. */
+  readonly pause: Micros;
+}
+
 export interface Incident {
   /** Its key in `sweep.json`, such as `restart db`. */
   readonly id: string;
@@ -46,6 +53,14 @@ export interface Incident {
   readonly length: Micros;
   /** @param length  As a scenario writes it. */
   readonly draftFaults: (victim: string, length: string) => readonly FaultDraft[];
+  /** @param timing  From 1. */
+  readonly draftPrelude?: (timing: number, length: string) => Prelude | undefined;
+  /** Its faults act on one call, after the effect of that call. They hit up to so many calls in a row. */
+  readonly hitCalls?: number | undefined;
+  /** True if its faults need the victim's name, and cannot use a role such as `caller`. */
+  readonly namesVictim?: boolean | undefined;
+  /** The index of the entry of `nodes` that needs a machine for an extra replica. */
+  readonly surgingGroup?: number | undefined;
   /** For its `length`, so many new connections of each client to the victim are reset at their first step. */
   readonly reconnectResets?: number | undefined;
   /** `first`: it hits the start-up, and its faults have their own `at`. `last`: its fault never ends. */

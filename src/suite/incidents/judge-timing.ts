@@ -3,7 +3,7 @@ import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
-import { maskLabels, type Metrics } from "../../trace/metrics.ts";
+import { findOverlap, maskLabels, type Measurement, type Metrics } from "../../trace/metrics.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../trace/warnings.ts";
@@ -16,6 +16,7 @@ import { quoteFailure, type IncidentBase } from "./incident-base.ts";
 import type { IncidentRun } from "./incident-run.ts";
 import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
+import { describeOverlap } from "../../trace/cost-words.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -47,13 +48,29 @@ export function judgeTiming(
   const ofUnits = Object.entries(whole).filter(([metric]) => UNIT_METRICS.includes(metric));
   const metrics = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries(ofUnits) };
   const { workCounts } = result;
-  const verdict = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
+  const ofRules = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
+  const overlap = subject && findOverlap(metrics);
+  const verdict = overlap === undefined ? ofRules : withTwoLeaders(ofRules, overlap);
+  const isStricter =
+    verdict.verdict !== ofRules.verdict ||
+    result.verdicts.some(({ violation }) => violation?.facts?.["isUnexplainedWait"] === true);
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
   const listing =
     subject && verdict.verdict === "inconclusive" ? adviseOnListing(subject.base.loaded, result) : undefined;
   const advice = subject && needsAdvice ? adviseOnIncident(subject.incident, result) : [listing ?? []].flat();
-  const details = { ...(workCounts && { workCounts }), ...(chart && { chart }) };
+  const details = {
+    ...(workCounts && { workCounts }),
+    ...(chart && { chart }),
+    ...(isStricter && { sinceRevision: 1 }),
+  };
   return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
+}
+
+/** Two leaders may do no harm, so they only warn. Beside a failure or another warning, they are its likely cause. */
+function withTwoLeaders({ verdict, reason }: Judged, overlap: Measurement): Judged {
+  const text = `two replicas led at once ${describeOverlap(overlap)}`;
+  if (verdict === "passed") return { verdict: "warned", reason: text };
+  return { verdict, reason: `${reason?.replace(/\.$/, "") ?? ""}; ${text}` };
 }
 
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */
@@ -72,8 +89,9 @@ function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judge
 /** Why a run without a failure says nothing about its incident. */
 function findGap(
   { trial: { result }, faultIds, cost }: IncidentRun,
-  { isUnused, target, own }: Incident,
+  { isUnused, target, own, hitCalls }: Incident,
 ): string | undefined {
+  if (faultIds.length === 0 && hitCalls !== undefined && result.exitCode === 0) return `no call went to ${target}`;
   if (faultIds.length === 0 || result.outcome === "inert-fault") return undefined;
   if (isUnused === true && target !== "") return `no work uses ${target}`;
   if (result.faults.every(({ id, touched }) => touched === 0 || !faultIds.includes(id)))

@@ -20,16 +20,19 @@ import type { Step } from "../../trace/calls/step.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
-import type { Incident } from "./incident.ts";
+import type { FaultDraft, Incident, Prelude } from "./incident.ts";
 import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import { outageMeter, type MeterBaseline } from "../../service/outages/meter.ts";
 import { requestLog } from "../../service/outages/requests.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
 import type { Aim } from "./timings.ts";
+import { textOf } from "../../lab/checkers/views/fields.ts";
 
 const POLL: Micros = 500_000;
 /** The longest wait for the step at which an incident is to begin. */
 const AIM_MAX: Micros = 300_000_000;
+/** The calls that one incident hits lie within this time. */
+const SERIES_MAX: Micros = 5_000_000;
 
 export interface Round extends Aim {
   readonly begunAt: Micros;
@@ -70,6 +73,8 @@ export class IncidentPlayer {
   readonly #leaders = new Map<Incident, LeaderWatch>();
   /** The incident that waits for a step. */
   #aimed: { readonly aim: Aim; readonly sites: readonly Site[]; readonly startAt: Micros } | undefined;
+  /** The calls that the current incident may still hit. */
+  #series: { readonly aim: Aim; left: number; readonly until: Micros } | undefined;
   #countsBefore = { attempts: 0, failed: 0 };
 
   constructor(run: Steering, options: PlayerOptions) {
@@ -132,8 +137,9 @@ export class IncidentPlayer {
   *#aim(aim: Aim): Course {
     const { incident, site, delay } = aim;
     const [from, to] = this.#options.survey.window;
-    const startAt = this.#now + delay;
+    let startAt = this.#now + delay;
     yield* this.#waitUntil(startAt - POLL);
+    if (aim.prelude !== undefined) startAt = yield* this.#playPrelude(aim, aim.prelude, startAt);
     if (site !== undefined) {
       const { lease, work } = this.#options;
       const wait = Math.min(AIM_MAX, 2 * (Math.max(findGapMax(work), (to - from) / site.count) + lease));
@@ -142,12 +148,30 @@ export class IncidentPlayer {
         if (yield* this.#waitUntil(this.#now + wait, () => this.#aimed === undefined)) return;
       }
     }
+    if (incident.hitCalls !== undefined) {
+      this.#aimed = { aim, sites: incident.sites, startAt };
+      yield* this.#waitUntil(startAt + AIM_MAX, () => this.#aimed === undefined);
+      this.#aimed = undefined;
+      return this.#notePlayed(aim, []);
+    }
     if (incident.leader !== undefined)
       yield* this.#waitUntil(this.#now + TIMES.patience, () => this.#findLeader(incident) !== undefined);
     const begin = (): void => this.#begin(aim, this.#chooseVictim(incident), this.#writer.findNextMoment().at);
     this.#aimed = { aim, sites: [], startAt };
     this.#run.cluster.at(Math.max(startAt, this.#now), begin);
     yield* this.#waitUntil(Infinity, () => this.#aimed === undefined);
+  }
+
+  /** @returns the time from which the incident's own faults may begin. */
+  *#playPrelude(aim: Aim, { faults, pause }: Prelude, startAt: Micros): Course<Micros> {
+    const { time, at } = this.#writer.findNextMoment(Math.max(startAt, this.#now));
+    this.#notePlayed(aim, this.#add(faults, at));
+    // A poll would notice the end too late for the first call after it.
+    const lengths = faults.map((fault) => parseDuration(textOf(fault["for"])) ?? Infinity);
+    const knownEnd = time + Math.max(...lengths);
+    const end = knownEnd < Infinity ? knownEnd : yield* this.#awaitFaults(this.played.at(-1) as Round);
+    yield* this.#waitUntil(end + pause - POLL);
+    return end + pause;
   }
 
   /** For an incident that begins at no call. */
@@ -167,17 +191,29 @@ export class IncidentPlayer {
     if (step.type === "print") return;
     const site = this.#steps.count(step);
     this.#resetReconnect(step, site);
+    this.#hitFurtherCall(step, site);
     this.#lastSteps.set(site, step);
     if (this.#aimed === undefined) return;
     const { aim, sites, startAt } = this.#aimed;
     if (this.#now < startAt || !sites.some(({ name }) => name === site)) return;
-    const { nodes, isAtHolder = false } = aim.incident;
+    const { nodes, isAtHolder = false, namesVictim = false } = aim.incident;
     const victim = findVictim(aim.incident, step);
     if (victim === undefined || (isAtHolder && !this.#isHolder(victim))) return;
     const nth = this.#steps.findNth(site, step);
     // By its part in the call, the victim stays the right one if a fix or the shrinker changes who leads.
-    const target = nodes.length === 1 ? victim : victim === step.from ? "caller" : "callee";
+    const target = nodes.length === 1 || namesVictim ? victim : victim === step.from ? "caller" : "callee";
     if (nth !== undefined) this.#begin(aim, target, { [aim.phase]: site, ...(nth > 1 && { nth }) });
+  }
+
+  /** See {@link Incident.hitCalls}. */
+  #hitFurtherCall(step: Step, site: string): void {
+    const series = this.#series;
+    if (series === undefined || series.left === 0 || this.#now > series.until) return;
+    const { aim } = series;
+    const nth = aim.incident.sites.some(({ name }) => name === site) ? this.#steps.findNth(site, step) : undefined;
+    if (nth === undefined) return;
+    series.left--;
+    this.#strike(aim, step.to, { after: site, ...(nth > 1 && { nth }) });
   }
 
   /** See {@link Incident.reconnectResets}. */
@@ -207,12 +243,25 @@ export class IncidentPlayer {
 
   #begin(aim: Aim, victim: string, at: Moment["at"]): void {
     this.#aimed = undefined;
-    const drafts = aim.incident.draftFaults(victim, formatDuration(aim.incident.length));
-    const ids = drafts.map(({ kind, ...fields }) => this.#writer.add(kind, { at, ...fields }).id);
-    this.#notePlayed(aim, ids);
+    const { hitCalls = 1 } = aim.incident;
+    this.#series = { aim, left: hitCalls - 1, until: this.#now + SERIES_MAX };
+    this.#strike(aim, victim, at);
   }
 
+  #strike(aim: Aim, victim: string, at: Moment["at"]): void {
+    const drafts = aim.incident.draftFaults(victim, formatDuration(aim.incident.length));
+    this.#notePlayed(aim, this.#add(drafts, at));
+  }
+
+  /** @returns the ids of the faults. */
+  #add(drafts: readonly FaultDraft[], at: Moment["at"]): string[] {
+    return drafts.map(({ kind, ...fields }) => this.#writer.add(kind, { at, ...fields }).id);
+  }
+
+  /** The first faults of an incident begin its round, and later faults join that round. */
   #notePlayed(aim: Aim, faultIds: readonly string[]): void {
+    const round = this.played[this.#options.aims.indexOf(aim)];
+    if (round !== undefined) return void round.faultIds.push(...faultIds);
     this.#countsBefore = { ...this.#run.readView(requestLog).counts };
     this.played.push({ ...aim, begunAt: this.#now, faultIds: [...faultIds], cost: {} });
     this.#resetPorts.clear();
@@ -274,7 +323,9 @@ export class IncidentPlayer {
       return ends.filter(Number.isFinite);
     };
     const limit =
-      Math.max(begunAt + incident.length, faultsEnd(scenario)) + AIM_MAX * Math.max(1, incident.nodes.length);
+      Math.max(this.#now, begunAt + incident.length, faultsEnd(scenario)) +
+      AIM_MAX * Math.max(1, incident.nodes.length);
+    yield* this.#waitUntil(this.#series?.until ?? 0, () => this.#series?.left === 0);
     yield* this.#waitUntil(limit, () => listEnds().length === faultIds.length);
     if (incident.reconnectResets !== undefined) yield* this.#waitUntil(this.#now + incident.length);
     return Math.max(begunAt, ...listEnds());

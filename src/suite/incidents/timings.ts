@@ -4,7 +4,8 @@ import type { RegularWork } from "../../service/regular/regular-work.ts";
 import type { Site, Survey } from "../../runner/survey/survey.ts";
 import { hashText } from "../../trace/hash.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { Incident } from "./incident.ts";
+import type { Incident, Prelude } from "./incident.ts";
+import { formatDuration } from "../../trace/units.ts";
 
 /** Any first few multiples of this are spread evenly between 0 and 1, so more timings leave the earlier ones as they are. */
 const GOLDEN_SHARE = 0.618_033_988_75;
@@ -19,6 +20,7 @@ const TIMING_SEED = /^incident\.[a-z\d-]+\.([1-9]\d{0,3})$/;
 export interface Aim {
   readonly incident: Incident;
   readonly delay: Micros;
+  readonly prelude?: Prelude | undefined;
   /** The call for which it then waits. If that does not come, it begins at another site of the incident, or else at any time. */
   readonly site: Site | undefined;
   readonly phase: "before" | "after";
@@ -71,9 +73,16 @@ function findDelay(timing: number, { work, window: [from, to] }: Rhythm): Micros
  */
 export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm): Aim {
   const delay = findDelay(timing, rhythm);
+  const prelude = incident.draftPrelude?.(timing, formatDuration(incident.length));
+  if (incident.hitCalls !== undefined) {
+    const { sites } = incident;
+    // The first call after an outage is the probe of a breaker, whatever its site.
+    const site = prelude === undefined ? sites[Math.max(0, timing - 2) % sites.length] : undefined;
+    return { incident, delay, prelude, site, phase: "after" };
+  }
   const turn = (timing + 1) / 2;
   const moment = Number.isInteger(turn) ? chooseMoment(incident, turn, rhythm.work) : undefined;
-  return { incident, delay, site: undefined, phase: "before", ...moment };
+  return { incident, delay, prelude, site: undefined, phase: "before", ...moment };
 }
 
 /**

@@ -127,6 +127,25 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     remedies: { repeated: REPEATED },
   },
   {
+    // The length is that of the outage before the second timing, after which the lost answer is that of a breaker's probe.
+    kind: "no-answer",
+    name: "{target} never answers some calls",
+    families: ["losses"],
+    length: "breaker",
+    prelude: ({ users, length }, { nodes }, timing) =>
+      timing === 2 ? { faults: [{ kind: "refuse", nodes, clients: users, for: length }], pause: 0 } : undefined,
+    faults: () => [{ kind: "no-answer" }],
+    hitCalls: 3,
+    sites: ({ requests }) => requests,
+    fits: ({ requests }) => requests.length > 0,
+    timingsMax: 4,
+    remedies: {
+      stuck:
+        "Give each call a timeout, as with `signal: AbortSignal.timeout(5000)`. A circuit breaker must count a probe that times out as a failure.",
+      repeated: REPEATED,
+    },
+  },
+  {
     // Open connections stay, so that the old processes can finish their work.
     kind: "start",
     name: "{target} is down at a start",

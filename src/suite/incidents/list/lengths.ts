@@ -2,7 +2,7 @@
 import type { IncidentLength } from "../../../lab/pack/incident-kind.ts";
 import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { outlast } from "../../../runner/faults/outlast.ts";
+import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
 import type { SearchedScenario } from "../../../runner/faults/variations.ts";
 
 const SECOND: Micros = 1_000_000;
@@ -59,6 +59,21 @@ export function findLengths(searched: SearchedScenario, sites: readonly Site[]):
     outage: offBeat(outage),
     breaker: offBeat(Math.max(outage, breaker)),
   };
+}
+
+/** A time in which the lease expires, another replica takes over, and both replicas have two turns at their work. */
+export function outlastTakeover(searched: SearchedScenario): Micros {
+  const [from, to] = searched.survey.window;
+  // A scenario covers two turns of its regular work, so a longer timer is not the period of that work.
+  const twoTurns = Math.min(2 * findLongestTimer(searched.survey), to - from);
+  return offBeat(roundUp(outlast(findLease(searched)) + Math.max(LIMITS.timerMin, twoTurns)));
+}
+
+/** A pause that outlasts the locks of these nodes. Without a known lock, it outlasts all timers but the longest, which may be a timeout. */
+export function findBriefPause({ survey }: SearchedScenario, nodes: readonly string[]): Micros {
+  const lock = 1_000 * Math.max(0, ...survey.nodes.map(({ id, lockMs = 0 }) => (nodes.includes(id) ? lockMs : 0)));
+  const longest = findLongestTimer(survey);
+  return offBeat(outlast(lock || (survey.durations.findLast((duration) => duration < longest) ?? longest)));
 }
 
 /** A time in which a cluster certainly replaces its leader. */

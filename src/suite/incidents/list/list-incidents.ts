@@ -13,7 +13,8 @@ import { formatLength, type Incident } from "../incident.ts";
 import { CLUSTER_ROWS } from "./cluster-rows.ts";
 import { DEPENDENCY_ROWS } from "./dependency-rows.ts";
 import type { Row } from "./row.ts";
-import { SERVICE_ROWS } from "./service-rows.ts";
+import { CLIENTS_ROW, listServiceRows } from "./service-rows.ts";
+import { listSplitRows } from "./split-rows.ts";
 import { Subjects, type Dependency, type Service, type SurveyedSubject } from "./subjects.ts";
 
 const CLOCK_STEP: Micros = 1_000_000;
@@ -30,7 +31,7 @@ const NEEDS: Partial<Record<FaultAction["family"], SearchAction["needs"]>> = {
 export function listIncidents(searched: SearchedScenario): Incident[] {
   const { scenario } = searched.template;
   const limits = new ActionLimits(scenario, searched.survey);
-  const { dependencies, unconnected, services, clusters } = new Subjects(searched, limits);
+  const { dependencies, unconnected, services, clusters, contenders, abandoned } = new Subjects(searched, limits);
   const list = new IncidentList(limits, scenario.catalog.packs);
   return [
     ...clusters.flatMap((cluster) =>
@@ -43,7 +44,11 @@ export function listIncidents(searched: SearchedScenario): Incident[] {
         .filter(({ id }) => id.startsWith("outage "))
         .map((incident) => ({ ...incident, obstacle: `no work uses ${incident.target}` })),
     ),
-    ...services.flatMap((service) => list.ofService(SERVICE_ROWS, service)),
+    ...services.flatMap((service) => list.ofService(listServiceRows(service), service)),
+    ...contenders.flatMap((service) => list.ofService(listSplitRows(service), service)),
+    ...(abandoned === undefined
+      ? []
+      : list.create([CLIENTS_ROW], abandoned).map((incident) => ({ ...incident, target: "" }))),
     ...list.ofClocks(services),
     // Clients wait for the start-up, and their set-up may not fail.
     ...(scenario.workload.length > 0 ? [] : list.ofStartUp(services, searched.survey.sites)),
@@ -157,7 +162,7 @@ class IncidentList {
 
   #createOne<Subject extends SurveyedSubject>(row: Row<Subject>, subject: Subject, users: readonly string[]): Incident {
     const { kind, name, title = name, length, remedies, otherRemedies, unless, aim } = row;
-    const { position, reconnectResets, isEarly, restartsUsers, timingsMax } = row;
+    const { position, reconnectResets, isEarly, restartsUsers, timingsMax, hitCalls, namesVictim, surgingGroup } = row;
     const { target } = subject;
     const fill = (text: string): string => text.replaceAll("{target}", target).replaceAll("{victim}", subject.victim);
     const draftFaults: Incident["draftFaults"] = (victim, written) =>
@@ -178,10 +183,14 @@ class IncidentList {
       describe: (text) => fill(title).replaceAll("{length}", text),
       ...(nodes.length === 0 && { obstacle }),
       nodes,
-      sites: aim === "any-time" ? [] : rankSites(subject.sites, aim),
+      sites: aim === "any-time" ? [] : rankSites(row.sites?.(subject) ?? subject.sites, aim),
       strikesBefore: aim === "before-write",
       length: typeof length === "string" ? subject.lengths[length] : length(subject),
       draftFaults,
+      draftPrelude: (timing, written) => row.prelude?.(createParts("", written, users), subject, timing),
+      hitCalls,
+      namesVictim,
+      surgingGroup,
       position,
       reconnectResets,
       isEarly,

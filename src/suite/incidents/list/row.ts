@@ -2,14 +2,28 @@
 import type { IncidentKind, IncidentLength, IncidentParts, IncidentRemedies } from "../../../lab/pack/incident-kind.ts";
 import type { Draft } from "../../../lab/pack/incident.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { Incident } from "../incident.ts";
+import type { Incident, Prelude } from "../incident.ts";
+import type { Site } from "../../../runner/survey/survey.ts";
 
 export interface Row<Subject>
   extends
     Omit<IncidentKind, "faults" | "length">,
-    Pick<Incident, "position" | "reconnectResets" | "isEarly" | "restartsUsers" | "timingsMax"> {
+    Pick<
+      Incident,
+      | "position"
+      | "reconnectResets"
+      | "isEarly"
+      | "restartsUsers"
+      | "timingsMax"
+      | "hitCalls"
+      | "namesVictim"
+      | "surgingGroup"
+    > {
   readonly length: IncidentLength | ((subject: Subject) => Micros);
   readonly faults: (parts: IncidentParts, subject: Subject) => readonly Draft[];
+  readonly prelude?: (parts: IncidentParts, subject: Subject, timing: number) => Prelude | undefined;
+  /** The calls at which it may begin. Default: all calls of the subject. */
+  readonly sites?: (subject: Subject) => readonly Site[];
   /** Default: every subject has this row. */
   readonly fits?: (subject: Subject) => boolean;
   /**

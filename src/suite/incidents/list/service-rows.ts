@@ -3,12 +3,34 @@ import { formatDuration } from "../../../trace/units.ts";
 import { offBeat } from "./lengths.ts";
 import { REPEATED, type Row } from "./row.ts";
 import type { Service } from "./subjects.ts";
+import { createDeploymentRow } from "./deployment.ts";
 
 const SECOND = 1_000_000;
 /** The load balancers and NAT gateways of clouds forget an idle connection after about 4 to 10 minutes. */
 const IDLE_LIMIT = 240 * SECOND;
 
-export const SERVICE_ROWS: readonly Row<Service>[] = [
+export function listServiceRows(service: Service): Row<Service>[] {
+  return [...PROCESS_ROWS, createDeploymentRow(service.deployment), ...SURROUNDING_ROWS];
+}
+
+/** One row for all workloads. Pools have 10 to 50 places, and the requests spread over a few replicas and routes. */
+export const CLIENTS_ROW: Row<Service> = {
+  kind: "abandon",
+  name: "clients give up",
+  title: "clients give up on 300 requests",
+  families: ["losses"],
+  length: "none",
+  faults: () => [{ kind: "abandon", requests: 300 }],
+  aim: "any-time",
+  timingsMax: 2,
+  remedies: {
+    stuck:
+      "Release what a request holds in `finally`, or on the `close` event of its response. `finish` never comes for a client that has left.",
+    crashed: "Catch the error of reading a request's body, which fails when its client hangs up.",
+  },
+};
+
+const PROCESS_ROWS: readonly Row<Service>[] = [
   {
     kind: "kill",
     name: "{target} is killed",
@@ -30,6 +52,18 @@ export const SERVICE_ROWS: readonly Row<Service>[] = [
     aim: "before-write",
   },
   {
+    // After the longer pause, a timeout ends the work that was under way, and its stale write is never made.
+    kind: "brief-pause",
+    name: "{target} is paused briefly",
+    title: "{victim} is paused briefly, for {length}",
+    families: ["pauses"],
+    length: ({ briefPause }) => briefPause,
+    faults: ({ victim, length }) => [{ kind: "pause", node: victim, for: length }],
+    fits: ({ nodes, dependencies, briefPause, lengths }) =>
+      nodes.length > 1 && dependencies.length > 0 && briefPause < lengths.lease,
+    timingsMax: 4,
+  },
+  {
     kind: "cut",
     name: "{target} is cut off",
     title: "{victim} is cut off for {length}",
@@ -39,18 +73,9 @@ export const SERVICE_ROWS: readonly Row<Service>[] = [
     isEarly: true,
     aim: "before-write",
   },
-  {
-    // The victim is at work, and goes first.
-    kind: "deployment",
-    name: "{target} is deployed",
-    title: "{target} is deployed at work, with SIGTERM",
-    families: ["deployments"],
-    length: () => offBeat(SECOND),
-    faults: ({ victim, length }, { nodes }) => [
-      { kind: "rolling-restart", nodes: [...new Set([victim, ...nodes])], how: "stop", down: length, gap: "5s" },
-    ],
-    remedies: { repeated: "On SIGTERM, take no further work, finish what is under way, and only then exit." },
-  },
+];
+
+const SURROUNDING_ROWS: readonly Row<Service>[] = [
   {
     kind: "flap",
     name: "the link of {target} flaps",
@@ -72,7 +97,28 @@ export const SERVICE_ROWS: readonly Row<Service>[] = [
     fits: ({ readsClock }) => readsClock,
     position: "last",
     aim: "before-write",
+    remedies: {
+      repeated:
+        "Take the time from one clock, such as `TIME` of Redis or `now()` of the database, or record finished work under a key that does not expire.",
+    },
     unless: "its clocks are never that far apart",
+  },
+  {
+    // Each timer fires once in that time, and whatever is stamped meanwhile stays in the future.
+    kind: "clock-jump",
+    name: "a clock of {target} jumps and is corrected",
+    title: "the clock of {victim} is a day ahead for {length}",
+    families: ["clocks"],
+    length: "timeout",
+    faults: ({ victim, length }) => [{ kind: "skew", node: victim, offset: "+24h", for: length }],
+    fits: ({ readsClock }) => readsClock,
+    aim: "before-write",
+    timingsMax: 3,
+    remedies: {
+      stuck:
+        "Measure intervals with `performance.now()`. Take a stored time from the clock of the store, or distrust it if it lies too far in the future.",
+    },
+    unless: "its clocks never jump that far",
   },
   {
     kind: "idle",

@@ -10,9 +10,10 @@ import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
 import type { SearchedScenario } from "../../../runner/faults/variations.ts";
-import { findLengths, outlastFailover, type Lengths } from "./lengths.ts";
+import { findBriefPause, findLengths, outlastFailover, outlastTakeover, type Lengths } from "./lengths.ts";
 import { listReplicas, nameNodes, type Replicas } from "./replicas.ts";
 import type { Subject } from "./row.ts";
+import { planDeployment, type Deployment } from "./deployment.ts";
 
 export interface SurveyedSubject extends Subject {
   /** Its recurring calls. */
@@ -32,6 +33,8 @@ export interface Dependency extends SurveyedSubject {
   /** True for a stand-in of another company's service, whose restarts nobody sees. */
   readonly isOutside: boolean;
   readonly mayBeKilled: boolean;
+  /** Its calls in a protocol between services, such as HTTP. A store answers in order, so it cannot skip one answer. */
+  readonly requests: readonly Site[];
 }
 
 export interface Service extends SurveyedSubject {
@@ -40,6 +43,12 @@ export interface Service extends SurveyedSubject {
   readonly isAtHolder: boolean;
   readonly dependencies: readonly string[];
   readonly readsClock: boolean;
+  /** The dependencies that may decide which replica leads. */
+  readonly lockStores: readonly Replicas[];
+  readonly hasPeerTraffic: boolean;
+  readonly pastTakeover: Micros;
+  readonly briefPause: Micros;
+  readonly deployment: Deployment;
   /** True if it has connections, and all clients of the scenario can rest. */
   readonly hasRestingLoad: boolean;
   /** Of a Node.js service: what it did at its start. */
@@ -59,6 +68,10 @@ export class Subjects {
   readonly clusters: readonly Cluster[];
   /** Those with a leader or a lock come first. */
   readonly services: readonly Service[];
+  /** The services whose work another process could take over, including those that are clusters. */
+  readonly contenders: readonly Service[];
+  /** A service, if the scenario has clients that can abandon requests. */
+  readonly abandoned: Service | undefined;
   readonly dependencies: readonly Dependency[];
   /** Servers without any traffic. A pool connects at its first query, so a load that makes none never shows its database. */
   readonly unconnected: readonly Dependency[];
@@ -84,6 +97,8 @@ export class Subjects {
     this.#callers = services.map(({ caller }) => caller);
     const isInCluster = (node: string): boolean => this.clusters.some(({ nodes }) => nodes.includes(node));
     this.services = services.flatMap(({ service }) => (service.nodes.every(isInCluster) ? [] : service));
+    this.contenders = services.map(({ service }) => service).filter((service) => this.#hasRival(service));
+    this.abandoned = this.#canLoadAbandon() ? this.services[0] : undefined;
 
     const all = this.#replicas.map((replicas) => this.#describeDependency(replicas));
     this.dependencies = all.filter(({ users }) => users.length > 0);
@@ -156,6 +171,11 @@ export class Subjects {
       isAtHolder: hasLed || hasLock,
       dependencies,
       readsClock: this.#readsClock(nodes),
+      lockStores: this.#listLockStores({ dependencies, sites, hasRole: role !== undefined }),
+      hasPeerTraffic: own.some(({ to }) => nodes.includes(to)),
+      pastTakeover: outlastTakeover(this.#searched),
+      briefPause: findBriefPause(this.#searched, nodes),
+      deployment: planDeployment(this.#searched, nodes),
       hasRestingLoad: starts.length > 0 && this.#canLoadRest(),
       starts,
     };
@@ -179,7 +199,8 @@ export class Subjects {
       stoppableUsers,
       stopGrace: Math.max(0, ...stoppableUsers.map((user) => this.#findGroup(user)?.stopGrace ?? GRACE)),
       hasConnections: callers.length === 0 || callers.some(({ starts }) => starts.length > 0),
-      isOutside: definition?.atEnd?.(this.#findGroup(first)?.config ?? {}) === "is-outside",
+      isOutside: this.#isOutside(first),
+      requests: this.#listSites((site) => isBetween(site) && nodes.includes(site.to) && this.#isRequest(site)),
       mayBeKilled: this.#limits.permits({ family: "kills", kind: "kill", needs: "mayEnd" }, first),
     };
   }
@@ -187,6 +208,37 @@ export class Subjects {
   #describe({ name, nodes }: Replicas, sites: readonly Site[]): SurveyedSubject {
     const victim = nodes.length > 1 ? `one node of ${name}` : name;
     return { target: name, victim, nodes, sites, lengths: findLengths(this.#searched, sites) };
+  }
+
+  /** A single replica with a lock may have a standby that runs another file. */
+  #hasRival({ target, nodes, dependencies, isAtHolder }: Service): boolean {
+    const sharesDependency = (other: Caller): boolean =>
+      other.name !== target && other.dependencies.some((node) => dependencies.includes(node));
+    return dependencies.length > 0 && (nodes.length > 1 || (isAtHolder && this.#callers.some(sharesDependency)));
+  }
+
+  /** A lease may be a row, or a key in a protocol that no pack decodes. Only a stub certainly holds no lease. */
+  #listLockStores({ dependencies, sites, hasRole }: Pick<Service, "dependencies" | "sites" | "hasRole">): Replicas[] {
+    const used = this.#replicas.filter(({ nodes: [first = ""] }) => dependencies.includes(first));
+    const stores = used.filter(({ nodes: [first = ""] }) => !this.#isOutside(first));
+    if (hasRole || sites.some(({ isOfOneNode }) => isOfOneNode)) return stores;
+    // Without a leader, each job may still have a lease. Its loss matters only if the job has an effect elsewhere.
+    const claims = sites.filter(({ type, contested }) => type !== "call" || contested === "write");
+    return used.length < 2 ? [] : stores.filter(({ nodes }) => claims.some(({ to }) => nodes.includes(to)));
+  }
+
+  #isOutside(node: string): boolean {
+    return this.#findDefinition(node)?.atEnd?.(this.#findGroup(node)?.config ?? {}) === "is-outside";
+  }
+
+  #isRequest({ type, protocol }: Site): boolean {
+    const { decoders } = this.#scenario.catalog;
+    return type === "call" && decoders.some((decoder) => decoder.protocol === protocol && decoder.isForServices);
+  }
+
+  #canLoadAbandon(): boolean {
+    const builtIn = this.#scenario.workload.filter((spec) => spec.run === undefined && !hasGenerator(spec));
+    return builtIn.some(({ kind, fields }) => findWorkload(this.#scenario, kind).canAbandon?.(fields));
   }
 
   #isUnconnected({ nodes, users }: Dependency): boolean {

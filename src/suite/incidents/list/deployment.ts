@@ -1,0 +1,81 @@
+// The deployment of a service, as a rolling update of Kubernetes makes it.
+//
+// A simulated machine has one process, and checks refer to machines by name. So one extra replica stands in for the new pods: it starts
+// first, each usual replica is then replaced on its own machine, and the extra replica stops last.
+import type { Scenario } from "../../../lab/scenario/model.ts";
+import { nameExtra } from "../../../lab/scenario/nodes.ts";
+import type { SearchedScenario } from "../../../runner/faults/variations.ts";
+import { GRACE } from "../../../sim/faults/outage.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { formatDuration } from "../../../trace/units.ts";
+import { formatLength } from "../incident.ts";
+import { offBeat } from "./lengths.ts";
+import type { Row, Subject } from "./row.ts";
+
+const DOWN: Micros = 1_000_000;
+/** From the readiness of a new process to the next SIGTERM. A balancer notices the new process in this time. */
+const GAP: Micros = 5_000_000;
+
+export type Deployment = { readonly grace: Micros } & (
+  | { readonly order: "start-first"; readonly extra: string; readonly group: number }
+  | { readonly order: "stop-first"; readonly reason: string }
+);
+
+type Group = Scenario["nodeList"]["groups"][number];
+
+export function planDeployment(searched: SearchedScenario, nodes: readonly string[]): Deployment {
+  const { groups } = searched.template.scenario.nodeList;
+  const group = groups.find(({ ids }) => ids.some((id) => nodes.includes(id))) as Group;
+  const grace = group.spec.stopGrace ?? GRACE;
+  const reason = findReasonToStopFirst(searched, group, nodes);
+  return reason === undefined
+    ? { grace, order: "start-first", extra: nameExtra(group), group: group.index }
+    : { grace, order: "stop-first", reason };
+}
+
+/** @returns a few words for the title of the row. */
+function findReasonToStopFirst(
+  { survey, template }: SearchedScenario,
+  group: Group,
+  nodes: readonly string[],
+): string | undefined {
+  const { surge, run, address, operator, args, env } = group.spec;
+  if (surge !== undefined) return surge ? undefined : "no surge";
+  if (survey.nodes.some(({ id, gaps }) => nodes.includes(id) && "disk" in gaps)) return "own disk";
+  const hasIdentity =
+    (address ?? operator) !== undefined ||
+    nodes.some((id) => !group.ids.includes(id)) ||
+    template.scenario.nodeList.memberIds.includes(nameExtra(group)) ||
+    /\{(index|peers|members)|eachPeer/.test(JSON.stringify([args, env])) ||
+    survey.sites.some(({ from, to }) => from !== to && nodes.includes(from) && nodes.includes(to));
+  if (hasIdentity) return "fixed names";
+  return run === undefined ? "no surge" : undefined;
+}
+
+export function createDeploymentRow(deployment: Deployment): Row<Subject> {
+  const extras = deployment.order === "start-first" ? [deployment.extra] : [];
+  const order = deployment.order === "start-first" ? "starts first" : `stops first: ${deployment.reason}`;
+  return {
+    kind: "deployment",
+    name: "{target} is deployed",
+    title: `{target} is deployed (${order}, ${formatLength(deployment.grace)} grace)`,
+    families: ["deployments"],
+    length: () => offBeat(DOWN),
+    ...(deployment.order === "start-first" && {
+      surgingGroup: deployment.group,
+      prelude: () => ({ faults: [{ kind: "surge", node: deployment.extra }], pause: GAP }),
+    }),
+    // The victim is at work, and goes first.
+    faults: ({ victim, length }, { nodes }) => [
+      {
+        kind: "rolling-restart",
+        nodes: [...new Set([victim, ...nodes]), ...extras],
+        how: "stop",
+        down: length,
+        readyWithin: "2m",
+        gap: formatDuration(GAP),
+      },
+    ],
+    remedies: { repeated: "On SIGTERM, take no further work, finish what is under way, and only then exit." },
+  };
+}
