@@ -18,7 +18,7 @@ import { leasesView, type Leases } from "../leases.ts";
 import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
 import type { Annotations } from "../../trace/annotations.ts";
 import { overlapLog, type OverlapLog } from "../regular/overlap.ts";
-import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/suspicion.ts";
+import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/control.ts";
 
 /** What a scenario does without faults. Without it, the time before the first fault shows what is usual for its clients. */
 export interface MeterBaseline {

@@ -2,7 +2,8 @@
 import { formatSeconds } from "../../trace/units.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { observeUntil } from "./probes.ts";
-import { findGapMax, keepRegular, type Conclusion, type Suspicion } from "./suspicion.ts";
+import { findGapMax, keepRegular } from "./control.ts";
+import type { Conclusion, Suspicion } from "./suspicion.ts";
 import { describeMoment, formatRoughly } from "./words.ts";
 import { GAPS, TIMES } from "../times.ts";
 

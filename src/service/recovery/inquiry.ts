@@ -31,7 +31,8 @@ import { judgeDoubled } from "./doubled-work.ts";
 import { judgeIdle } from "./idle-replicas.ts";
 import { areBackInTime, observeUntil, type Observation } from "./probes.ts";
 import { judgeStopped } from "./stopped-work.ts";
-import { keepRegular, Suspicion, type Conclusion, type Symptom } from "./suspicion.ts";
+import { keepRegular } from "./control.ts";
+import { Suspicion, type Conclusion, type Symptom } from "./suspicion.ts";
 import { outageMeter, type OutageMeter } from "../outages/meter.ts";
 import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
 

@@ -14,7 +14,8 @@ import {
   type RemedyPlan,
 } from "./probes.ts";
 import { describeStall, type Stall, type StallEnd } from "./stall-story.ts";
-import { findGapMax, keepRegular, type Conclusion, type Suspicion } from "./suspicion.ts";
+import { findGapMax, keepRegular } from "./control.ts";
+import type { Conclusion, Suspicion } from "./suspicion.ts";
 import { listDoing } from "../regular/normal.ts";
 
 type Waited = Observation & { readonly remedy?: Remedy };

@@ -4,11 +4,12 @@ import type { Violation } from "../../trace/verdict.ts";
 import type { WorkState } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import type { SuccessLog } from "../regular/success-log.ts";
-import type { OtherRuns, Probe, ProbeResult } from "../../lab/checkers/other-runs.ts";
+import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import type { Circumstances } from "./circumstances.ts";
 import { measureWork, type Observation } from "./probes.ts";
 import { GAPS, TIMES } from "../times.ts";
 import type { OutageMeter } from "../outages/meter.ts";
+import { findGapMax, measureSharedControl } from "./control.ts";
 
 /** The two ways in which work may stay abnormal. Each has a rule. */
 export type Symptom = "stopped" | "doubled";
@@ -97,37 +98,4 @@ export class Suspicion {
       measureWork({ from: this.endTime, lead, length: length + GAPS * findGapMax(this.all) }),
     );
   }
-}
-
-/** @param all  The regular work of the baseline. */
-export function measureSharedControl(all: readonly RegularWork[]): Probe<RegularWork[]> {
-  const { lead, length } = TIMES.sharedControl;
-  return measureWork({ from: 0, lead, length: length + GAPS * findGapMax(all) });
-}
-
-export function findGapMax(all: readonly RegularWork[]): Micros {
-  return all.reduce((longest, { gapMax }) => Math.max(longest, gapMax), 0);
-}
-
-/** The suspects that are regular in a control too, with no more ids than recur there. */
-export function keepRegular(suspects: readonly RegularWork[], control: readonly RegularWork[]): RegularWork[] {
-  const byId = new Map(control.map((work) => [work.id, work]));
-  return suspects.flatMap((work) => {
-    const same = byId.get(work.id);
-    if (same === undefined) return [];
-    const hasFewer = same.ids !== undefined && same.ids.values.length < (work.ids?.values.length ?? 0);
-    return hasFewer ? { ...work, ids: same.ids } : work;
-  });
-}
-
-/**
- * The work that must be back before a service counts as normal. It must be one replica's only if it is that in the control run too, and
- * it may reach the rate of either run.
- */
-export function keepAwaited(work: readonly RegularWork[], control: readonly RegularWork[]): RegularWork[] {
-  const byId = new Map(control.map((kind) => [kind.id, kind]));
-  return keepRegular(work, control).map((kind) => {
-    const { isSolo, rate } = byId.get(kind.id) ?? kind;
-    return { ...kind, isSolo: kind.isSolo && isSolo, rate: Math.max(kind.rate, rate) };
-  });
 }

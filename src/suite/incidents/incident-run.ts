@@ -1,5 +1,5 @@
 // The run of an incident, which lasts until the service is back to normal.
-import { keepAwaited, measureSharedControl, findGapMax } from "../../service/recovery/suspicion.ts";
+import { keepAwaited, measureSharedControl, findGapMax } from "../../service/recovery/control.ts";
 import type { RunHooks } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";

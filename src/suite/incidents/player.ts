@@ -1,5 +1,5 @@
 // Starts an incident in a run that is under way, and waits until the service is back to normal. A search may play a few in a row.
-import { findGapMax } from "../../service/recovery/suspicion.ts";
+import { findGapMax } from "../../service/recovery/control.ts";
 import { faultLog } from "../../lab/checkers/faults/fault-log.ts";
 import { spinningView } from "../../service/calls/spinning.ts";
 import type { Steering } from "../../lab/run/extension.ts";

@@ -1,5 +1,5 @@
 // The timings of an incident: their seeds, and the moment of the work at which each begins.
-import { findGapMax } from "../../service/recovery/suspicion.ts";
+import { findGapMax } from "../../service/recovery/control.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import type { Site, Survey } from "../../runner/survey/survey.ts";
 import { hashText } from "../../trace/hash.ts";
