@@ -270,7 +270,7 @@ describe("the incidents of a service", () => {
     const opening = listOpeningRuns([[template, survey]]);
     expect(opening.slice(0, 8)).toEqual([1, 2, 3, "incidents-1", 4, 5, 6, "incidents-2"]);
     // The later incidents wait until each family of faults has had a run.
-    expect(opening.slice(-6)).toEqual([18, "incidents-3", 19, 20, 21, "incidents-4"]);
+    expect(opening.slice(-10)).toEqual([18, "incidents-3", 19, 20, 21, "incidents-4", 22, 23, 24, "incidents-5"]);
     const service = { ...survey.service!, isMostlyStartUp: true };
     expect(listOpeningRuns([[template, { ...survey, service }]])).toEqual(["incidents-1", 1, "incidents-2"]);
   });
