@@ -70,6 +70,7 @@ export function judgeTiming(
 function withTwoLeaders({ verdict, reason }: Judged, overlap: Measurement): Judged {
   const text = `two replicas led at once ${describeOverlap(overlap)}`;
   if (verdict === "passed") return { verdict: "warned", reason: text };
+  if (verdict === "warned") return { verdict, reason: `${text}; ${reason ?? ""}` };
   return { verdict, reason: `${reason?.replace(/\.$/, "") ?? ""}; ${text}` };
 }
 
