@@ -34,7 +34,7 @@ export function adviseOnIncident(incident: Incident, result: RunResult): string[
 export function chooseRemedy(
   { remedies = [] }: Incident,
   result: RunResult,
-): { text: string; onlyAfter: string | undefined; librarySetting: IncidentRemedies["librarySetting"] } | undefined {
+): { text: string; onlyAfter?: string | undefined; librarySetting?: IncidentRemedies["librarySetting"] } | undefined {
   const [rule = ""] =
     result.outcome === "violated"
       ? findReason(result).what
