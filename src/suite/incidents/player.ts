@@ -152,7 +152,8 @@ export class IncidentPlayer {
       this.#aimed = { aim, sites: incident.sites, startAt };
       yield* this.#waitUntil(startAt + AIM_MAX, () => this.#aimed === undefined);
       this.#aimed = undefined;
-      return this.#notePlayed(aim, []);
+      this.#notePlayed(aim, []);
+      return;
     }
     if (incident.leader !== undefined)
       yield* this.#waitUntil(this.#now + TIMES.patience, () => this.#findLeader(incident) !== undefined);
