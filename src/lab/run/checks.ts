@@ -23,6 +23,7 @@ import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { isService } from "../scenario/services.ts";
+import { listExtras } from "../scenario/nodes.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
@@ -78,6 +79,7 @@ export function checkerRequest(
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
         reporting: services.filter((id) => restarts.get(id) === "and-report"),
         maxRestarts,
+        extras: [...listExtras(scenario.nodeList).keys()],
         files,
         services,
         ownPrograms: nodes.flatMap(({ id, program }) => (scenario.catalog.code.program.has(program) ? id : [])),

@@ -117,7 +117,7 @@ function listBusyReplicas(
   isBusy: (calls: Tally) => boolean,
 ): RegularWork[] {
   const asked = all.map(({ type, cluster, latest }) => (type === "message" ? cluster : log.findCluster(latest.peer)));
-  const services = log.run.stack?.services ?? [];
+  const services = log.run.stack?.services?.filter((node) => log.run.stack?.extras?.includes(node) !== true) ?? [];
   return [...new Set(services.map((node) => log.findCluster(node)))].flatMap((cluster) => {
     const work = all.find((kind) => kind.cluster === cluster && kind.ids === undefined);
     const nodes = services.filter((node) => log.findCluster(node) === cluster);
