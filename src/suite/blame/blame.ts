@@ -22,7 +22,8 @@ import { isCode } from "./code-facts.ts";
 import type { Hunk } from "./hunks.ts";
 import { BlameObstacle } from "./repository.ts";
 import { showHunk } from "./show-hunk.ts";
-import { keepOnlyRenames, omitCosmetic } from "./renames.ts";
+import { listTiedByRenames, trimHunk, type BadVersion } from "./narrow.ts";
+import { omitCosmetic } from "./renames.ts";
 import { answerFor, hasFailure, listSymptoms, type Samples, type Symptom } from "./symptom.ts";
 import { VersionRow, type DoVersionJob, type RowJob } from "./version-row.ts";
 import { BrokenVersion, type SearchSpace, type Versions } from "./versions.ts";
@@ -62,6 +63,8 @@ export class BlameSearch {
   readonly #found: Hunk[][][] = [];
   /** Hunks of those changes that only a rename has tied to the harmful ones. */
   readonly #cleared = new Set<Hunk>();
+  /** The harmful lines of a hunk, by that hunk. */
+  readonly #trimmed = new Map<Hunk, Hunk>();
   /** The same timing on the base, once the base has run. */
   onBase: Regression["onBase"];
 
@@ -88,7 +91,7 @@ export class BlameSearch {
     while (this.#found.length < ROUNDS_MAX) {
       const found = await this.#findChanges(suspect, hunks);
       this.#found.push(found);
-      hunks = hunks.filter((hunk) => !graph.close([hunk]).some((needed) => found.flat().includes(needed)));
+      hunks = graph.omit(hunks, found.flat());
       onProgress("running the row without the blamed lines");
       const rest = this.#open(hunks);
       const row = await this.#judge(rest).catch(ignoreBroken);
@@ -119,7 +122,7 @@ export class BlameSearch {
     return {
       base,
       status,
-      hunks: shown.map((hunk) => showHunk(hunk, options)),
+      hunks: shown.map((hunk) => showHunk(this.#trimmed.get(hunk) ?? hunk, options)),
       hunkCount: Math.max(versions.hunks.length, shown.length),
       uses: uses.map((hunk) => showHunk(hunk, options)).map(({ file, line }) => `${file}:${line}`),
       conclusion: options.mask(conclusion),
@@ -261,10 +264,15 @@ export class BlameSearch {
       if (others.length > 0 && !chosen.includes(change[0] as Hunk) && (await this.#aim(chosen, suspect)) === "bad")
         found = others;
     }
-    for (const change of found)
-      for (const hunk of await listTiedByRenames(change, { all: graph.close(found.flat()), test }))
-        this.#cleared.add(hunk);
+    for (const change of found) await this.#narrow(change, { hunks: graph.close(found.flat()), test });
     return found;
+  }
+
+  async #narrow(change: readonly Hunk[], version: BadVersion): Promise<void> {
+    for (const hunk of await listTiedByRenames(change, version)) this.#cleared.add(hunk);
+    const [source, ...others] = this.#toSources(change);
+    if (change.length === 1 && source !== undefined && others.length === 0)
+      this.#trimmed.set(source, await trimHunk({ hunk: change[0] as Hunk, source }, version));
   }
 
   async #replay(hunks: readonly Hunk[], { version, symptom, branch, base }: Suspect): Promise<Answer> {
@@ -282,20 +290,6 @@ export class BlameSearch {
     }
     return "good";
   }
-}
-
-/** The hunks of a harmful change whose own edits are harmless. @param options.all  The hunks of a bad version with that change. */
-async function listTiedByRenames(
-  change: readonly Hunk[],
-  { all, test }: { readonly all: readonly Hunk[]; readonly test: (hunks: readonly Hunk[]) => Promise<Answer> },
-): Promise<Hunk[]> {
-  const renamed = keepOnlyRenames(change);
-  const testEdits = (edited: readonly Hunk[]): Promise<Answer> =>
-    test(all.map((hunk) => (edited.includes(hunk) ? hunk : (renamed.get(hunk) ?? hunk))));
-  if (renamed.size < 2) return [];
-  const harmful = await bisect([...renamed.keys()], testEdits);
-  const others = [...renamed.keys()].filter((hunk) => !harmful.includes(hunk));
-  return others.length > 0 && (await testEdits(others)) === "good" ? others : [];
 }
 
 function ignoreBroken(error: unknown): undefined {

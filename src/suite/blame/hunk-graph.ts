@@ -20,6 +20,8 @@ type ListNames = (hunk: Hunk, side: Side) => readonly string[];
 export class HunkGraph {
   readonly hunks: readonly Hunk[];
   readonly #needs = new Map<Hunk, Set<Hunk>>();
+  /** The same links in the other direction. */
+  readonly #users = new Map<Hunk, Set<Hunk>>();
 
   constructor(hunks: readonly Hunk[]) {
     this.hunks = hunks;
@@ -32,34 +34,42 @@ export class HunkGraph {
     this.#linkNames(listFileNames, (hunk, side) =>
       listChanged(listPaths, hunk, side).map((path) => `${side} ${findStem(path)}`),
     );
-    this.#linkNames(createDataNames(hunks), (hunk, side) => listWords(hunk[side].lines));
+    this.#linkNames(createDataNames(hunks), (hunk, side) =>
+      isCode(findPath(hunk)) ? listWords(hunk[side].lines) : [],
+    );
     this.#linkMoves();
   }
 
   /** These hunks, and all that they need. */
   close(hunks: readonly Hunk[]): Hunk[] {
-    const all = new Set(hunks);
-    for (const hunk of all) for (const needed of this.#needs.get(hunk) ?? []) all.add(needed);
-    return [...all];
+    return [...reach(hunks, this.#needs)];
+  }
+
+  /** The hunks that are left without some, and without all that need those. */
+  omit(hunks: readonly Hunk[], omitted: readonly Hunk[]): Hunk[] {
+    const gone = reach(omitted, this.#users);
+    return hunks.filter((hunk) => !gone.has(hunk));
   }
 
   /** Hunks that need each other are one *change*. Each change follows those that it needs, so every prefix of the list can run. */
   listChanges(hunks: readonly Hunk[]): Hunk[][] {
-    const closures = new Map(hunks.map((hunk) => [hunk, new Set(this.close([hunk]))]));
     const placed = new Set<Hunk>();
-    const changes: Hunk[][] = [];
-    for (const [hunk, closure] of [...closures].sort(([, a], [, b]) => a.size - b.size)) {
-      if (placed.has(hunk)) continue;
-      const change = [...closure].filter((other) => closures.get(other)?.has(hunk));
-      for (const member of change) placed.add(member);
-      changes.push(change);
-    }
-    return changes;
+    const changes = hunks.flatMap((hunk) => {
+      if (placed.has(hunk)) return [];
+      const needed = this.close([hunk]);
+      const users = reach([hunk], this.#users);
+      const members = needed.filter((other) => users.has(other));
+      for (const member of members) placed.add(member);
+      return { members, neededCount: needed.length };
+    });
+    return changes.sort((a, b) => a.neededCount - b.neededCount).map(({ members }) => members);
   }
 
   #link(side: Side, { user, provider }: { readonly user: Hunk; readonly provider: Hunk }): void {
-    if (side === "new") getOrAdd(this.#needs, user, () => new Set()).add(provider);
-    else getOrAdd(this.#needs, provider, () => new Set()).add(user);
+    const from = side === "new" ? user : provider;
+    const to = side === "new" ? provider : user;
+    getOrAdd(this.#needs, from, () => new Set()).add(to);
+    getOrAdd(this.#users, to, () => new Set()).add(from);
   }
 
   #join(user: Hunk, provider: Hunk): void {
@@ -125,6 +135,12 @@ export class HunkGraph {
       if (from !== undefined && to?.file === from.file && isUnique) this.#join(from, to);
     }
   }
+}
+
+function reach(start: readonly Hunk[], links: ReadonlyMap<Hunk, ReadonlySet<Hunk>>): Set<Hunk> {
+  const all = new Set(start);
+  for (const hunk of all) for (const next of links.get(hunk) ?? []) all.add(next);
+  return all;
 }
 
 function factsOf(hunk: Hunk, side: Side): CodeFacts | undefined {

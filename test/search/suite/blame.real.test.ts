@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { readdirSync, statSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { Blame } from "../../../src/trace/regression.ts";
 import { CLI, createFolder } from "./folder.ts";
 
 const FILES = {
@@ -25,7 +26,6 @@ const FILES = {
   "worker.js": `import { Redis } from "ioredis";
 import { getRates } from "./bank.js";
 import { config } from "./config.js";
-import type { Blame } from "../../../src/trace/regression.ts";
 const DELAY_MAX = 5_000;
 const redis = new Redis("redis://redis").on("error", () => {});
 let failures = 0;
@@ -92,6 +92,9 @@ describe("run --base", () => {
   it("names a longer lock on the console, in an annotation and on the page, and changes no file", () => {
     const { path, run, edit, read } = createBranch("worker is killed");
     edit("config.js", "3_000", "30_000");
+    // Its neighbours are in the same hunk.
+    edit("config.js", "= {", "= { // Times are in ms.");
+    edit("config.js", "5_000", "5000");
     const before = listFiles(path);
     const { code, text } = run("run rates.yaml --base main --reporter default,github");
     expect(code).toBe(1);
