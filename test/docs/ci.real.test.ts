@@ -128,6 +128,7 @@ describe("the action", () => {
       ...Object.fromEntries(Object.entries(inputs).map(([name, value]) => [`inputs.${name}`, value])),
       "strategy.job-index": String(job.index),
       "strategy.job-total": String(job.total),
+      "github.event.pull_request.base.sha": "",
     };
     const env = Object.entries(action.runs.steps[0]?.env ?? {}).map(([variable, expression]): [string, string] => {
       const name = /^\$\{\{ ([\w.-]+) \}\}$/.exec(expression)?.[1] ?? "";
@@ -146,6 +147,19 @@ describe("the action", () => {
   /** The last name that the action gave its artifact. */
   const artifact = (): string | undefined =>
     [...readFileSync(join(bin, "output"), "utf8").matchAll(/^artifact=(.*)$/gm)].at(-1)?.[1];
+
+  it("passes the base of a pull request, and fetches it into a shallow clone", () => {
+    const folder = mkdtempSync(join(bin, "clone-"));
+    const commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m";
+    const setUp = `cd "${folder}"; git init -qb main origin; cd origin; ${commit} base; git rev-parse HEAD; ${commit} change`;
+    const base = called(`${setUp}; git clone -q --depth 1 "file://$PWD" ../clone`, {}).out.trim();
+    const inClone = (line: string, env = {}) => called(`cd "${folder}/clone"\n${line}`, env);
+    expect(inClone(`git merge-base HEAD ${base}`).code).not.toBe(0);
+    shim("npx");
+    const env = { IN_COMMAND: "run", IN_BASE: "auto", PULL_BASE: base, GITHUB_OUTPUT: join(bin, "output") };
+    expect(inClone(script, env).args.slice(-2)).toEqual(["--base", base]);
+    expect(inClone(`git merge-base HEAD ${base}`).code).toBe(0);
+  });
 
   it("is one that GitHub takes", () => {
     expect(validateAction(readFileSync("action.yml", "utf8")).errors).toEqual([]);
