@@ -151,8 +151,8 @@ describe("the action", () => {
   it("passes the base of a pull request, and fetches it into a shallow clone", () => {
     const folder = mkdtempSync(join(bin, "clone-"));
     const commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m";
-    const setUp = `cd "${folder}"; git init -qb main origin; cd origin; ${commit} base; git rev-parse HEAD; ${commit} change`;
-    const base = called(`${setUp}; git clone -q --depth 1 "file://$PWD" ../clone`, {}).out.trim();
+    const setUp = `cd "${folder}"; git init -qb main origin; cd origin; ${commit} base; echo "> $(git rev-parse HEAD)"; ${commit} change`;
+    const [base] = called(`${setUp}; git clone -q --depth 1 "file://$PWD" ../clone`, {}).args;
     const inClone = (line: string, env = {}) => called(`cd "${folder}/clone"\n${line}`, env);
     expect(inClone(`git merge-base HEAD ${base}`).code).not.toBe(0);
     shim("npx");
