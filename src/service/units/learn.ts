@@ -43,6 +43,8 @@ export interface Flow {
   readonly answers: UsualWords;
   /** The parts of its effect that are always alike apart from their ids, such as the subject of a mail. */
   readonly shape: UsualWords;
+  /** True if a unit also gets such a call before its start, so that only a later call is its effect. */
+  readonly hasEarlierCall: boolean;
   /** All sites that its units pass. */
   readonly sites: ReadonlySet<string>;
 }
@@ -170,7 +172,12 @@ class Learner {
       const leads = done.map(({ attempts, start: { call } }) => (attempts[0]?.call.sent.time ?? 0) - call.sent.time);
       const lead = leads.reduce((sum, time) => sum + time, 0) / leads.length;
       const shape = learnShape(done.flatMap(({ ending }) => ending?.attempt ?? []));
-      return { role, flow: { ...from, to, shape, slowest: findSlowest(done) ?? 0 }, done, lead };
+      const hasEarlierCall = writes.some(
+        (write) =>
+          listRequestIds(write.request).some((id) => write.call.sent.record <= (units.get(id)?.since ?? -1)) &&
+          hasShape(write, shape),
+      );
+      return { role, flow: { ...from, to, shape, hasEarlierCall, slowest: findSlowest(done) ?? 0 }, done, lead };
     });
     // Rows on the way to an outside call are its bookkeeping, such as a log of attempts.
     return found.some(({ role }) => role === "outside") ? found.filter(({ role }) => role === "outside") : found;

@@ -47,6 +47,9 @@ export class LearnedCounts {
     const { ofClients, ofServices } = this.#sites;
     const starts = (flow.isFromClient ? ofClients : ofServices).get(flow.from) ?? [];
     const all = listDistinctUnits(starts, flow.id, this.#log);
+    // A client deposits a parcel and collects it a second later, and a relay texts it after two. The baseline takes the text for an effect
+    // of collecting. If a fault delays the client, the text comes first, and nothing is lost.
+    if (!flow.hasEarlierCall) for (const [id, unit] of all) all.set(id, { ...unit, since: -1 });
     const byShape = groupBy(ofServices.get(flow.to) ?? [], (write) => hasShape(write, flow.shape));
     applyEffects(all, byShape.get(true) ?? [], { effects });
     const units = [...all.values()].filter(({ acknowledged }) => acknowledged.time <= endTime);

@@ -75,3 +75,25 @@ workload: [{ kind: http, target: "http://app", rate: 1/s, until: 1s, steps: [{ r
   );
   expect(stdout.match(/its EventEmitter emits/g)).toHaveLength(1);
 });
+
+it("an effect that overtakes the last request of its unit is not lost", () => {
+  const { run } = createFolder({
+    "app.mjs": `import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+createServer(async (request, response) => {
+  const body = await text(request);
+  if (request.url === "/orders") setTimeout(() => fetch("http://pay/charges", { method: "POST", body }), 500);
+  response.end();
+}).listen(80);`,
+    "app.yaml": `nodes: [{ name: app, run: ./app.mjs }, ${STUB}]
+workload:
+  - kind: http
+    target: http://app
+    rate: 2/s
+    until: 20s
+    steps: [{ request: POST /orders, keep: { order: "{uuid}" }, json: { id: "{order}" } }, { request: POST /views, json: { id: "{order}" } }]
+faults: [{ kind: delay, links: [[app, c1]], by: 1s, at: 10s, for: 5s }]`,
+  });
+  const { metrics } = JSON.parse(run("run app.yaml --json --no-report").stdout);
+  expect(metrics.lost.byWork).toEqual({ "app POST /views → pay POST /charges": { value: 0 } });
+});
