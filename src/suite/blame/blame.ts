@@ -23,7 +23,6 @@ import type { Hunk } from "./hunks.ts";
 import { BlameObstacle } from "./repository.ts";
 import { showHunk } from "./show-hunk.ts";
 import { listTiedByRenames, trimHunk, type BadVersion } from "./narrow.ts";
-import { omitCosmetic } from "./renames.ts";
 import { answerFor, hasFailure, listSymptoms, type Samples, type Symptom } from "./symptom.ts";
 import { VersionRow, type DoVersionJob, type RowJob } from "./version-row.ts";
 import { BrokenVersion, type SearchSpace, type Versions } from "./versions.ts";
@@ -131,9 +130,7 @@ export class BlameSearch {
 
   #listShown(): Hunk[] {
     const shown = new Set(
-      this.#found
-        .flat()
-        .flatMap((change) => omitCosmetic(this.#toSources(change.filter((hunk) => !this.#cleared.has(hunk))))),
+      this.#found.flat().flatMap((change) => this.#toSources(change.filter((hunk) => !this.#cleared.has(hunk)))),
     );
     const order = this.#options.versions.hunks;
     return [...shown].sort((a, b) => order.indexOf(a) - order.indexOf(b));
@@ -241,7 +238,7 @@ export class BlameSearch {
       if (isReplayed || (await this.#aim(hunks, suspect)) === "bad") return this.#space;
     }
     throw new BlameObstacle(
-      `With all changed files, ${base} does not show the regression. Its cause may be in a file that git ignores, such as an old build.`,
+      `Applying the whole change to ${base} does not reproduce the regression. Its cause may be in a file that git ignores, such as an old build.`,
     );
   }
 

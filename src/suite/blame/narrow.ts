@@ -1,7 +1,7 @@
 // Narrows a harmful change down to its harmful edits. An edit is cleared only if the version with all cleared edits is good.
 import { bisect, type Answer } from "./bisect.ts";
 import type { Block, Hunk } from "./hunks.ts";
-import { keepOnlyRenames } from "./renames.ts";
+import { isCosmetic, keepOnlyRenames } from "./renames.ts";
 
 /** The lines of a longer hunk are mostly a rewrite, of which no part runs alone. */
 const LINES_MAX = 16;
@@ -22,11 +22,13 @@ async function listHarmless<Edit>(
 }
 
 /** The hunks of a change that only a rename has tied to the harmful ones. */
-export function listTiedByRenames(change: readonly Hunk[], { hunks, test }: BadVersion): Promise<Hunk[]> {
+export async function listTiedByRenames(change: readonly Hunk[], { hunks, test }: BadVersion): Promise<Hunk[]> {
   const renamed = keepOnlyRenames(change);
-  return listHarmless([...renamed.keys()], (edited) =>
-    test(hunks.map((hunk) => (edited.includes(hunk) ? hunk : (renamed.get(hunk) ?? hunk)))),
-  );
+  const testEdits = (edited: readonly Hunk[]): Promise<Answer> =>
+    test(hunks.map((hunk) => (edited.includes(hunk) ? hunk : (renamed.get(hunk) ?? hunk))));
+  // What looks like a rename can be the harm itself, as with `lpush` and `rpush`.
+  if (renamed.size === 0 || (await testEdits([])) !== "good") return [];
+  return [...change.filter(isCosmetic), ...(await listHarmless([...renamed.keys()], testEdits))];
 }
 
 /**

@@ -5,16 +5,23 @@
 import { readFacts } from "./code-facts.ts";
 import type { Hunk, Side } from "./hunks.ts";
 
+const WORD = /\/\/.*|"[^"]*"|'[^']*'|[\w$]+|\S/g;
+
+function listWords(lines: readonly string[]): string[] {
+  return lines.flatMap((line) => line.match(WORD) ?? []).filter((word) => !word.startsWith("//"));
+}
+
 /** The old and new names of a hunk that only renames things throughout its file. @returns `undefined` if it does more. */
 function readRenames(hunk: Hunk): [string, string][] | undefined {
-  const before = readFacts(hunk.file.old, hunk.old)?.tokens;
-  const after = readFacts(hunk.file.new, hunk.new)?.tokens;
-  if (before === undefined || before.length !== after?.length) return hunk.type === "rename" ? [] : undefined;
+  // The syntax tree would not do here: it has no token within a long template, and the compiler moves decorators.
+  const before = listWords(hunk.old.lines);
+  const after = listWords(hunk.new.lines);
+  if (before.length !== after.length) return undefined;
   const isOnlyOn = (side: Side, token: string): boolean => {
     const { declares = [], offers = [], asks = [] } = readFacts(hunk.file[side]) ?? {};
     const isName =
       [...declares.map(({ name }) => name), ...offers, ...asks].includes(token) || /^["']\.\.?\//.test(token);
-    return isName && readFacts(hunk.file[side === "old" ? "new" : "old"])?.tokens.includes(token) === false;
+    return isName && !listWords(hunk.file[side === "old" ? "new" : "old"]?.lines ?? []).includes(token);
   };
   const pairs = before
     .map((token, i): [string, string] => [token, after[i] as string])
@@ -22,22 +29,15 @@ function readRenames(hunk: Hunk): [string, string][] | undefined {
   return pairs.every(([old, now]) => isOnlyOn("old", old) && isOnlyOn("new", now)) ? pairs : undefined;
 }
 
-/** True for a hunk that only renames a file, a variable or a property, or changes comments and layout. */
+/** True for a hunk that seems only to rename a file, a variable or a property, or to change comments and layout. */
 export function isCosmetic(hunk: Hunk): boolean {
   return readRenames(hunk) !== undefined;
-}
-
-/** Cosmetic hunks say nothing beside a real edit. */
-export function omitCosmetic(hunks: readonly Hunk[]): Hunk[] {
-  const others = hunks.filter((hunk) => !isCosmetic(hunk));
-  return others.length === 0 ? [...hunks] : others;
 }
 
 /** For each hunk of a change that does more than its renames: a hunk that does only those. Empty for a change without a rename. */
 export function keepOnlyRenames(change: readonly Hunk[]): Map<Hunk, Hunk> {
   const names = new Map(change.flatMap((hunk) => readRenames(hunk) ?? []));
-  const rename = (line: string): string =>
-    line.replace(/"[^"]*"|'[^']*'|[\w$]+/g, (token) => names.get(token) ?? token);
+  const rename = (line: string): string => line.replace(WORD, (token) => names.get(token) ?? token);
   const mixed = names.size === 0 ? [] : change.filter((hunk) => hunk.type === "lines" && !isCosmetic(hunk));
   return new Map(mixed.map((hunk) => [hunk, { ...hunk, new: { ...hunk.new, lines: hunk.old.lines.map(rename) } }]));
 }

@@ -3,7 +3,6 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readSourceMap } from "../../sim/node/loader/source-map.ts";
 import { relative } from "../../trace/paths.ts";
-import { omitCosmetic } from "./renames.ts";
 import { hasLine, SIDES, type FileText, type Hunk, type Side } from "./hunks.ts";
 
 /** A longer line is minified code, in which one hunk has many unrelated changes. */
@@ -37,7 +36,7 @@ export function traceToSources(
         if (places.some(({ path, line }) => path === source.file[side]?.path && hasLine(source[side], line)))
           found.add(source);
     }
-    traced.set(hunk, omitCosmetic([...found]));
+    traced.set(hunk, [...found]);
   }
   return traced;
 }

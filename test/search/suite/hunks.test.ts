@@ -89,6 +89,13 @@ describe("the changes of a diff", () => {
   });
 });
 
+it.each([
+  ["a.ts", "@Module({\n  delay: 1,\n})\nclass App {}\n"],
+  ["a.js", "query(`\n  LIMIT 1\n`);\n"],
+])("an edit within a decorator or a template is not cosmetic: %s", (file, text) => {
+  expect(diff({ [file]: text }, { [file]: text.replace("1", "2") }).map(isCosmetic)).toEqual([false]);
+});
+
 describe("the bisection", () => {
   const changes = Array.from({ length: 60 }, (_, i) => i);
 
