@@ -49,6 +49,12 @@ function sharesCause({ worseFailures, regressions: [largest] = [] }: RowResult, 
   return worst.regressions?.some(({ metric, work }) => metric === largest?.metric && work === largest.work) === true;
 }
 
+/** `handover 3 s → 20 s (+567%) in the distributed lock` */
+export function describeWithComponent(move: Move, definitions: Definitions): string {
+  const component = definitions.get(move.metric)?.component;
+  return `${describeMove(move)}${component === undefined ? "" : ` in the ${component}`}`;
+}
+
 function describeCause(row: RowResult, { definitions, describeFaultless }: CauseContext): string[] {
   const { regressions = [], differences, worseFailures, reason } = row;
   const shown = chooseMoves(regressions);
@@ -56,8 +62,7 @@ function describeCause(row: RowResult, { definitions, describeFaultless }: Cause
   const lines = differences.flatMap((text) => {
     const move = regressions[texts.indexOf(text)];
     if (move === undefined) return text;
-    const component = definitions.get(move.metric)?.component;
-    return shown.includes(move) ? `${text}${component === undefined ? "" : ` in the ${component}`}` : [];
+    return shown.includes(move) ? describeWithComponent(move, definitions) : [];
   });
   const hidden = regressions.length - shown.length;
   return [

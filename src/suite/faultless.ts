@@ -1,7 +1,7 @@
 // Says whether the run without faults has changed too. Such a change needs no incident, so it is the first thing to look at.
 import { selectAddedCosts, type Measurement } from "../trace/metrics.ts";
 import type { RunResult } from "../trace/result.ts";
-import { describeMove } from "./compare.ts";
+import { describeWithComponent, type CauseContext } from "./causes.ts";
 import { formatAmount } from "./incidents/row-words.ts";
 import { createRange, exceeds } from "./ranges.ts";
 import type { Cost, Margins, Move, RowResult } from "./suite.ts";
@@ -28,9 +28,15 @@ export function updateFaultless(old: Ranges | undefined, now: Ranges, margins: M
   return listGrown(old, now, margins).length + listGrown(now, old, margins).length === 0 ? old : now;
 }
 
+interface FaultlessSources extends Pick<CauseContext, "definitions"> {
+  readonly accepted: Cost | undefined;
+  readonly now: Ranges;
+  readonly margins: Margins;
+}
+
 export function describeFaultless(
   row: RowResult,
-  { accepted, now, margins }: { readonly accepted: Cost | undefined; readonly now: Ranges; readonly margins: Margins },
+  { accepted, now, margins, definitions }: FaultlessSources,
 ): string | undefined {
   if (accepted?.byWork === undefined) return undefined;
   const metrics = listGrown(accepted.faultless ?? {}, now, margins).filter(({ metric }) => metric in accepted.metrics);
@@ -42,6 +48,6 @@ export function describeFaultless(
     if (!exceeds(createRange([after], "us"), createRange([before], "us"), { metric: "gap", margins })) return [];
     return `${work} comes every ${formatAmount(after, "us")} instead of every ${formatAmount(before, "us")}`;
   });
-  const changes = [...metrics.map(describeMove), ...new Set(rhythms)];
+  const changes = [...metrics.map((move) => describeWithComponent(move, definitions)), ...new Set(rhythms)];
   return changes.length === 0 ? undefined : `The run without faults has changed too: ${changes.join("; ")}.`;
 }

@@ -15,7 +15,7 @@ export interface Revision {
 /** Append an entry for each such change. Version 1 of the accepted results has revision 0, which precedes them all. */
 export const REVISIONS: readonly Revision[] = [
   {
-    metrics: ["downtime", "recovery", "wait", "extra-delay", "failed-calls", "overlap"],
+    metrics: ["downtime", "recovery", "wait", "extra-delay", "failed-calls", "handover", "overlap"],
     incidents: [
       "* is deployed",
       "* is cut from *",

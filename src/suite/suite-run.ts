@@ -100,10 +100,16 @@ export class SuiteRun {
 
   get #causeContext(): CauseContext {
     const { margins } = this.plan;
+    const definitions: CauseContext["definitions"] = this.loaded.scenario.catalog.names.metrics ?? new Map();
     return {
-      definitions: this.loaded.scenario.catalog.names.metrics ?? new Map(),
+      definitions,
       describeFaultless: (row) =>
-        describeFaultless(row, { accepted: this.#accepted?.get(row.name), now: this.#faultlessCosts, margins }),
+        describeFaultless(row, {
+          accepted: this.#accepted?.get(row.name),
+          now: this.#faultlessCosts,
+          margins,
+          definitions,
+        }),
     };
   }
 

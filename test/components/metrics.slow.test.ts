@@ -141,6 +141,14 @@ describe("a lock of 4 s, whose holder sends a receipt from 1 s on", () => {
     expect(read("lost-locks")).toBe(0);
   });
 
+  it("changes hands only after its lifetime if its release is lost", async () => {
+    const slow = { kind: "ofd-slow", by: "1s", at: "0s", for: "2s" };
+    const cut = { kind: "partition", shape: "split", groups: [["pos1"], ["redis"]], at: "1500ms", for: "7s" };
+    const { read } = await measure({ ...holding(), faults: [slow, cut] });
+    expectBetween(read("handover"), 3_500, 3_650);
+    expect(read("lost-locks")).toBe(0);
+  });
+
   it("is lost in a long pause, in which its holder does nothing", async () => {
     const { read } = await measure(holding({ kind: "pause", node: "pos1", at: "1500ms", for: "6s" }));
     expectBetween(read("handover"), 3_500, 3_650);

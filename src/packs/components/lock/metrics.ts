@@ -5,11 +5,16 @@ import { findLargest, IDLE, type Meter, type MeterFold } from "../../../lab/chec
 import type { MetricValue, MetricValues } from "../../../lab/checkers/meter.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
 import { leasesView, type Leases } from "../../../service/leases.ts";
-import type { Micros } from "../../../trace/record.ts";
+import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
+import { getOrAdd } from "../../../trace/maps.ts";
 
 class LockFold implements MeterFold {
-  readonly triggers = [];
+  readonly triggers = ["state:lock>*", "point:lock.expire"];
+  /** The record of each grant, by its token. */
+  readonly #grants = new Map<unknown, RecordId>();
+  /** The grants that have expired on their server. */
+  readonly #expired = new Set<RecordId | undefined>();
   readonly #leases: Leases;
   readonly #impairments: Impairments;
 
@@ -18,8 +23,10 @@ class LockFold implements MeterFold {
     this.#impairments = impairments;
   }
 
-  on(): void {
-    // Other views receive the records.
+  on(record: TraceRecord): void {
+    if (record.kind === "point") this.#expired.add(this.#grants.get(record.fields["token"]));
+    else if (record.kind === "state" && record.value === "held")
+      getOrAdd(this.#grants, record.fields["token"], () => record.id);
   }
 
   read(now: Micros): MetricValues {
@@ -27,12 +34,16 @@ class LockFold implements MeterFold {
     if (locks.length === 0) return {};
     const wanted = new Set(this.#leases.denials.map(({ key }) => key));
     const abandoned = locks.filter((lease) => this.#isAbandoned(lease));
+    // A release that never reaches the server keeps the next holder waiting too.
+    const unreleased = locks.filter(
+      ({ ended, granted }) => ended?.reason === "released" && this.#expired.has(granted.record),
+    );
     // Redlock holds one lock on several servers, under one random value.
     const lost = abandoned
       .filter(hasLivingHolder)
       .map(({ evidence, key, owner, granted }) => `${key} ${evidence === "guessed" ? owner : granted.record}`);
     return {
-      handover: findLargest(abandoned.map((lease) => this.#measureHandover(lease, wanted, now))),
+      handover: findLargest([...abandoned, ...unreleased].map((lease) => this.#measureHandover(lease, wanted, now))),
       "lost-locks": { value: new Set(lost).size },
       "two-holders": { value: abandoned.reduce((most, lease) => Math.max(most, this.#measureOverlap(lease, now)), 0) },
     };
