@@ -6,7 +6,9 @@ const { load, run } = project({
   "server.mjs": SERVER,
   "ask.mjs": `for (let i = 0; i < Number(process.argv[3] ?? 1); i++) console.log(await (await fetch(process.argv[2])).text());`,
   "lookup.mjs": `import { lookup } from "node:dns/promises"; console.log((await lookup("api", { all: true })).length);`,
-  "env.mjs": `console.log(JSON.stringify([process.env, process.argv.slice(2)]));`,
+  "env.mjs": `import { homedir } from "node:os";
+    const { HOME, ...others } = process.env;
+    console.log(JSON.stringify([HOME === homedir() ? others : "HOME is wrong", process.argv.slice(2)]));`,
   "worker.mjs": `console.log("booting"); setTimeout(() => console.log('{"msg":"connected"}'), 700); setInterval(() => {}, 1e3);`,
   "job.mjs": `setTimeout(() => { console.log("migrating"); process.exitCode = Number(process.argv[2]); }, 300);`,
   "late.mjs": `setTimeout(() => { Number.prototype.mark = 1; }, 10);`,
@@ -57,7 +59,7 @@ describe("names", () => {
 });
 
 describe("the environment", () => {
-  it("has only what the file sets, as it was typed", async () => {
+  it("has only HOME and what the file sets, as it was typed", async () => {
     const { lines } = await run(`
       nodes:
         - { run: ./env.mjs, env: &common { V: 1.10, TILL: 007, ID: 12345678901234567890, ON: True, NONE: }, args: [0x10, 1e3] }
