@@ -22,6 +22,7 @@ interface CostTable {
   readonly margins?: Margins;
   /** A search has one timing of each row, and no ids of failures. */
   readonly isSearch?: true;
+  readonly isPartial?: boolean;
 }
 
 interface Paths {
@@ -85,6 +86,7 @@ function readTable(path: string): CostTable | undefined {
   } catch {
     if (value !== undefined || file !== path) throw refuse(file, "The file is damaged.");
   }
+  if (table?.isPartial === true) throw refuse(file, "It lacks most costs. Run the suite again without --quick.");
   if (table?.rows.size === 0) throw refuse(file, "It has no measured incident.");
   return table;
 }
@@ -93,6 +95,7 @@ function readSuite({ rows, margins }: SuiteResult): CostTable {
   return {
     rows: new Map(rows.flatMap(({ name, cost }) => (cost === undefined ? [] : [[name, cost] as const]))),
     margins,
+    isPartial: rows.some(({ isSample }) => isSample),
   };
 }
 

@@ -14,13 +14,14 @@ import { pc, stderr } from "../reporters/console/output.ts";
 import { surveyHere, SurveyWorker } from "./survey-worker.ts";
 import { runMany } from "./many-runs.ts";
 import { findListSurvey, listPairSeeds } from "../search/strategies/pairs/pair-seeds.ts";
-import { findListRules, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
+import { findListRules, isRecorded, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import { listedRules } from "../lab/catalog/lookups.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { UNLIMITED_RUNS } from "../search/sweep/verdict.ts";
 import { listOpeningRuns, reachesIncidents } from "../search/strategies/incidents/incident-seeds.ts";
 import { withIncidentSurvey } from "../suite/incidents/incident-base.ts";
 import { readKnown } from "./explore-known.ts";
+import { adviseOnSnapshot } from "./snapshot-advice.ts";
 
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
 const RUNS_OF_BROKEN = 10;
@@ -114,10 +115,6 @@ function listSeeds(opening: readonly (string | number)[], count: number): string
   return [...opening.slice(0, count), ...(rest > 0 ? [`${last + 1}..${last + rest}`] : [])].join();
 }
 
-function isRecorded({ scenario }: LoadedScenario): boolean {
-  return findListRules(scenario).serializable?.recording !== undefined;
-}
-
 function canTryPairs({ scenario }: LoadedScenario): boolean {
   return findListWorkload(scenario) >= 0 && !hasComparedStep(scenario);
 }
@@ -154,13 +151,7 @@ async function surveyAll(scenarios: readonly LoadedScenario[], surveys: SurveyWo
       return surveyed.result.exitCode || 3;
     }
     if (surveyed.slowness !== undefined) stderr.write(pc.dim(`${surveyed.slowness}\n`));
-    const { snapshot, nodes } = loaded.scenario;
-    // A command boots in every run, also from a snapshot.
-    const maySave = snapshot === undefined && !isRecorded(loaded) && nodes.some(({ command }) => command === undefined);
-    if (surveyed.startUpShare !== undefined && maySave) {
-      const share = `Start-up took most of the first run of ${name}.`;
-      stderr.write(pc.dim(`${share} Add "snapshot: true" to run its set-up and migrations only once.\n`));
-    }
+    for (const advice of adviseOnSnapshot(loaded, surveyed)) stderr.write(pc.dim(`${advice}\n`));
     if (canTryPairs(loaded) && findListRules(loaded.scenario).serializable === undefined)
       stderr.write(pc.dim(`To find races in ${name} without writing a rule, add serializable to its checks.\n`));
     if (withoutWrittenFaults(loaded) !== loaded)

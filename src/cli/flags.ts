@@ -108,6 +108,10 @@ export const RUN = table({
     alias: "u",
     describe: "accept the results of incidents and faults, in a file beside each scenario",
   },
+  quick: {
+    ...SWITCH,
+    describe: "run two timings of each incident, and all timings only if those two fail or cost more",
+  },
   "require-accepted": { ...SWITCH, describe: "exit with 3 if a scenario or an incident has no accepted result" },
   base: text(
     "<ref>",

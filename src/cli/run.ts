@@ -57,6 +57,10 @@ export async function run(flags: Flags): Promise<number> {
     throw new UsageError(
       `--update cannot be used with --${conflict}, because it accepts all timings under the scenario's own rules. Omit one of them.`,
     );
+  if (flags.update && flags.quick)
+    throw new UsageError(
+      "--update cannot be used with --quick, because accepted results need all timings. Omit one of them.",
+    );
   if (flags["require-accepted"] && conflict !== undefined && conflict !== "checks")
     throw new UsageError(
       `--require-accepted cannot be used with --${conflict}, which compares nothing with the accepted results. Omit one of them.`,
@@ -96,6 +100,7 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
         base,
         isUpdate,
         requiresAccepted,
+        isQuick: flags.quick,
       });
     },
     async begin(count) {
@@ -110,6 +115,8 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
     stderr.write(`Nothing to run: shard ${shard} is empty, because there are fewer tests than shards.\n`);
   if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, end.finished));
   await reporters.end(end);
+  if (flags.quick && planned.some(({ kind }) => kind === "suite"))
+    stderr.write("This check was partial. Run it without --quick before you merge.\n");
   // The report has loaded more since the run.
   saveCompiledChunks();
   const page = process.env["CI"] === undefined ? pageToOpen(settings.open, end.finished) : undefined;

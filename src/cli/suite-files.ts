@@ -27,6 +27,7 @@ export interface SuiteSettings extends VerbSettings {
   readonly base?: BaseChoice | undefined;
   readonly isUpdate: boolean;
   readonly requiresAccepted: boolean;
+  readonly isQuick: boolean;
 }
 
 interface Ending extends SuiteSettings, Pick<EndedSuite, "startedAt" | "wallMs"> {

@@ -6,16 +6,17 @@ import { StatusLine } from "../reporters/console/progress.ts";
 import { describeBusyLoad } from "../suite/conditions.ts";
 import type { RowRun } from "../suite/run-rows.ts";
 import type { SuiteSession } from "../suite/run-suites.ts";
-import type { SuiteRun } from "../suite/suite-run.ts";
 import { nameTest } from "../suite/suite.ts";
 import type { SuiteTest } from "../suite/tests.ts";
 import { formatCount } from "../trace/words.ts";
 import { onSignals } from "./ending.ts";
+import { adviseOnSnapshot } from "./snapshot-advice.ts";
+import { describeEstimate, estimateTimeLeft, formatWait } from "./suite-estimate.ts";
 import { concludeSuite, type SuiteSettings } from "./suite-files.ts";
 import { openSuiteWorkers } from "./suite-workers.ts";
 
 export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSettings): SuiteSession {
-  const { report, reports, bare, isUpdate, requiresAccepted, workers = availableParallelism() } = settings;
+  const { report, reports, bare, isUpdate, requiresAccepted, isQuick, workers = availableParallelism() } = settings;
   const line = new StatusLine();
   const interruption = onSignals();
   const { signal } = interruption;
@@ -25,27 +26,34 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
   );
   const startedAtMs = Date.now();
   let wallMs = 0;
-  let running: readonly SuiteRun[] = [];
+  let planMs = 0;
+  let running: readonly RowRun[] = [];
+  let estimate: string | undefined;
   let search: string | undefined;
   const endHeartbeat = line.keepAlive(
-    () => `${search ?? describeProgress(running)}  ${Math.round((Date.now() - startedAtMs) / 1_000)} s`,
+    () => `${search ?? describeProgress(running, workers)}  ${Math.round((Date.now() - startedAtMs) / 1_000)} s`,
   );
   return {
     workers,
     signal,
     optionsOf({ loaded, folder }) {
       const output = report ? { reports, name: folder, isBare: bare } : undefined;
-      return { doJob: pool.jobsOf(loaded), output, isUpdate, requiresAccepted };
+      return { doJob: pool.jobsOf(loaded), output, isUpdate, requiresAccepted, isQuick };
     },
     onChosen(suites) {
-      running = suites;
+      running = suites.flatMap(({ chosen }) => chosen);
+      planMs = Date.now() - startedAtMs;
       for (const { loaded, hasAccepted, plan } of suites)
         if (!hasAccepted && plan.survey?.service !== undefined)
-          for (const notice of describeBusyLoad(loaded.scenario)) line.say(notice);
+          for (const notice of [...describeBusyLoad(loaded.scenario), ...adviseOnSnapshot(loaded, plan)])
+            line.say(notice);
     },
     onRowNews({ loaded, hasAccepted }, name, row) {
       // Beside accepted results, only a row that fails is worth a line.
       if (!hasAccepted || row.state === "failed") line.say(formatRowNews(nameTest(loaded.scenario.name, name), row));
+      if (estimate !== undefined) return;
+      estimate = describeEstimate(running, { workers, planMs });
+      if (estimate !== undefined) line.say(estimate);
     },
     async blame(suites) {
       const { base } = settings;
@@ -67,11 +75,12 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
   };
 }
 
-function describeProgress(suites: readonly SuiteRun[]): string {
-  const rows = suites.flatMap(({ chosen }) => chosen);
+function describeProgress(rows: readonly RowRun[], workers: number): string {
   const sum = (count: (row: RowRun) => number): string =>
     formatCount(rows.reduce((total, row) => total + count(row), 0));
   if (rows.length === 0) return "running without faults";
   if (rows.every(({ isDone }) => isDone)) return "explaining the rows that failed";
-  return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows`;
+  const leftMs = estimateTimeLeft(rows, workers);
+  const left = leftMs === undefined ? "" : `  (about ${formatWait(leftMs)} left)`;
+  return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows${left}`;
 }

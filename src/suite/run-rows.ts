@@ -1,5 +1,5 @@
-// Runs the timings of rows. Those of one row follow each other and depend on nothing else, so any number of workers, any shard and any
-// choice of rows give a row the same result.
+// Runs the timings of rows. The timings of one row follow each other and depend on no other row, so any number of workers,
+// any shard and any choice of rows give a row the same result.
 import type { Survey } from "../runner/survey/survey.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, PlayedTiming } from "./suite-jobs.ts";
@@ -7,14 +7,19 @@ import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
 import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import type { Blame, Regression } from "../trace/regression.ts";
 import { listGrownCounts } from "./causes.ts";
+import { judgeSample, listSampledTimings } from "./sample-row.ts";
 
 export interface RowSettings extends RowContext, Pick<TimelineJob, "output"> {
   readonly survey: Survey | undefined;
   readonly doJob: DoJob;
+  /** A sample of its timings may clear a row. */
+  readonly isQuick?: boolean | undefined;
 }
 
 export class RowRun {
   readonly played: PlayedTiming[] = [];
+  /** The real time of each timing. It is no part of the result. */
+  readonly wallTimesMs: number[] = [];
   /** The worst timing of a row that does not pass. */
   explained: ExplainedTiming | undefined;
   blame: Blame | undefined;
@@ -23,10 +28,14 @@ export class RowRun {
   /** The number of timings to run, which grows if a narrow result must be confirmed. */
   needed: number;
   readonly #settings: RowSettings;
+  /** The timings of its sample; empty if it runs all timings. */
+  #sampled: readonly number[];
+  #bySample: RowResult | undefined;
 
   constructor(planned: PlannedRow, settings: RowSettings) {
     this.planned = planned;
-    this.needed = planned.timings;
+    this.#sampled = settings.isQuick === true ? listSampledTimings(planned) : [];
+    this.needed = this.#sampled.length === 0 ? planned.timings : this.#sampled.length;
     this.#settings = settings;
   }
 
@@ -48,7 +57,7 @@ export class RowRun {
   }
 
   judge(): RowResult {
-    const row = judgeRow(this.planned, this.outcomes, this.#settings);
+    const row = this.#bySample ?? judgeRow(this.planned, this.outcomes, this.#settings);
     return { ...row, report: this.explained?.result.seed === row.worst?.seed ? this.explained?.report : undefined };
   }
 
@@ -56,9 +65,10 @@ export class RowRun {
   async runNext(): Promise<boolean> {
     const { doJob, survey, accepted } = this.#settings;
     const confirmed = this.outcomes.flatMap(({ failures }) => failures);
+    const startedAtMs = performance.now();
     const played = await doJob("timing", {
       row: this.planned,
-      timing: this.outcomes.length + 1,
+      timing: this.#sampled[this.played.length] ?? this.played.length + 1,
       survey,
       known: this.known,
       isAccepted: accepted?.has(this.planned.name) === true,
@@ -67,8 +77,19 @@ export class RowRun {
     if (played === undefined) return false;
     this.firstResult ??= played.result;
     this.played.push(played);
-    this.needed = countNeededTimings(this.planned, this.outcomes, this.#settings);
+    this.wallTimesMs.push(performance.now() - startedAtMs);
+    if (this.#sampled.length > 0) this.#reviewSample();
+    else this.needed = countNeededTimings(this.planned, this.outcomes, this.#settings);
     return true;
+  }
+
+  /** A row that its sample does not clear goes on from timing 2, and so gets the same result as without `--quick`. */
+  #reviewSample(): void {
+    this.#bySample = judgeSample(this.planned, this.outcomes, this.#settings);
+    if (this.#bySample !== undefined) return;
+    this.#sampled = [];
+    this.played.splice(1);
+    this.needed = this.planned.timings;
   }
 
   /** Writes the timeline of a row that has failed, as soon as that is certain. */

@@ -8,7 +8,7 @@ import { isStartOrder } from "../lab/scenario/start-order.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { runAlone, runExclusively } from "../runner/run-alone.ts";
-import { runWritten, surveyScenario } from "../runner/run-scenario.ts";
+import { runWritten, surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { nearest } from "../trace/nearest.ts";
 import type { RunResult } from "../trace/result.ts";
@@ -34,7 +34,7 @@ import { listHeavyReads } from "../lab/run/asides.ts";
 const NO_INCIDENTS =
   "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
 
-export interface SuitePlan {
+export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly rows: readonly PlannedRow[];
   readonly renames: readonly (readonly [string, string])[];
   readonly margins: Margins;
@@ -158,6 +158,7 @@ export async function planSuite(
     notes,
     faultless,
     survey,
+    startUpShare: surveyed.startUpShare,
   };
 }
 

@@ -32,7 +32,7 @@ import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { describeRegression, listCauses, type CauseContext } from "./causes.ts";
 import { describeFaultless, measureFaultless, updateFaultless } from "./faultless.ts";
 
-export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted">;
+export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted" | "isQuick">;
 
 /** Plans a suite whose jobs this process does. */
 export async function openSuite(loaded: LoadedScenario, options: Omit<SuiteOptions, "doJob">): Promise<SuiteRun> {
@@ -217,7 +217,8 @@ export class SuiteRun {
       ? this.plan.rows.some(({ timings, isUnused }) => timings > 0 && isUnused !== true)
       : rows.some(({ verdict, change }) => compareVerdicts(verdict, "passed") >= 0 || change === "gone");
     if (!isExercised) return ["No incident was exercised."];
-    const listed = rows.length < this.all.length ? [] : listRequiredRules(input);
+    const isPartial = rows.length < this.all.length || rows.some(({ isSample }) => isSample);
+    const listed = isPartial ? [] : listRequiredRules(input);
     const named = this.plan.faultless?.verdicts.map(({ checker }) => checker) ?? [];
     const idle = listed.filter((rule) => named.includes(rule) && !checked.includes(rule) && !isJudgedBySearch(rule));
     return idle.map((rule) => `The listed rule ${rule} had nothing to check. ${adviseOnIdleRule(rule)}`);

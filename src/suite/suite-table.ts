@@ -51,10 +51,11 @@ export function buildSuiteTable(
   );
   const { rows, notes } = arrangeRows(described);
   const counted = suite.rows.map(({ worst, workCounts }) => ({ ...worst, workCounts }));
+  const isPartial = suite.rows.some(({ isSample }) => isSample);
   const words = search === undefined ? listSummaryWords(suite) : suite.rows.map(describeOnlyTiming).sort();
   return {
     rows,
-    summary: countWords(words) || "no incident",
+    summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}`,
     notices: suite.notices,
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
@@ -141,6 +142,7 @@ function describeVerdict(row: RowResult): string {
   if (verdict === "failed")
     return `${exitCode === 0 ? "known failure," : verdictText} ${failed} of ${Math.min(ran, timings)}`;
   if (change !== undefined && change !== "same" && change !== "new") return CHANGE_WORDS[change];
+  if (row.isSample === true && ran === timings) return `${verdictText} in ${ran} timings`;
   return ran > 0 && ran < timings ? `${verdictText}, ${timings - ran} to go` : verdictText;
 }
 

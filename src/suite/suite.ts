@@ -128,6 +128,8 @@ export interface RowResult extends PlannedRow {
   readonly reason?: string | undefined;
   /** More than `timings` if a narrow result had to be confirmed. */
   readonly ran: number;
+  /** Set if `--quick` has left out timings. `timings` is then the size of the sample, and the row has no `cost`. */
+  readonly isSample?: true;
   readonly failed: number;
   /** The timing that shows the row best: a new failure, or what has become worse, or the highest cost. */
   readonly worst?: (IncidentOutcome & { readonly timing: number }) | undefined;

@@ -1,7 +1,7 @@
 // The place of `serializable` and `atomic` in a scenario, and what contradicts them.
 import { isLateStart } from "../../trace/why/world-log.ts";
 import { findComparedStep, findStepRule, isListRule, type ListRuleName, type ListRuleOptions } from "./list-rules.ts";
-import type { Scenario } from "./model.ts";
+import type { LoadedScenario, Scenario } from "./model.ts";
 import type { Path, Problem } from "./problems.ts";
 
 /** The index of the workload whose round is the list; −1 if there is none. */
@@ -63,4 +63,8 @@ export function checkListRules(scenario: Scenario): Problem[] {
   if (scenario.workload.length > 1) return contradiction(["workload"], `${subject}.`, "no other workload");
   if (fault >= 0) return contradiction(["faults", fault], `${subject}.`, "no faults");
   return scenario.plan === undefined ? [] : contradiction(["plan"], `${subject}.`, "no plan");
+}
+
+export function isRecorded({ scenario }: LoadedScenario): boolean {
+  return findListRules(scenario).serializable?.recording !== undefined;
 }

@@ -8,6 +8,7 @@ import { updateCost } from "../../../src/suite/row-cost.ts";
 import type { Accepted, TimingOutcome } from "../../../src/suite/suite.ts";
 import { measureByWork } from "../../../src/trace/metrics.ts";
 import { listCauses } from "../../../src/suite/causes.ts";
+import { RowRun } from "../../../src/suite/run-rows.ts";
 
 const STALL = "work-resumes: w -> billing POST /usage";
 const MARGINS = { own: {}, requestRate: 10 };
@@ -263,4 +264,25 @@ it("the file gives each row back its work, its zeros and its settings, whatever 
     }),
     { numRuns: 30 },
   );
+});
+
+describe("--quick", () => {
+  const accepted = accept(eight(usage(0), [usage(10)]));
+
+  it.each([
+    ["stays within its range", [usage(0), usage(0), usage(10)], [1, 3]],
+    ["leaves its range at once", [usage(30)], [1, 2, 3, 4, 5, 6, 7, 8]],
+    ["leaves its range at timing 3", [usage(0), usage(0), usage(30)], [1, 3, 2, 3, 4, 5, 6, 7, 8]],
+    ["fails", [stalled([])], [1, 2, 3, 4, 5, 6, 7, 8]],
+  ])("chooses the timings of a row that %s", async (_, first, expected) => {
+    const asked: number[] = [];
+    const doJob = async (_type: string, job: { timing: number }) => {
+      asked.push(job.timing);
+      return { outcome: { ...eight(usage(0), first)[job.timing - 1], seed: String(job.timing) } };
+    };
+    const row = new RowRun(ROW, { accepted, margins: MARGINS, isQuick: true, doJob } as never);
+    while (!row.isDone) await row.runNext();
+    expect(asked).toEqual(expected);
+    expect(row.judge().worst).toMatchObject({ timing: first.length, seed: String(first.length) });
+  });
 });
