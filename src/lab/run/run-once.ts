@@ -55,8 +55,10 @@ export interface FinishedRun {
 }
 
 /**
- * Builds the world of a scenario, runs it to its end and judges it. It starts no other run itself, and draws no fault. The result
- * depends on the scenario and the seed alone, and contains any error that ended the run.
+ * Builds the world of a scenario, runs it to its end and judges it. It draws no fault. Its rules may await
+ * further runs before it returns.
+ *
+ * The result depends on the scenario and the seed alone, and contains any error that ended the run.
  */
 export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
   const { scenario } = loaded;

@@ -1,4 +1,5 @@
-// A case that was kept for a write after the loss of a lock tests nothing once its faults no longer outlast that lock.
+// A regression case for a late write needs a fault that outlasts the lock. If an edit raises the lock's TTL beyond the
+// length of the fault, the lock is never lost, and the case tests nothing.
 import type { RunHooks } from "../../lab/run/extension.ts";
 import type { Catalog } from "../../lab/scenario/model.ts";
 import { leasesView, Leases } from "../../service/leases.ts";
