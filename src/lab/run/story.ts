@@ -17,6 +17,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Narrator } from "../pack/pack.ts";
 import { StoryLog, type Incident } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
+import { describeJointSides } from "./story-sides.ts";
 import { ScriptStory } from "./script-story.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 
@@ -88,9 +89,10 @@ export class Story implements TraceListener {
     const incident: Incident = { fault, startedAt: record.time, stoppedAt: -1 };
     const more = this.#narrators.map((narrator) => narrator.begins?.(incident) ?? "");
     this.#log.incidents.push(incident);
-    this.#log.add(record, withTrigger(beginning(fault, this.#kinds, this.#nodes), record.fields) + more.join(""), {
-      since: -1,
-    });
+    const active = this.#log.incidents.flatMap((other) => (other.stoppedAt < 0 ? other.fault : []));
+    const sides = fault.kind === "partition" ? describeJointSides(active) : "";
+    const text = withTrigger(beginning(fault, this.#kinds, this.#nodes), record.fields);
+    this.#log.add(record, text + sides + more.join(""), { since: -1 });
   }
 
   #end(record: FaultRecord): void {

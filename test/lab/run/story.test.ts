@@ -264,6 +264,24 @@ describe("the story of a run", () => {
     expect(lines.slice(-2)).toEqual(["20 One partition heals, and another remains.", "30 The network heals."]);
   });
 
+  it.each([
+    ["split", "n1 n2 n3|n4 n5", "That leaves 3 sides: n1 n2 | n3 | n4 n5. No side has a majority of these 5 nodes."],
+    ["isolate", "n1", "That leaves 3 sides: n1 | n2 | n3 n4 n5."],
+    ["split", "n3 n4 n5|n1 n2", undefined],
+    ["split", "n3|n4", undefined],
+  ])("names the sides that remain after a second partition: %s %s", (shape, sides, expected) => {
+    const partition = (name: string, text: string) => ({
+      kind: "partition",
+      spec: JSON.stringify({ shape: name }),
+      groups: JSON.stringify(text.split("|").map((side) => side.split(" "))),
+    });
+    const lines = tell((at) => {
+      at(10).fault("start", "one", partition("split", "n1 n2|n3 n4 n5"));
+      at(11).fault("start", "other", partition(shape, sides));
+    });
+    expect(/That leaves.*/.exec(lines.join("\n"))?.[0]).toBe(expected);
+  });
+
   it("has one line for two partitions that end at the same moment", () => {
     const lines = tell((at) => {
       at(10).fault("start", "one", split);

@@ -10,8 +10,8 @@ import { ClusterMap } from "./cluster-map.tsx";
 import { ClusterTiles } from "./cluster-tiles.tsx";
 import { Icon, type PaneProps } from "./parts.tsx";
 
-/** The links of eight nodes that all talk to each other. Among more lines, a mark no longer shows which one it is on. */
-const LINES_MAX = 28;
+/** Seven nodes that all talk to each other have more links. Among so many lines, no sides of a partition can be seen. */
+const LINES_MAX = 20;
 
 /** The cluster at the cursor. Its heading has the field that sets the cursor. */
 export function ClusterPane({ store }: PaneProps): JSX.Element {
