@@ -9,7 +9,7 @@ const NARROW_PAGE_WIDTH = 1_000;
 const PLOTS_PAGE_WIDTH = 1_120;
 /** The manual is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;
-const EXPLANATION = ":is(#failure, .race)";
+const EXPLANATION = ":is(#failure, .race, .worse)";
 
 /**
  * Shows the summary of an explained failure, from its top to the end of the explanation. Of any other run it shows the timeline.

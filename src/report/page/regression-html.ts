@@ -2,6 +2,7 @@
 import { formatNumber } from "../../trace/metrics.ts";
 import { concludeBlame, type GrownCost, type Regression } from "../../trace/regression.ts";
 import { plural } from "../../trace/words.ts";
+import { keepUnits } from "../model/keep-units.ts";
 import type { ShownRegression } from "../model/shown-regression.ts";
 import { formatTime } from "../model/sketch.ts";
 import { escapeHtml } from "./escape.ts";
@@ -27,7 +28,7 @@ export function regressionHtml(regression: ShownRegression): string {
       ? `These figures are typical of ${timings} timings, and the chart shows the worst timing.`
       : "";
   return `<div class="worse">${titleHtml("failed", headline)}
-<p class="lede"><b>${escapeHtml(test)}</b> got worse. ${escapeHtml([...details, typical].join(" "))}</p>
+<p class="lede"><b>${escapeHtml(test)}</b> got worse. ${escapeHtml(keepUnits([...details, typical].join(" ")))}</p>
 ${hasChart ? regressionChartHtml(regression, sketch) : ""}
 <div class="account"><div>${causeHtml(regression)}</div><div>${costsHtml(costs)}${spreadHtml(regression)}</div></div></div>`;
 }

@@ -17,6 +17,7 @@ import { BodyTree } from "./body-tree.tsx";
 import { Causes } from "./causes.tsx";
 import { NodeStates, StateDifferences } from "./node-states.tsx";
 import { Icon, Line, Time, type PaneProps } from "./parts.tsx";
+import { keepUnits } from "../../model/keep-units.ts";
 
 const STEPS_MAX = 100;
 
@@ -71,7 +72,7 @@ function NothingSelected({ store }: { readonly store: Store }): JSX.Element {
         >
           <span class="mark number">{step.number}</span>
           <Time at={step.time} />
-          <span>{visibleText(step.text.replaceAll("`", "").replace(/(?<=\d) s\b/g, "\u00a0s"))}</span>
+          <span>{visibleText(keepUnits(step.text.replaceAll("`", "")))}</span>
         </button>
       ))}
     </section>
