@@ -133,6 +133,7 @@ export const CONFIG = {
   verify: false,
   open: false,
   queue: "redis://127.0.0.1:1",
+  build: "npm run build",
 };
 
 /** Some of these exclude each other, so each gets a scenario of its own. */
