@@ -3,7 +3,8 @@ import { createFolder, SHOP } from "./folder.ts";
 
 it("--quick samples the unchanged rows, and gives a worse row the result of the full table", () => {
   const { run, edit } = createFolder(SHOP);
-  const readRows = (flags: string) => JSON.parse(run(`run shop.yaml --no-report ${flags}`).stdout).suite.rows;
+  const readRows = (flags: string) =>
+    JSON.parse(run(`run shop.yaml --no-report ${flags}`).stdout).suite.rows as object[];
   expect(run("run shop.yaml -u --quick")).toMatchObject({ code: 2, text: expect.stringContaining("all timings") });
   expect(run("run shop.yaml -u --no-report").code).toBe(0);
   const { code, text } = run("run shop.yaml --quick");
