@@ -1,6 +1,7 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
+import { isFile } from "./stat-path.ts";
 
 /** Extensions that Node.js runs, but does not add to a name by itself. */
 const MORE_TYPES = [".ts", ".mts", ".cts", ".mjs", ".cjs"];
@@ -11,7 +12,7 @@ export function findEntryFile(run: string): string | undefined {
   try {
     return createRequire(path).resolve(path);
   } catch {
-    return MORE_TYPES.map((type) => path + type).find((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
+    return MORE_TYPES.map((type) => path + type).find(isFile);
   }
 }
 

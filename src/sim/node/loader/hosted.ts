@@ -1,4 +1,3 @@
-import { statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FaultlineError } from "../../../system/ports/errors.ts";
@@ -7,6 +6,7 @@ import { callerFile } from "./caller-file.ts";
 import type { FileListener } from "./code-file.ts";
 import { hostedProgram, type HostedProgramOptions } from "./start-process.ts";
 import { lineReader, type Observe, observeProblems } from "./observe.ts";
+import { isFile } from "./stat-path.ts";
 
 export type { Observe };
 
@@ -49,7 +49,7 @@ export function hosted<Exports = never>(options: HostedOptions<Exports>): Hosted
   const caller = callerFile(hosted);
   const base = caller === undefined ? resolve() : dirname(caller);
   const file = toPath(run, base);
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
+  if (!isFile(file))
     throw new FaultlineError("HOSTED_FILE", `File ${file} of hosted({ run: "${String(run)}" }) not found.`, {
       file,
       run: String(run),

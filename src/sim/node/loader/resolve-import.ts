@@ -1,4 +1,4 @@
-import { realpathSync, statSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import Module, { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -6,6 +6,7 @@ import { sandbox } from "../patches/sandbox.ts";
 import { type Package, packageAt, findPackage, resolveTarget } from "./packages.ts";
 import { resolveByJsconfig, resolveByTsconfig } from "./tsconfig-paths.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
+import { isFile, statPath } from "./stat-path.ts";
 
 /** Export conditions of `import`. */
 const CONDITIONS: ReadonlySet<string> = new Set(["node", "import", "module-sync", "node-addons"]);
@@ -61,7 +62,7 @@ function bareTarget(specifier: string, from: string): string {
 /** URL of an existing file, with symbolic links resolved. */
 function fileUrl(url: URL, from: string): string {
   const path = fileURLToPath(url);
-  const found = statSync(path, { throwIfNoEntry: false });
+  const found = statPath(path);
   const source = found?.isFile() !== true && isTypeScript(from) ? completePath(path) : undefined;
   if (source !== undefined) return pathToFileURL(realpathSync(source)).href;
   if (found?.isDirectory() === true) {
@@ -74,7 +75,6 @@ function fileUrl(url: URL, from: string): string {
 
 /** TypeScript runs through a compiler such as tsx, which adds an extension or an index file, also to a path into a package. */
 function completePath(path: string): string | undefined {
-  const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
   return typeScriptFile(path) ?? [`${path}.js`, join(path, "index.js")].find(isFile);
 }
 
@@ -111,7 +111,7 @@ function packageTarget(specifier: string, from: string): string {
 function findInModules(name: string, from: string): string | undefined {
   for (let folder = dirname(from); ; folder = dirname(folder)) {
     const home = join(folder, "node_modules", name);
-    if (statSync(home, { throwIfNoEntry: false })?.isDirectory() === true) return home;
+    if (statPath(home)?.isDirectory() === true) return home;
     if (dirname(folder) === folder) return undefined;
   }
 }
@@ -161,7 +161,7 @@ function mainUrl({ folder, json: { main } }: Package, from: string): string {
       : [];
   for (const name of [...named, "index.js", "index.json", "index.node"]) {
     const path = join(folder, name);
-    if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return fileUrl(pathToFileURL(path), from);
+    if (isFile(path)) return fileUrl(pathToFileURL(path), from);
   }
   throw failure("ERR_MODULE_NOT_FOUND", `Cannot find package '${folder}' imported from ${from}`);
 }

@@ -1,8 +1,9 @@
-import { realpathSync, statSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, sep } from "node:path";
 import { sandbox } from "../patches/sandbox.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
+import { isFile } from "./stat-path.ts";
 
 /** Lists the paths that a specifier may stand for. */
 type Matcher = (specifier: string) => string[];
@@ -78,8 +79,4 @@ function readSettings(folder: string, name: ConfigName): Settings {
     // A file that extends a missing one must not stop programs that need no aliases.
     return { matcher: null, hasPlainNamespaces: false };
   }
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }

@@ -1,4 +1,3 @@
-import { statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Jiti, TransformOptions } from "jiti";
@@ -6,6 +5,7 @@ import { sandbox } from "../patches/sandbox.ts";
 import { translateCached } from "./code-cache.ts";
 import { keepMethodLines } from "./decorator-lines.ts";
 import { IMPORT, META } from "./es-rewrite.ts";
+import { isFile } from "./stat-path.ts";
 
 export function isTypeScript(path: string): boolean {
   return /\.[cm]?tsx?$/.test(path);
@@ -194,5 +194,5 @@ export function typeScriptFile(path: string): string | undefined {
   const endings = kind === undefined ? [".ts", ".tsx", ".mts", ".cts"] : [`.${kind}ts`, `.${kind}tsx`];
   const paths = endings.map((ending) => stem + ending);
   const inside = endings.map((ending) => join(path, `index${ending}`));
-  return [...paths, ...inside].find((one) => statSync(one, { throwIfNoEntry: false })?.isFile() === true);
+  return [...paths, ...inside].find(isFile);
 }
