@@ -135,7 +135,7 @@ describe.each(appKinds)("the guard in $name", (kind) => {
     expect([boom.status, await boom.text()]).toEqual([500, "the application's own"]);
   });
 
-  it("passes 250 writes but those from request 101 on, where a split begins (S05)", async () => {
+  it("passes 250 writes but those from request 101 on, where a split begins", async () => {
     const node = await startNode(kind);
     const statuses: number[] = [];
     for (let request = 1; request <= 250; request++) {
@@ -150,7 +150,7 @@ describe.each(appKinds)("the guard in $name", (kind) => {
     expect(node.world.fences).toBe(1);
   });
 
-  it("passes 250 reads, and finds at the 200th what began at the 101st (S05)", async () => {
+  it("passes 250 reads, and finds at the 200th what began at the 101st", async () => {
     const node = await startNode(kind);
     const states: GuardState[] = [];
     for (let request = 1; request <= 250; request++) {

@@ -52,7 +52,7 @@ describe.each(engineKinds)("a guarded database on $name", ({ open }) => {
     expect(database.maxEpoch).toBe(3);
   });
 
-  it("raises NotPrimaryError for a write on a replica (seed 003), with every way to write, and nothing is written", () => {
+  it("raises NotPrimaryError for a write on a replica, with every way to write, and nothing is written", () => {
     const why = new NotPrimaryError("node-0");
     refused(why, () => {
       expect(() => database.run("INSERT INTO users VALUES ('eve')")).toThrow(why);
@@ -65,7 +65,7 @@ describe.each(engineKinds)("a guarded database on $name", ({ open }) => {
     expect(names()).toEqual(["ada", "bob", "cy"]);
   });
 
-  it("raises SplitBrainError for a write during a split (seed 003)", () => {
+  it("raises SplitBrainError for a write during a split", () => {
     const why = new SplitBrainError("this node leads without a majority");
     refused(why, () => {
       expect(() => database.run("INSERT INTO users VALUES ('bob2')")).toThrow(SplitBrainError);

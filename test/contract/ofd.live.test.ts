@@ -266,7 +266,7 @@ describe("the mock OFD over HTTP", () => {
     expect(seen.accepted).toEqual(["a"]);
   });
 
-  it("has the seed's two switches", async () => {
+  it("can be switched to permanent failure and back to success", async () => {
     const statuses = await withServer(async (server) => {
       server.register.setPermanentFailure();
       const failing = (await post(server, BODY)).status;

@@ -57,7 +57,7 @@ describe("a buffer in SQLite", () => {
       }
     });
 
-  it("shows the parts of the stamps in the seed's columns, as far as they are stamps", async () => {
+  it("shows the parts of the stamps in columns of their own, as far as they are stamps", async () => {
     const rows = await withEngine(async (engine) => {
       const buffer = SqliteReceiptBuffer.open({ engine });
       await buffer.insert({ id: "a", posId: "p1", hlc: "017c3f5a8e40000a-n1", payload: "" });

@@ -24,7 +24,7 @@ export interface SyntheticRun {
 const CUT = 10_000_000;
 const HEAL = 40_000_000;
 
-/** Writes a run like S01 record by record: 5 nodes, 3 clients, a 2+3 cut, a fence, an election, a heal. No program runs. */
+/** Writes a run record by record: 5 nodes, 3 clients, a 2+3 cut, a fence, an election, a heal. No program runs. */
 export function syntheticRun(options: SyntheticOptions = {}): SyntheticRun {
   return new Script(options).run();
 }

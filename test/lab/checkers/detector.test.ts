@@ -150,7 +150,7 @@ describe("heartbeat-truth (I18)", () => {
     expect(scene.verdict()).toMatchObject({ verdict: "holds", judged: 4 });
   });
 
-  it("is violated by an age that hides a silence, as the seeds' detector reports it", () => {
+  it("is violated by a reported age of 0 ms for a peer that has been silent for 8 s", () => {
     const scene = heard();
     const report = scene.at(9_004).point("n1", "detector.report", { n2: 0, n3: -1 });
     expect(scene.violation()).toMatchObject({

@@ -94,7 +94,7 @@ it.each([1, 2, 3])("finds nothing wrong in turmoil %i", async (seed) => {
   expect(complaints(run)).toEqual([]);
 });
 
-it("finds the window that the seeds' own behaviour leaves to be within its bound", async () => {
+it("finds that two writers overlap only within the bound when leases are off", async () => {
   const run = await runReal({
     seed: "compat",
     nodes: 5,

@@ -38,7 +38,7 @@ const ends = (records: readonly TraceRecord[]): string[] =>
     .map(({ node, fields }) => `${node} ${String(fields["reason"])}`);
 
 describe("ha-node on a disk that fails", () => {
-  it("hands over when its disk is full, and syncs nothing meanwhile (S30)", async () => {
+  it("hands over when its disk is full, and syncs nothing meanwhile", async () => {
     const { result, records } = await play(await fromFile("scenarios/process/disk-full-leader.yaml"));
     expect(result.outcome).toBe("holds");
     const [fault] = result.faults;
@@ -57,7 +57,7 @@ describe("ha-node on a disk that fails", () => {
     expect(ends(records)).toEqual([]);
   });
 
-  it("hands over as a primary of its own right, writes nothing meanwhile, and comes back with what it had begun (S30)", async () => {
+  it("hands over as a primary of its own right, writes nothing meanwhile, and comes back with what it had begun", async () => {
     const scenario = await fromFile("scenarios/process/disk-full-leader.yaml");
     const { result, records } = await play(
       patchScenario(scenario, { config: { durability: "async" }, for: { full: "10s" }, duration: "40s" }),
@@ -150,7 +150,7 @@ describe("ha-node on a disk that fails", () => {
     expect(ends(records).at(-1)).toBe("n2 fail-stop");
   });
 
-  it("keeps its primary when two replicas cannot resolve its name and are restarted (S15)", async () => {
+  it("keeps its primary when two replicas cannot resolve its name and are restarted", async () => {
     const { result } = await play(await fromFile("scenarios/incidents/gitlab-dns-failover.yaml"));
     expect(result.outcome).toBe("holds");
     expect(result.faults[0]?.touched).toBeGreaterThan(100);

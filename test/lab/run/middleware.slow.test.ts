@@ -10,8 +10,8 @@ const SECOND = 1_000_000;
 /** LEASE of ET = 300 ms, and what clocks may differ. */
 const LEASE_US_MAX = 225_000 * 1.01;
 
-// S05, judged on the records of network and store.
-describe.each(["1", "2", "3"])("the seed's middleware in the simulator, seed %s", (seed) => {
+// The middleware is judged on the records of network and store.
+describe.each(["1", "2", "3"])("the guard's middleware in the simulator, seed %s", (seed) => {
   let result: RunResult;
   let records: readonly TraceRecord[];
   const points = (name: string, node: string): Point[] =>

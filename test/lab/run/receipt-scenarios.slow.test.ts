@@ -102,7 +102,7 @@ describe.each(SEEDS)("the receipt scenarios, seed %s", (seed) => {
     expect(told).toEqual(told.toSorted());
   });
 
-  it("S28: the paused holder's registration is refused by its token", async () => {
+  it("the paused holder's registration is refused by its token", async () => {
     const { result, records } = await play("scenarios/receipts/kleppmann-gc.yaml", seed);
     expect(result.outcome).toBe("holds");
     const resumed = records.find(

@@ -20,7 +20,7 @@ interface Answer {
   readonly said: string;
 }
 
-// S10, judged on the messages between clients and nodes and on the records of the stores.
+// These writes are judged on the messages between clients and nodes and on the records of the stores.
 describe.each(["1", "2"])("writes on replicas and in a split, seed %s", (seed) => {
   let result: RunResult;
   let records: readonly TraceRecord[];

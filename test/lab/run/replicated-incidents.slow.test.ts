@@ -46,7 +46,7 @@ const verdictOf = ({ result }: Played, invariant: string): string | undefined =>
   result.verdicts.find((one) => one.invariant === invariant)?.verdict;
 const isEast = ({ node }: { node: string }): boolean => node.startsWith("east");
 
-describe("GitHub, October 2018 (S14)", () => {
+describe("GitHub, October 2018", () => {
   const PATH = "scenarios/incidents/github-2018.yaml";
   const CUT = 10 * SECOND;
   /** Cut for 12 s, which says as much as 43. */
@@ -104,7 +104,7 @@ describe("GitHub, October 2018 (S14)", () => {
   });
 });
 
-describe("GitLab, April 2018 (S16)", () => {
+describe("GitLab, April 2018", () => {
   const PATH = "scenarios/incidents/gitlab-2018-rogue.yaml";
   const MISLED = ["misled-1", "misled-2"];
   const BLIP = 10 * SECOND;
@@ -154,7 +154,7 @@ describe("GitLab, April 2018 (S16)", () => {
   });
 });
 
-describe("a designated primary that is down (S08)", () => {
+describe("a designated primary that is down", () => {
   it("has reads answered and no write done, and nobody takes its place", async () => {
     const run = await play("scenarios/examples/static-primary-down.yaml");
     expect(run.result.outcome).toBe("holds");

@@ -15,7 +15,7 @@ import { ManualTime } from "../circuit-breaker/breaker-world.ts";
 /** Steps of a test: virtual time passes in them, so that timers fire when they are due and not all at the end. */
 const STEP_MS = 10;
 
-/** The seeds' node in a test's hand: elected or not, with a quorum or not, with the real detector and coordinators around it. */
+/** A node whose election and quorum the test sets, with the real detector and coordinators around it. */
 export class GuardWorld {
   readonly time = new ManualTime();
   isElected = true;

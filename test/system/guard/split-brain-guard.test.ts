@@ -5,7 +5,7 @@ import { settled } from "../circuit-breaker/breaker-world.ts";
 import { codesOf, GuardWorld } from "./guard-world.ts";
 
 describe("a guard's checks", () => {
-  it("come before request 100 and 200 of 250, and find at 200 what began at 101 (seed 000: reads only)", async () => {
+  it("come before request 100 and 200 of 250, and find at 200 what began at 101, with only reads", async () => {
     const world = new GuardWorld();
     const guard = world.guard({ pollMs: 0 });
     await guard.start();
@@ -245,7 +245,7 @@ describe("a guard that cannot know", () => {
     expect(await guard.request("write")).toBeUndefined();
   });
 
-  it("refuses writes when its coordinator cannot be made, lets reads pass, and tries again (C11)", async () => {
+  it("refuses writes when its coordinator cannot be made, lets reads pass, and tries again", async () => {
     const world = new GuardWorld();
     let attempts = 0;
     const guard = world.guard({

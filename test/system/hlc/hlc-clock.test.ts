@@ -129,7 +129,7 @@ describe("receive", () => {
   );
 });
 
-// C27: POS-1 at 10:00:00, POS-2 five seconds behind.
+// POS-1 at 10:00:00, POS-2 five seconds behind.
 describe("two clocks five seconds apart", () => {
   it("orders B after A only when B was told of A", () => {
     const a = make({ nodeId: nodeId("pos-1"), maxOffsetMs: 10_000 });

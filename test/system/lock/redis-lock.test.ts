@@ -123,7 +123,7 @@ describe("acquiring (§2.4)", () => {
     expect(world.grants.map((line) => line.split(" ")[1])).toEqual(["grant", "release", "grant", "release"]);
   });
 
-  it("fails closed when Redis cannot be reached, and warns in the seed's words", async () => {
+  it("fails closed when Redis cannot be reached, and records a warning", async () => {
     let got: Acquisition | undefined;
     const world = new LockWorld({
       a: async ({ lock }) => {

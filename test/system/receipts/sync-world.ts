@@ -177,7 +177,7 @@ export class SyncWorld {
     this.worker = this.newWorker(this.breaker);
   }
 
-  /** A breaker with the defaults of the seed. */
+  /** A breaker with the default settings. */
   newBreaker(): CircuitBreaker {
     return new CircuitBreaker({ clock: this.time, timers: this.time, isIgnored: isNotOfdFault });
   }

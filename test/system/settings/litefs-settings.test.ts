@@ -8,8 +8,8 @@ import {
 import { getLiteFSSettings } from "../../../src/system/components/settings/litefs-settings.ts";
 import { memberNames, type RaftSettings } from "../../../src/system/components/settings/raft-settings.ts";
 
-/** The dictionary of seed 003, as it stands there. */
-const SEED = {
+/** A dictionary with all required settings. */
+const REQUIRED = {
   MOUNT_PATH: "/litefs",
   DATA_PATH: "/var/lib/litefs",
   DATABASE_NAME: "db.sqlite3",
@@ -20,14 +20,14 @@ const SEED = {
   RETENTION: "1h",
 };
 const RAFT = {
-  ...SEED,
+  ...REQUIRED,
   LEADER_ELECTION: "raft",
   RAFT_SELF_ADDR: "localhost:4321",
   RAFT_PEERS: ["node-1:4321", "node-2:4321"],
 };
 
 describe("getLiteFSSettings", () => {
-  it("gives seed 003's dictionary as an object, strict or not", () => {
+  it("gives a complete dictionary as an object, strict or not", () => {
     const expected = {
       isEnabled: true,
       mountPath: "/litefs",
@@ -42,18 +42,18 @@ describe("getLiteFSSettings", () => {
       splitBrainCheckInterval: 100,
       markerSemantics: "seed",
     };
-    expect(getLiteFSSettings(SEED)).toEqual(expected);
-    expect(getLiteFSSettings(SEED, { strict: true })).toEqual(expected);
+    expect(getLiteFSSettings(REQUIRED)).toEqual(expected);
+    expect(getLiteFSSettings(REQUIRED, { strict: true })).toEqual(expected);
   });
 
-  it("fills in the seeds' defaults when it is not strict (C14)", () => {
-    expect(getLiteFSSettings({ PRIMARY_HOSTNAME: "node-0" })).toEqual(getLiteFSSettings(SEED));
+  it("fills in the defaults when it is not strict", () => {
+    expect(getLiteFSSettings({ PRIMARY_HOSTNAME: "node-0" })).toEqual(getLiteFSSettings(REQUIRED));
   });
 
   it.each(["MOUNT_PATH", "DATA_PATH", "DATABASE_NAME", "LEADER_ELECTION", "PROXY_ADDR", "ENABLED", "RETENTION"])(
-    "misses %s when it is strict, in the seed's words (C14)",
+    "names the missing key %s when it is strict",
     (key) => {
-      const dict = { ...SEED, [key]: undefined };
+      const dict = { ...REQUIRED, [key]: undefined };
       expect(() => getLiteFSSettings(dict, { strict: true })).toThrow(
         expect.objectContaining({
           code: "LITEFS_MISSING",
@@ -77,7 +77,7 @@ describe("getLiteFSSettings", () => {
     expect(missingOf({ ENABLED: false })).toMatchObject({ isEnabled: false });
   });
 
-  it("knows the same Raft group whether or not a node is among its own peers (C15)", () => {
+  it("knows the same Raft group whether or not a node is among its own peers", () => {
     const without = getLiteFSSettings(RAFT).raft;
     const peers = ["NODE-2:4321", "localhost:4321", "node-1:4321", "node-1:4321"];
     expect(getLiteFSSettings({ ...RAFT, RAFT_PEERS: peers }).raft).toEqual(without);
@@ -89,19 +89,19 @@ describe("getLiteFSSettings", () => {
     });
   });
 
-  it("takes raft_adapter in either spelling, and refuses two that differ (C22)", () => {
+  it("takes raft_adapter in either spelling, and refuses two that differ", () => {
     const adapter = {};
-    expect(getLiteFSSettings({ ...SEED, raft_adapter: adapter }).raftAdapter).toBe(adapter);
-    expect(getLiteFSSettings({ ...SEED, RAFT_ADAPTER: adapter }).raftAdapter).toBe(adapter);
-    expect(getLiteFSSettings({ ...SEED, RAFT_ADAPTER: adapter, raft_adapter: adapter }).raftAdapter).toBe(adapter);
-    expect(getLiteFSSettings({ ...SEED, raft_adapter: null })).not.toHaveProperty("raftAdapter");
-    expect(() => getLiteFSSettings({ ...SEED, RAFT_ADAPTER: adapter, raft_adapter: {} })).toThrow(/differ/);
+    expect(getLiteFSSettings({ ...REQUIRED, raft_adapter: adapter }).raftAdapter).toBe(adapter);
+    expect(getLiteFSSettings({ ...REQUIRED, RAFT_ADAPTER: adapter }).raftAdapter).toBe(adapter);
+    expect(getLiteFSSettings({ ...REQUIRED, RAFT_ADAPTER: adapter, raft_adapter: adapter }).raftAdapter).toBe(adapter);
+    expect(getLiteFSSettings({ ...REQUIRED, raft_adapter: null })).not.toHaveProperty("raftAdapter");
+    expect(() => getLiteFSSettings({ ...REQUIRED, RAFT_ADAPTER: adapter, raft_adapter: {} })).toThrow(/differ/);
   });
 
   it("reads detection, its interval, the marker's meaning and the proxy", () => {
     expect(
       getLiteFSSettings({
-        ...SEED,
+        ...REQUIRED,
         DETECT_SPLIT_BRAIN: true,
         SPLIT_BRAIN_CHECK_INTERVAL: 10,
         MARKER_SEMANTICS: "litefs",
@@ -115,14 +115,17 @@ describe("getLiteFSSettings", () => {
     });
   });
 
-  it.each([["litefs"], ["/litefs/../etc"], [""], [7]])("refuses the mount path %j in the seed's words", (path) => {
-    expect(() => getLiteFSSettings({ ...SEED, MOUNT_PATH: path })).toThrow(
-      expect.objectContaining({
-        code: "LITEFS_MOUNT_PATH",
-        message: expect.stringContaining("LiteFS mount path validation failed") as string,
-      }),
-    );
-  });
+  it.each([["litefs"], ["/litefs/../etc"], [""], [7]])(
+    "refuses the mount path %j with a message about the mount path",
+    (path) => {
+      expect(() => getLiteFSSettings({ ...REQUIRED, MOUNT_PATH: path })).toThrow(
+        expect.objectContaining({
+          code: "LITEFS_MOUNT_PATH",
+          message: expect.stringContaining("LiteFS mount path validation failed") as string,
+        }),
+      );
+    },
+  );
 
   it.each([
     ["DATABASE_NAME", "../db"],
@@ -162,7 +165,7 @@ describe("getLiteFSSettings", () => {
     ["RETENTION", "1 Hour 30 min", "retention", "1h30m"],
     ["RETENTION", "2 days", "retentionMs", 172_800_000],
   ])("takes %s = %j as people type it", (key, value, name, expected) => {
-    expect(getLiteFSSettings({ ...SEED, [key]: value })).toMatchObject({ [name]: expected });
+    expect(getLiteFSSettings({ ...REQUIRED, [key]: value })).toMatchObject({ [name]: expected });
   });
 
   it.each([
@@ -198,12 +201,12 @@ describe("getLiteFSSettings", () => {
   });
 
   it.each([
-    [{ ...SEED, primary_hostname: "a" }, 'Unknown key "primary_hostname". Did you mean "PRIMARY_HOSTNAME"?'],
-    [{ ...SEED, RAFT_PEER: "a:1" }, 'Unknown key "RAFT_PEER". Did you mean "RAFT_PEERS"?'],
-    [{ ...SEED, DETECT_SPILT_BRAIN: 1 }, 'Unknown key "DETECT_SPILT_BRAIN". Did you mean "DETECT_SPLIT_BRAIN"?'],
-    [{ ...SEED, INTERVAL: 1 }, 'Unknown key "INTERVAL".'],
-    [{ ...SEED, PROXY: { addr: ":1" } }, 'PROXY: Unknown key "addr". Did you mean "ADDR"?'],
-    [{ LITEFS: SEED }, 'Expected the value of "LITEFS", not what has it.'],
+    [{ ...REQUIRED, primary_hostname: "a" }, 'Unknown key "primary_hostname". Did you mean "PRIMARY_HOSTNAME"?'],
+    [{ ...REQUIRED, RAFT_PEER: "a:1" }, 'Unknown key "RAFT_PEER". Did you mean "RAFT_PEERS"?'],
+    [{ ...REQUIRED, DETECT_SPILT_BRAIN: 1 }, 'Unknown key "DETECT_SPILT_BRAIN". Did you mean "DETECT_SPLIT_BRAIN"?'],
+    [{ ...REQUIRED, INTERVAL: 1 }, 'Unknown key "INTERVAL".'],
+    [{ ...REQUIRED, PROXY: { addr: ":1" } }, 'PROXY: Unknown key "addr". Did you mean "ADDR"?'],
+    [{ LITEFS: REQUIRED }, 'Expected the value of "LITEFS", not what has it.'],
     [{ ...RAFT, RAFT_SELF_ADDR: "a\u200b:1" }, 'such as "node-0:4321" or "[::1]:4321"; got "a\\u200b:1".'],
   ])("says what to write instead: %#", (dict, message) => {
     expect(() => getLiteFSSettings(dict)).toThrow(

@@ -28,7 +28,7 @@ const mark = (text: string): void => {
 const markerOf = (semantics: MarkerSemantics): PrimaryMarker =>
   new PrimaryMarker({ mount: fsMount, mountPath, semantics, nodeId: "node-0" });
 
-describe("a marker of LiteFS's own meaning (C01)", () => {
+describe("a marker of LiteFS's own meaning", () => {
   it("makes a node without it the primary, and one with it a replica of the node it names", () => {
     expect(markerOf("litefs").isPrimary()).toBe(true);
     expect(markerOf("litefs").primaryHostname()).toBeUndefined();
@@ -38,7 +38,7 @@ describe("a marker of LiteFS's own meaning (C01)", () => {
   });
 });
 
-describe("a marker of the seeds' meaning (C01)", () => {
+describe("a marker that names its own node as the primary", () => {
   it("makes the node it stands on the primary", () => {
     expect(markerOf("seed").isPrimary()).toBe(false);
     mark(JSON.stringify({ node: "node-0", epoch: 4 }));
@@ -130,7 +130,7 @@ describe.skipIf(process.platform === "win32")("the check at start, which needs t
     expect(logs[0]).toMatch(/^warning: DETECT_SPLIT_BRAIN/);
   });
 
-  it("refuses a mount that is not there, or is no directory, in the seed's words", () => {
+  it("refuses a mount that is not there, or is no directory", () => {
     rmSync(mountPath, { recursive: true });
     expect(() => start({ PRIMARY_HOSTNAME: "node-0" })).toThrow(/LiteFS mount path validation failed/);
     writeFileSync(mountPath, "a file");

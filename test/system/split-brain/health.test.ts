@@ -17,7 +17,7 @@ function clockAt(start = 0): { now: number; wall(): number; monotonic(): number 
   return clock;
 }
 
-describe("health of a node (L01, L10, L11, C24)", () => {
+describe("health of a node", () => {
   it("is the worst of its sources, with its reason and the wall time of the check in seconds", () => {
     const disk = { isFull: false, writeMs: 0 };
     const clock = clockAt();

@@ -55,7 +55,7 @@ async function node(given: Partial<StrategyActions> = {}) {
   return { strategies, fence, flag, time, done, ends };
 }
 
-describe("strategies of a node that led without a majority (L02, L23, C05)", () => {
+describe("strategies of a node that led without a majority", () => {
   it("force_replica and rollback_to_checkpoint need a fence that is on the disk, and the second goes back", async () => {
     const { strategies, done } = await node();
     await expect(strategies.applyResolutionStrategy("force_replica")).rejects.toThrow(SplitBrainDetectedError);

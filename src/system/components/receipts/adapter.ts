@@ -77,7 +77,7 @@ export class Adapter {
     });
   }
 
-  /** State of the breaker in front of the OFD (the seed's `get_circuit_breaker().get_stats()`). */
+  /** State of the breaker in front of the OFD. */
   get breakerStats(): BreakerStats {
     return this.#breaker.getStats();
   }

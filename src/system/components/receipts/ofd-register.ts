@@ -96,11 +96,11 @@ export class OfdRegister {
     this.#mode = mode;
     this.#observer.state("ofd", mode.mode, mode.mode === "slow" ? { byMs: mode.byMs } : {});
   }
-  /** The seed's `set_permanent_failure(True)`: every registration fails until the mode is set again. */
+  /** Every registration fails until the mode is set again. */
   setPermanentFailure(): void {
     this.setMode({ mode: "failing" });
   }
-  /** The seed's `set_success()`. */
+  /** Ends a failure mode, so that registrations succeed again. */
   setSuccess(): void {
     this.setMode(OFD_SUCCESS);
   }

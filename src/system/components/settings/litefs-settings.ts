@@ -42,7 +42,7 @@ export interface LiteFSSettings {
  * their defaults.
  *
  * @param dict    Unknown keys are refused: a misspelt `DETECT_SPLIT_BRAIN` must not be a silent off.
- * @param options `strict`: every key of the seed's table of required settings must be there. Default false: those that have a
+ * @param options `strict`: every required key must be there. Default false: those that have a
  *   default may be left out.
  * @throws {LiteFSConfigError} `LITEFS_MOUNT_PATH` ("LiteFS mount path validation failed"), `LITEFS_MISSING` ("Missing required LiteFS
  *   settings"), `LITEFS_SETTINGS` for what else is wrong. `facts` has the keys.
@@ -127,7 +127,7 @@ function explain(issues: readonly z.core.$ZodIssue[], given: unknown): LiteFSCon
   });
   const keys = issues.flatMap((issue) => (issue.code === "unrecognized_keys" ? issue.keys : [issue.path.join(".")]));
   const facts = { keys, problems: told };
-  // The seed's own message, when the mount path is what is wrong.
+  // A wrong mount path has its own error code and message.
   if (keys.includes("MOUNT_PATH"))
     return new LiteFSConfigError("LITEFS_MOUNT_PATH", `LiteFS mount path validation failed: ${told.join(" ")}`, facts);
   return new LiteFSConfigError("LITEFS_SETTINGS", `LiteFS settings are wrong: ${told.join(" ")}`, facts);

@@ -32,7 +32,7 @@ const SYNCS_MAX = 64;
  * The program `pos-adapter`: a point of sale with a hybrid logical clock, a receipt buffer, and a sender that uses a
  * lock and a circuit breaker. Its clients reach it by messages.
  *
- * @see the seed's `kkt_adapter` and its "production HA architecture": adapters A and B, one Redis, one OFD.
+ * The usual setup has two adapters, one Redis and one OFD.
  */
 export const posAdapter: Program<PosAdapterConfig> = {
   name: "pos-adapter",

@@ -20,7 +20,7 @@ export class ReceiptCounts {
   isOrdered = true;
 }
 
-/** The figures of the seed's report: created, received, duplicates, breaker, clocks, order. */
+/** The figures of the summary: created, received, duplicates, breaker, clocks, order. */
 export function summarize(
   counts: ReceiptCounts,
   breakers: readonly { readonly node: string; readonly path: string }[],

@@ -1,5 +1,5 @@
-// S06: the five unit tests of seed 000 and the two of seed 003, in their words, with the mock completed (C03: the mock has no
-// demote_from_leader, so the seed's fifth test cannot pass as written: the error is swallowed and the node stays primary).
+// The public contracts of the split-brain detector, its coordinator, the health port and the guarded database. Some
+// tests use a mock of the election port, and the others a Raft group.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync, mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,7 +37,7 @@ import {
 } from "../../../src/system/ports/split-brain.ts";
 import { raftWorld } from "../raft/raft-world.ts";
 
-/** The seed's MockRaftLeaderElectionPort, every method of the port there. */
+/** Implements every method of the election port, with answers that the test sets. */
 class MockRaftLeaderElectionPort implements RaftLeaderElectionPort {
   isElected: boolean;
   isQuorum: boolean;
@@ -83,7 +83,7 @@ function detectorOf(raft: RaftLeaderElectionPort): SplitBrainDetector {
   return new SplitBrainDetector({ raft, failureDetector });
 }
 
-describe("SplitBrainDetector (seed 000: TestSplitBrainDetectorAdapter)", () => {
+describe("SplitBrainDetector", () => {
   it("detects stale leadership when elected but no quorum", () => {
     expect(
       detectorOf(new MockRaftLeaderElectionPort({ isElected: true, isQuorum: false })).detectStaleLeadership(),
@@ -113,7 +113,7 @@ describe("SplitBrainDetector (seed 000: TestSplitBrainDetectorAdapter)", () => {
     expect(detector.canCommitWrites()).toBe(false);
   });
 
-  it("tells the true age of each peer's last heartbeat in seconds, Infinity for one never heard (C06)", () => {
+  it("tells the true age of each peer's last heartbeat in seconds, Infinity for one never heard", () => {
     const detector = detectorOf(new MockRaftLeaderElectionPort());
     expect(detector.lastHeartbeatFrom("node1")).toBe(0);
     expect(detector.lastHeartbeatFrom("node2")).toBe(0.12);
@@ -121,7 +121,7 @@ describe("SplitBrainDetector (seed 000: TestSplitBrainDetectorAdapter)", () => {
     expect(detector.lastHeartbeatFrom("nobody")).toBe(Infinity);
   });
 
-  it("is a structural port (C20, L13)", () => {
+  it("is a structural port", () => {
     expect(isSplitBrainDetectorPort(detectorOf(new MockRaftLeaderElectionPort()))).toBe(true);
     expect(isSplitBrainDetectorPort({ hasQuorum: () => true })).toBe(false);
     expect(isSplitBrainDetectorPort(undefined)).toBe(false);
@@ -130,7 +130,7 @@ describe("SplitBrainDetector (seed 000: TestSplitBrainDetectorAdapter)", () => {
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "faultline-seed-"));
+  directory = mkdtempSync(join(tmpdir(), "faultline-split-brain-"));
 });
 afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
@@ -160,8 +160,8 @@ async function build(options: { raft: MockRaftLeaderElectionPort; resolver?: Con
   return { fence, failover, coordinator, clock, events, advance: (ms: number) => (now += ms) };
 }
 
-describe("the seeds' ports on the real thing", () => {
-  it("are a Raft group's: members, times in seconds, and a quorum that is lost when nobody answers (L16, L17, L19)", async () => {
+describe("the election and failure detector ports of a Raft group", () => {
+  it("are a Raft group's: members, times in seconds, and a quorum that is lost when nobody answers", async () => {
     const world = raftWorld();
     await world.advance(2_000);
     const raft = world.leader();
@@ -174,7 +174,7 @@ describe("the seeds' ports on the real thing", () => {
     for (const { id } of world.followers()) world.separate(raft.id, id);
     isReachable = false;
     await world.advance(250);
-    // Between the end of its lease and its step-down: what the seeds call stale leadership.
+    // Between the end of its lease and its step-down: its leadership is stale.
     expect([port.isLeaderElected(), port.isQuorumReached()]).toEqual([true, false]);
     expect(detectorOf(port).detectStaleLeadership()).toBe(true);
     await world.on(raft.id, () => {
@@ -190,7 +190,7 @@ describe("the seeds' ports on the real thing", () => {
     expect(port.isLeaderElected()).toBe(false);
   });
 
-  it("suspect a peer when its last answer is older than 1.5 election timeouts, or another factor (L21)", () => {
+  it("suspect a peer when its last answer is older than 1.5 election timeouts, or another factor", () => {
     const suspects = (nowMs: number, factor?: number): boolean => {
       const peer = new FixedEstimator({ electionTimeoutMs: 300, ...(factor !== undefined && { factor }) });
       peer.heartbeat(1_000);
@@ -200,7 +200,7 @@ describe("the seeds' ports on the real thing", () => {
     expect([1_900, 1_901].map((nowMs) => suspects(nowMs, 3))).toEqual([false, true]);
   });
 
-  it("fail with an error of their own, which is a configuration error too (L03)", async () => {
+  it("fail with an error of their own, which is a configuration error too", async () => {
     const { fence } = await build({ raft: new MockRaftLeaderElectionPort() });
     const unknown = fence.applyResolutionStrategy("pray" as "force_replica");
     await expect(unknown).rejects.toThrow(SplitBrainDetectedError);
@@ -208,7 +208,7 @@ describe("the seeds' ports on the real thing", () => {
   });
 });
 
-describe("SplitBrainCoordinator (seed 000: TestSplitBrainCoordinator)", () => {
+describe("SplitBrainCoordinator", () => {
   it("detects and resolves split brain", async () => {
     const { fence, failover, coordinator, events } = await build({
       raft: new MockRaftLeaderElectionPort({ isElected: true, isQuorum: false }),
@@ -227,7 +227,7 @@ describe("SplitBrainCoordinator (seed 000: TestSplitBrainCoordinator)", () => {
     ]);
   });
 
-  it("does not claim to be resolved when the fence cannot be verified (C02)", async () => {
+  it("does not claim to be resolved when the fence cannot be verified", async () => {
     // The mount is a file: no marker can be written under it.
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, "litefs"), "not a directory");
@@ -241,7 +241,7 @@ describe("SplitBrainCoordinator (seed 000: TestSplitBrainCoordinator)", () => {
     expect(fence.openEpoch).toBe(0);
   });
 
-  it("stays resolved while the node is still cut off, and is healthy only after 2·ET of quorum (C04)", async () => {
+  it("stays resolved while the node is still cut off, and is healthy only after 2·ET of quorum", async () => {
     const raft = new MockRaftLeaderElectionPort({ isElected: true, isQuorum: false });
     const { coordinator, advance } = await build({ raft });
     await coordinator.checkAndResolveSplitBrain();
@@ -271,7 +271,7 @@ describe("SplitBrainCoordinator (seed 000: TestSplitBrainCoordinator)", () => {
   it("is failed while the node still leads after the demotion, and resolved once a retry succeeds", async () => {
     const raft = new MockRaftLeaderElectionPort({ isElected: true, isQuorum: false });
     const demote = raft.demoteFromLeader.bind(raft);
-    raft.demoteFromLeader = () => undefined; // upstream's py-leader: a no-op (C03)
+    raft.demoteFromLeader = () => undefined; // An adapter whose demotion does nothing.
     const { coordinator } = await build({ raft });
     await expect(coordinator.checkAndResolveSplitBrain()).resolves.toBe("failed");
     raft.demoteFromLeader = demote;
@@ -291,7 +291,7 @@ describe("SplitBrainCoordinator (seed 000: TestSplitBrainCoordinator)", () => {
     expect(fence.isFenced).toBe(false);
   });
 
-  it("refuses what it does not support instead of pretending (C05)", async () => {
+  it("refuses what it does not support instead of pretending", async () => {
     const { fence } = await build({ raft: new MockRaftLeaderElectionPort() });
     await fence.fenceWriteAccess();
     await expect(fence.applyResolutionStrategy("force_replica")).resolves.toBeUndefined();
@@ -302,7 +302,7 @@ describe("SplitBrainCoordinator (seed 000: TestSplitBrainCoordinator)", () => {
     await expect(fence.applyResolutionStrategy("pray" as "force_replica")).rejects.toThrow("Unknown strategy");
   });
 
-  it("works without a split-brain coordinator: failover alone follows the election (L28)", () => {
+  it("works without a split-brain coordinator: failover alone follows the election", () => {
     const raft = new MockRaftLeaderElectionPort({ isElected: true });
     const failover = new FailoverCoordinator({ leaderElection: raft, observer: silentObserver });
     failover.coordinateTransition();
@@ -313,8 +313,8 @@ describe("SplitBrainCoordinator (seed 000: TestSplitBrainCoordinator)", () => {
   });
 });
 
-describe("HealthStatePort (seed 000)", () => {
-  it("tells whether the node is well, how well, when that was looked at in seconds, and why not (L01, L10, C24)", () => {
+describe("HealthStatePort", () => {
+  it("tells whether the node is well, how well, when that was looked at in seconds, and why not", () => {
     const node = { wallMs: 1_633_000_000_500, writeMs: 10, isFull: false };
     const health = new HealthMonitor({
       clock: { wall: () => node.wallMs, monotonic: () => 0 },
@@ -341,7 +341,7 @@ describe("HealthStatePort (seed 000)", () => {
     expect(health.getHealthStatus()).toEqual({ isHealthy: true, level: "healthy", lastCheck: 1_633_000_002 });
   });
 
-  it("is told to peers, who hand leadership to nobody that is unhealthy or silent (L11)", () => {
+  it("is told to peers, who hand leadership to nobody that is unhealthy or silent", () => {
     let now = 0;
     const peers = new PeerHealth({ clock: { wall: () => 0, monotonic: () => now }, heartbeatMs: 50 });
     const targets = () => ["node1", "node2", "node3"].map(nodeId).filter((peer) => peers.isTransferTarget(peer));
@@ -358,7 +358,7 @@ describe("HealthStatePort (seed 000)", () => {
   });
 });
 
-describe("GuardedDatabase (seed 003: its two tests)", () => {
+describe("GuardedDatabase", () => {
   /** A node as an application has it: a real database behind the guard, and the user `ada`, who came by replication. */
   async function application(raft: MockRaftLeaderElectionPort) {
     const { coordinator, failover, clock } = await build({ raft });
