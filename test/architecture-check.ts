@@ -1,12 +1,12 @@
 import { posix } from "node:path";
 import ts from "typescript";
-import { PROTOCOLS, ROOMS, type Room } from "./architecture-table.ts";
+import { PROTOCOLS, FOLDERS, type Folder } from "./architecture-table.ts";
 
-/** The room of a file under `src/`, or `undefined` for a file that stands in none. */
-export function roomOf(file: string): Room | undefined {
+/** The folder of a file under `src/`, or `undefined` if the table has none for it. */
+export function folderOf(file: string): Folder | undefined {
   if (PROTOCOLS.files.test(file)) return PROTOCOLS;
-  const rooms = ROOMS.filter(({ room }) => file === room || file.startsWith(`${room}/`));
-  return rooms.sort((a, b) => b.room.length - a.room.length)[0];
+  const folders = FOLDERS.filter(({ path }) => file === path || file.startsWith(`${path}/`));
+  return folders.sort((a, b) => b.path.length - a.path.length)[0];
 }
 
 /** Several tests read all sources, and parsing is most of their time. */
@@ -24,28 +24,28 @@ export const importsOf = remember((text) =>
  * Judges imports by the table.
  *
  * @param files  Path under `src/` → source text.
- * @returns One line for each import that may not be, and for each file without a room.
+ * @returns One line for each import that may not be, and for each file without a folder.
  */
 export function forbiddenImports(files: ReadonlyMap<string, string>): string[] {
   const found: string[] = [];
   for (const [file, text] of files) {
-    const room = roomOf(file);
-    if (room === undefined) {
-      found.push(`${file} stands in no room of the table.`);
+    const folder = folderOf(file);
+    if (folder === undefined) {
+      found.push(`${file} is in no folder of the table.`);
       continue;
     }
     for (const imported of importsOf(text)) {
       if (!imported.startsWith(".")) {
-        if (room.packages !== undefined && !room.packages.includes(imported))
-          found.push(`${file} (${room.room}) imports the package ${imported}.`);
+        if (folder.packages !== undefined && !folder.packages.includes(imported))
+          found.push(`${file} (${folder.path}) imports the package ${imported}.`);
         continue;
       }
       const target = posix.join(posix.dirname(file), imported);
-      const other = roomOf(target);
+      const other = folderOf(target);
       const isAllowed =
         other !== undefined &&
-        (other.room === room.room || room.mayImport.includes("*") || room.mayImport.includes(other.room));
-      if (!isAllowed) found.push(`${file} (${room.room}) imports ${target} (${other?.room ?? "no room"}).`);
+        (other.path === folder.path || folder.mayImport.includes("*") || folder.mayImport.includes(other.path));
+      if (!isAllowed) found.push(`${file} (${folder.path}) imports ${target} (${other?.path ?? "no folder"}).`);
     }
   }
   return found;

@@ -1,8 +1,8 @@
-/** One room of the house (docs/internals/architecture.md): whose files may import whose. A file may always import its own room's. */
-export interface Room {
-  /** A folder or a file under `src/`; the longest that fits a file is its room. */
-  readonly room: string;
-  /** Rooms whose files it may import. */
+/** The imports that one folder may have (docs/internals/architecture.md). A file may always import from its own folder. */
+export interface Folder {
+  /** A folder or a single file under `src/`. A file belongs to the longest path that matches it. */
+  readonly path: string;
+  /** Folders whose files it may import. */
   readonly mayImport: readonly string[];
   /** Packages and Node modules it may import; without it, any. */
   readonly packages?: readonly string[];
@@ -114,7 +114,7 @@ const PACKS: Readonly<Record<string, readonly string[]>> = {
   smtp: ["http"],
   workloads: [],
 };
-const PACK_ROOMS = Object.keys(PACKS).map((name) => `packs/${name}`);
+const PACK_FOLDERS = Object.keys(PACKS).map((name) => `packs/${name}`);
 const PACK_NEEDS = [
   ...SYSTEM,
   TRACE,
@@ -130,61 +130,61 @@ const PACK_NEEDS = [
 ];
 
 /** Who may import whom. What is not here may not be. */
-export const ROOMS: readonly Room[] = [
-  // The ground floor.
-  { room: PORTS, mayImport: [], packages: PURE },
-  { room: TRACE, mayImport: [HISTORY], packages: ["node:crypto", "node:fs", "node:path", "node:zlib"] },
-  { room: CACHE, mayImport: [] },
-  { room: TOPOLOGY, mayImport: [TRACE, HISTORY], packages: [] },
+export const FOLDERS: readonly Folder[] = [
+  // The lowest folders, on which all others build.
+  { path: PORTS, mayImport: [], packages: PURE },
+  { path: TRACE, mayImport: [HISTORY], packages: ["node:crypto", "node:fs", "node:path", "node:zlib"] },
+  { path: CACHE, mayImport: [] },
+  { path: TOPOLOGY, mayImport: [TRACE, HISTORY], packages: [] },
 
   // The system: production code, which no simulator is known to.
-  { room: DEFAULTS, mayImport: [PORTS] },
+  { path: DEFAULTS, mayImport: [PORTS] },
   // This entry point also exports the lock of a Raft group.
-  { room: "system/components/lock/index.ts", mayImport: [PORTS, DEFAULTS, ...COMPONENTS], packages: [] },
-  ...COMPONENTS_LEFT_TO_RIGHT.map((room, place) => ({
-    room,
+  { path: "system/components/lock/index.ts", mayImport: [PORTS, DEFAULTS, ...COMPONENTS], packages: [] },
+  ...COMPONENTS_LEFT_TO_RIGHT.map((folder, place) => ({
+    path: folder,
     mayImport: [PORTS, DEFAULTS, ...COMPONENTS_LEFT_TO_RIGHT.slice(0, place)],
     packages: [],
   })),
-  { room: SETTINGS, mayImport: [PORTS], packages: ["zod"] },
+  { path: SETTINGS, mayImport: [PORTS], packages: ["zod"] },
   {
-    room: "system/components/index.ts",
+    path: "system/components/index.ts",
     mayImport: [PORTS, ...COMPONENTS, "system/components/lock/index.ts"],
     packages: [],
   },
-  { room: LUA, mayImport: [], packages: ["node:fs"] },
-  { room: DIGESTS, mayImport: [], packages: ["node:crypto"] },
+  { path: LUA, mayImport: [], packages: ["node:fs"] },
+  { path: DIGESTS, mayImport: [], packages: ["node:crypto"] },
   {
-    room: "system/programs",
+    path: "system/programs",
     mayImport: [PORTS, ...COMPONENTS, LUA, DIGESTS, "system/programs/protocols"],
     packages: [],
   },
-  { room: "system/live", mayImport: [PORTS, DEFAULTS, ...COMPONENTS] },
+  { path: "system/live", mayImport: [PORTS, DEFAULTS, ...COMPONENTS] },
   // A program on this machine, from settings; the entry point `faultline/live` exports both.
-  { room: "system/database-node", mayImport: [PORTS, DEFAULTS, ...COMPONENTS, "system/programs", "system/live"] },
-  { room: "system/live/index.ts", mayImport: [DEFAULTS, "system/live", "system/database-node"] },
+  { path: "system/database-node", mayImport: [PORTS, DEFAULTS, ...COMPONENTS, "system/programs", "system/live"] },
+  { path: "system/live/index.ts", mayImport: [DEFAULTS, "system/live", "system/database-node"] },
 
   // The sim: a world for it to live in.
-  { room: PATCHES, mayImport: [] },
-  { room: KERNEL, mayImport: [PATCHES, TRACE], packages: ["seedrandom"] },
-  { room: TCP, mayImport: [PORTS], packages: [] },
-  { room: DISK, mayImport: [KERNEL, TRACE, PORTS, "sim"] },
-  { room: "sim", mayImport: [KERNEL, PATCHES, TCP, DISK, TRACE, TOPOLOGY, PORTS] },
-  { room: "sim/faults", mayImport: [...SIM, TRACE, PORTS] },
+  { path: PATCHES, mayImport: [] },
+  { path: KERNEL, mayImport: [PATCHES, TRACE], packages: ["seedrandom"] },
+  { path: TCP, mayImport: [PORTS], packages: [] },
+  { path: DISK, mayImport: [KERNEL, TRACE, PORTS, "sim"] },
+  { path: "sim", mayImport: [KERNEL, PATCHES, TCP, DISK, TRACE, TOPOLOGY, PORTS] },
+  { path: "sim/faults", mayImport: [...SIM, TRACE, PORTS] },
   // Programs that are files of plain Node.js.
-  { room: NODE_API, mayImport: [PORTS, TCP, DISK, PATCHES] },
-  { room: LOADER, mayImport: [CACHE, PORTS, NODE_API, PATCHES, KERNEL, TRACE, "sim"] },
+  { path: NODE_API, mayImport: [PORTS, TCP, DISK, PATCHES] },
+  { path: LOADER, mayImport: [CACHE, PORTS, NODE_API, PATCHES, KERNEL, TRACE, "sim"] },
 
   // The lab: breaks that world and judges what happens.
-  { room: HISTORY, mayImport: [], packages: [] },
-  { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY], packages: [] },
-  { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
-  { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, TOPOLOGY, HISTORY] },
+  { path: HISTORY, mayImport: [], packages: [] },
+  { path: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY], packages: [] },
+  { path: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
+  { path: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types.
-  { room: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
-  // The only room of the engine that reads the list of packs.
+  { path: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
+  // The only folder of the engine that reads the list of packs.
   {
-    room: "lab/catalog",
+    path: "lab/catalog",
     mayImport: [
       PORTS,
       TRACE,
@@ -200,62 +200,74 @@ export const ROOMS: readonly Room[] = [
     ],
   },
   {
-    room: "lab/stack",
+    path: "lab/stack",
     mayImport: [PORTS, TRACE, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers"],
   },
   {
-    room: "lab/run",
+    path: "lab/run",
     mayImport: [CACHE, PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN],
   },
 
   // One folder for each question above a run. Each may import those before it.
-  { room: "races", mayImport: LAB },
+  { path: "races", mayImport: LAB },
   {
-    room: SERVICE,
+    path: SERVICE,
     mayImport: [TOPOLOGY, TRACE, "sim/faults", "lab/checkers", "lab/scenario", "lab/stack", "lab/run"],
     packages: [],
   },
-  { room: ORIGINS, mayImport: [...LAB, SERVICE] },
-  { room: SERVICE_EXTENSION, mayImport: [...LAB, SERVICE, FURTHER_RUNS], packages: [] },
-  { room: FURTHER_RUNS, mayImport: [...ENGINE, "races", ORIGINS] },
+  { path: ORIGINS, mayImport: [...LAB, SERVICE] },
+  { path: SERVICE_EXTENSION, mayImport: [...LAB, SERVICE, FURTHER_RUNS], packages: [] },
+  { path: FURTHER_RUNS, mayImport: [...ENGINE, "races", ORIGINS] },
   // An explanation is made of records and origins, so it also works on a stored run.
   {
-    room: "explain",
+    path: "explain",
     mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog", SERVICE],
   },
   {
-    room: "report",
+    path: "report",
     mayImport: [SERVICE, TRACE, TOPOLOGY, HISTORY, "lab/checkers", "lab/secrets", "lab/pack", "lab/catalog", "explain"],
   },
-  { room: SURVEY, mayImport: ENGINE },
-  { room: PLANS, mayImport: [...ENGINE, SURVEY] },
-  { room: STEERING, mayImport: ENGINE },
-  { room: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS, LIVE_HOST] },
-  { room: "runner/script", mayImport: [...ENGINE, ...RUNNER] },
-  ...[...SUITE, ...SEARCH_LEFT_TO_RIGHT].map((room, place, leftToRight) => ({
-    room,
+  { path: SURVEY, mayImport: ENGINE },
+  { path: PLANS, mayImport: [...ENGINE, SURVEY] },
+  { path: STEERING, mayImport: ENGINE },
+  { path: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS, LIVE_HOST] },
+  { path: "runner/script", mayImport: [...ENGINE, ...RUNNER] },
+  ...[...SUITE, ...SEARCH_LEFT_TO_RIGHT].map((folder, place, leftToRight) => ({
+    path: folder,
     mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...leftToRight.slice(0, place)],
   })),
   // `record` reads the HTTP and the SQL of real processes, with the parsers of the packs.
   {
-    room: "adopt",
-    mayImport: [...ENGINE, ...SYSTEM, ...HOSTS, ...PACK_ROOMS, "report", ...RUNNER, ...SUITE, ...SEARCH_LEFT_TO_RIGHT],
+    path: "adopt",
+    mayImport: [
+      ...ENGINE,
+      ...SYSTEM,
+      ...HOSTS,
+      ...PACK_FOLDERS,
+      "report",
+      ...RUNNER,
+      ...SUITE,
+      ...SEARCH_LEFT_TO_RIGHT,
+    ],
   },
   {
-    room: "reporters",
+    path: "reporters",
     mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...SUITE, ...SEARCH_LEFT_TO_RIGHT, "adopt"],
   },
 
   // Real programs, and what keeps them in step with the simulation. A command has the UDP, the placeholders and the
   // patterns of `observe` that a file of Node.js has.
-  ...HOSTS.map((room) => ({ room, mayImport: [...PACK_NEEDS, CACHE, KERNEL, DISK, NODE_API, LOADER, "hosts"] })),
+  ...HOSTS.map((folder) => ({
+    path: folder,
+    mayImport: [...PACK_NEEDS, CACHE, KERNEL, DISK, NODE_API, LOADER, "hosts"],
+  })),
   // A live run starts what `command` would. Its agents run inside the real Node.js processes, on the adapters of production.
-  { room: LIVE_HOST, mayImport: [...PACK_NEEDS, KERNEL, LOADER, "hosts", "hosts/command"] },
-  { room: LIVE_AGENT, mayImport: [PORTS, DEFAULTS, "system/live", NODE_API, LIVE_HOST] },
+  { path: LIVE_HOST, mayImport: [...PACK_NEEDS, KERNEL, LOADER, "hosts", "hosts/command"] },
+  { path: LIVE_AGENT, mayImport: [PORTS, DEFAULTS, "system/live", NODE_API, LIVE_HOST] },
 
   // The packs: everything about one subject.
   ...Object.entries(PACKS).map(([name, others]) => ({
-    room: `packs/${name}`,
+    path: `packs/${name}`,
     mayImport: [
       ...PACK_NEEDS,
       ...HOSTS,
@@ -265,19 +277,19 @@ export const ROOMS: readonly Room[] = [
     ],
   })),
   ...["list", "on-demand", "faults"].map((name) => ({
-    room: `packs/${name}.ts`,
-    mayImport: ["lab/pack", ...PACK_ROOMS],
+    path: `packs/${name}.ts`,
+    mayImport: ["lab/pack", ...PACK_FOLDERS],
   })),
-  { room: "packs/service.ts", mayImport: ["lab/run", "lab/scenario", SERVICE, SERVICE_EXTENSION] },
-  { room: "packs/live-agent.ts", mayImport: [...SYSTEM, LIVE_AGENT, ...PACK_ROOMS] },
+  { path: "packs/service.ts", mayImport: ["lab/run", "lab/scenario", SERVICE, SERVICE_EXTENSION] },
+  { path: "packs/live-agent.ts", mayImport: [...SYSTEM, LIVE_AGENT, ...PACK_FOLDERS] },
   {
-    room: "packs/compat.ts",
-    mayImport: ["lab/checkers", "lab/scenario", "sim/faults", "packs/faults.ts", ...PACK_ROOMS],
+    path: "packs/compat.ts",
+    mayImport: ["lab/checkers", "lab/scenario", "sim/faults", "packs/faults.ts", ...PACK_FOLDERS],
   },
 
   // The entry points.
   {
-    room: "integrations",
+    path: "integrations",
     mayImport: [
       ...ENGINE,
       "system/live",
@@ -289,15 +301,15 @@ export const ROOMS: readonly Room[] = [
       "reporters",
     ],
   },
-  { room: "cli", mayImport: ["*"] },
-  { room: "index.ts", mayImport: ["*"] },
+  { path: "cli", mayImport: ["*"] },
+  { path: "index.ts", mayImport: ["*"] },
   // `faultline/pack`, and the internal entry point of the built-in packs.
-  { room: "pack", mayImport: ["*"] },
+  { path: "pack", mayImport: ["*"] },
 ];
 
-/** Files that are a room of their own wherever they stand: what goes over the wire, which clients must know. */
+/** The wire protocols of the programs, which clients must know. These files count as one folder, wherever they are. */
 export const PROTOCOLS = {
-  room: "system/programs/protocols",
+  path: "system/programs/protocols",
   files: /^system\/programs\/[^/]+\/protocol\.ts$/,
   mayImport: [PORTS],
   packages: [],

@@ -7,10 +7,10 @@ import {
   forbiddenImports,
   importsOf,
   namesFrom,
-  roomOf,
+  folderOf,
   textsOf,
 } from "./architecture-check.ts";
-import { ROOMS } from "./architecture-table.ts";
+import { FOLDERS } from "./architecture-table.ts";
 import { PACKS } from "../src/packs/list.ts";
 
 const SRC = join(import.meta.dirname, "..", "src");
@@ -34,9 +34,9 @@ describe("architecture of src/", () => {
     expect(findCycle(sources()).join(" → ")).toBe("");
   });
 
-  it("has a table whose every name is a room", () => {
-    const rooms = new Set([...ROOMS.map(({ room }) => room), "system/programs/protocols", "*"]);
-    expect(ROOMS.flatMap(({ mayImport }) => mayImport).filter((name) => !rooms.has(name))).toEqual([]);
+  it("has a table whose every name is a folder", () => {
+    const folders = new Set([...FOLDERS.map(({ path }) => path), "system/programs/protocols", "*"]);
+    expect(FOLDERS.flatMap(({ mayImport }) => mayImport).filter((name) => !folders.has(name))).toEqual([]);
   });
 });
 
@@ -119,15 +119,15 @@ describe("the lab and the folders above it", () => {
   );
 
   it("keeps every folder of the lab from importing the service, even a type", () => {
-    const labRooms = ROOMS.filter(({ room }) => room.startsWith("lab/"));
-    const permitted = labRooms.flatMap(({ mayImport }) => mayImport);
-    expect(permitted.filter((room) => room === "*" || room.startsWith("service"))).toEqual([]);
+    const labFolders = FOLDERS.filter(({ path }) => path.startsWith("lab/"));
+    const permitted = labFolders.flatMap(({ mayImport }) => mayImport);
+    expect(permitted.filter((folder) => folder === "*" || folder.startsWith("service"))).toEqual([]);
     expect(forbiddenImports(plant({ "lab/run/x.ts": 'import type { Y } from "../../service/y.ts";' }))).toHaveLength(1);
   });
 
   it("keeps every folder of the lab from importing the suite", () => {
-    const permitted = ROOMS.filter(({ room }) => room.startsWith("lab/")).flatMap(({ mayImport }) => mayImport);
-    expect(permitted.filter((room) => room.startsWith("suite"))).toEqual([]);
+    const permitted = FOLDERS.filter(({ path }) => path.startsWith("lab/")).flatMap(({ mayImport }) => mayImport);
+    expect(permitted.filter((folder) => folder.startsWith("suite"))).toEqual([]);
   });
 
   it("keeps what one run imports, without types and packs, under 41,000 lines", () => {
@@ -249,7 +249,7 @@ describe("the architecture test itself", () => {
       "sim/disk/sim-disk.ts",
       `import { FsDisk } from "../../system/defaults/fs-disk.ts";`,
     ],
-    ["a file outside every room", "helpers/misc.ts", ``],
+    ["a file outside every folder", "helpers/misc.ts", ``],
   ])("finds %s", (_what, file, text) => {
     expect(forbiddenImports(plant({ [file]: text }))).toHaveLength(1);
   });
@@ -270,9 +270,9 @@ describe("the architecture test itself", () => {
     expect(findCycle(files)).toEqual(["sim/b.ts", "sim/c.ts", "sim/b.ts"]);
   });
 
-  it("reads every way to import, and the longest room", () => {
+  it("reads every way to import, and the longest folder", () => {
     const text = `import a from "a"; import type { B } from "b"; export * from "c"; const d = import("d"); type E = import("e").E;`;
     expect(importsOf(text)).toEqual(["a", "b", "c", "d", "e"]);
-    expect([roomOf("sim/kernel/rng.ts")?.room, roomOf("sim/world.ts")?.room]).toEqual(["sim/kernel", "sim"]);
+    expect([folderOf("sim/kernel/rng.ts")?.path, folderOf("sim/world.ts")?.path]).toEqual(["sim/kernel", "sim"]);
   });
 });
