@@ -4,7 +4,7 @@ import {
   sumCounts,
   type SuiteFailure,
   type SuiteModel,
-  type SuiteRun,
+  type RunLink,
   type SuiteScenario,
 } from "../report/suite/suite-model.ts";
 import { renderSuite } from "../report/suite/suite-page.ts";
@@ -101,6 +101,6 @@ function describeIncidents({ table, checkedOnly, advice }: TestIncidents, folder
   };
 }
 
-function link<Run extends SuiteRun>(run: Run, folder: string): Run {
+function link<Run extends RunLink>(run: Run, folder: string): Run {
   return run.report === undefined ? run : { ...run, report: relative(folder, run.report) };
 }

@@ -1,6 +1,6 @@
 // The table of incidents, in the words that the console, the page and the summary of a CI job share. `run` and `explore` both use it.
 import { exitCodeOf } from "../lab/run/outcome.ts";
-import type { IncidentTable, RowChange, SuiteIncident, SuiteRun } from "../report/suite/suite-model.ts";
+import type { IncidentTable, RowChange, SuiteIncident, RunLink } from "../report/suite/suite-model.ts";
 import { runLine } from "../trace/replay-line.ts";
 import {
   adviseOnUnused,
@@ -35,7 +35,7 @@ const CHANGE_WORDS: Readonly<Record<Change, string>> = {
 /** What a search adds to its rows. It runs only the first timing of each, and has no accepted results to compare with. */
 export interface SearchedRows {
   /** The run to show for a row, which may be a shrunk finding. */
-  readonly findRun: (row: RowResult) => SuiteRun | undefined;
+  readonly findRun: (row: RowResult) => RunLink | undefined;
 }
 
 export function buildSuiteTable(

@@ -11,7 +11,7 @@ import {
   type RowChange,
   type SuiteIncident,
   type SuiteModel,
-  type SuiteRun,
+  type RunLink,
 } from "./suite-model.ts";
 import { commandHtml, filterAttributes, formatHref, iconHtml } from "./suite-parts.ts";
 import { concludeBlame, describeBlame } from "../../trace/regression.ts";
@@ -140,12 +140,12 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
   return `<tr ${filter}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>${below && `<tr class="remarks" ${filter}><td colspan="${cells.length}">${below}</td></tr>`}`;
 }
 
-function timelineHtml({ report }: SuiteRun, classes: string): string {
+function timelineHtml({ report }: RunLink, classes: string): string {
   return report === undefined
     ? ""
     : `<a class="${classes}" href="${formatHref(report)}">Open timeline${iconHtml("next")}</a>`;
 }
 
-function openCommandHtml({ command }: SuiteRun, label?: string): string {
+function openCommandHtml({ command }: RunLink, label?: string): string {
   return commandHtml(command.includes(" --seed ") ? `${command} --open` : command, label);
 }

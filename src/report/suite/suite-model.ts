@@ -25,8 +25,8 @@ export interface SuiteModel {
   readonly comparisons?: readonly Comparison[];
 }
 
-/** One run. Its report and its command are for its seed, and for no other. */
-export interface SuiteRun {
+/** How a reader opens or repeats one run. Its report and its command are for its seed, and for no other. */
+export interface RunLink {
   readonly seed: string;
   /** Repeats the run. */
   readonly command: string;
@@ -46,7 +46,7 @@ export interface SuiteFailure {
   readonly headlines?: readonly { readonly text: string; readonly count: number; readonly seed: string }[];
   /** The values of `plan.vary` that its runs had, one text for each setting. */
   readonly drawn?: readonly string[];
-  readonly run: SuiteRun;
+  readonly run: RunLink;
   /** Absent if the command did not have the run, as in a merge. */
   readonly plan?: FaultPlan | undefined;
   /** Shrinks the shown run; absent if that is done. */
@@ -76,7 +76,7 @@ export interface SuiteNote {
   readonly message: string;
   /** 0 if it is about the command as a whole. */
   readonly count: number;
-  readonly run?: SuiteRun | undefined;
+  readonly run?: RunLink | undefined;
 }
 
 export interface VerdictCounts {
@@ -87,7 +87,7 @@ export interface VerdictCounts {
   readonly warned: number;
 }
 
-export interface SuiteCell extends SuiteRun {
+export interface SuiteCell extends RunLink {
   readonly verdict: keyof VerdictCounts | "not-run";
   /** Of a failed run: an index into {@link SuiteModel.failures}. */
   readonly failure?: number | undefined;
@@ -131,7 +131,7 @@ export interface SuiteIncident {
   /** True for the three rows that cost most. */
   readonly isExpensive?: boolean;
   /** Its worst timing. */
-  readonly run: SuiteRun | undefined;
+  readonly run: RunLink | undefined;
   /** Set if it differs from its accepted result. */
   readonly change?: RowChange | undefined;
 }

@@ -1,6 +1,6 @@
 // The small parts that all sections of the suite page share.
 import { escapeHtml } from "../page/escape.ts";
-import type { SuiteRun } from "./suite-model.ts";
+import type { RunLink } from "./suite-model.ts";
 
 const RING = "M8 1.7a6.3 6.3 0 1 0 .01 0";
 const ICONS = {
@@ -34,7 +34,7 @@ export function formatHref(path: string): string {
 }
 
 /** Empty for a run without a report. */
-export function openRunHtml({ seed, report }: SuiteRun, classes: string): string {
+export function openRunHtml({ seed, report }: RunLink, classes: string): string {
   if (report === undefined) return "";
   return `<a class="${classes}" href="${formatHref(report)}">Open seed ${escapeHtml(seed)}${iconHtml("next")}</a>`;
 }

@@ -1,7 +1,7 @@
 // One run as a test result.
 import { dirname } from "node:path";
 import { describeFailure } from "../../report/suite/describe-failure.ts";
-import type { SuiteRun } from "../../report/suite/suite-model.ts";
+import type { RunLink } from "../../report/suite/suite-model.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import { countRun } from "../../search/sweep/statistics.ts";
 import { hasJudged, isInconclusive } from "../../trace/findings.ts";
@@ -82,7 +82,7 @@ function decideCell(result: RunResult): TestCell["verdict"] {
   return isInconclusive(result.outcome) ? "inconclusive" : "failed";
 }
 
-function createFailure(result: RunResult, run: SuiteRun): TestFailure {
+function createFailure(result: RunResult, run: RunLink): TestFailure {
   const reason = { ...findReason(result), outcome: result.outcome };
   return {
     ...describeFailure(reason, result),
@@ -95,7 +95,7 @@ function createFailure(result: RunResult, run: SuiteRun): TestFailure {
 }
 
 /** One for each kind of warning, and one for the reason why the run is inconclusive. */
-function listNotes(result: RunResult, run: SuiteRun): TestNote[] {
+function listNotes(result: RunResult, run: RunLink): TestNote[] {
   const common = { scenario: result.scenarioName, count: 1, run };
   const warned = [...groupBy(listWarnings(result), labelWarning)].flatMap(([label, [first]]): TestNote[] => {
     if (first === undefined) return [];

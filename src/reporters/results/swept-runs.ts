@@ -1,6 +1,6 @@
 // The runs of a sweep or a search, scenario by scenario: their cells in the grid, their failures and their notes.
 import { describeFailure } from "../../report/suite/describe-failure.ts";
-import { SEEDS_SHOWN_MAX, type SuiteRun, type VerdictCounts } from "../../report/suite/suite-model.ts";
+import { SEEDS_SHOWN_MAX, type RunLink, type VerdictCounts } from "../../report/suite/suite-model.ts";
 import { findReason, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
 import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../../search/findings/groups.ts";
 import { RunIndex } from "../../search/sweep/plan.ts";
@@ -31,7 +31,7 @@ export class SweptRuns {
   readonly #result: SweepResult;
   readonly #places: RunIndex;
   /** The runs with a warning that have a report. */
-  readonly #warned: ReadonlyMap<RunNumber, SuiteRun>;
+  readonly #warned: ReadonlyMap<RunNumber, RunLink>;
   readonly #failed: readonly Cause[];
   readonly #inconclusive: readonly Cause[];
   /** By scenario: the cells of the runs that did not pass. */
@@ -161,7 +161,7 @@ export class SweptRuns {
     ];
   }
 
-  #repeat(run: Pick<Failure, "place" | "seed">): SuiteRun {
+  #repeat(run: Pick<Failure, "place" | "seed">): RunLink {
     return this.#warned.get(run.place) ?? { seed: run.seed, command: repeatLine(this.#result, run) };
   }
 

@@ -1,6 +1,6 @@
 // Turns the incidents of a search into the rows of a suite. A search has run only the first timing of each incident.
 import { exitCodeOf } from "../../lab/run/outcome.ts";
-import type { IncidentTable, SuiteRun } from "../../report/suite/suite-model.ts";
+import type { IncidentTable, RunLink } from "../../report/suite/suite-model.ts";
 import { findTitle } from "../../trace/headline.ts";
 import { runLine } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -21,7 +21,7 @@ export interface ShrunkRun {
   /** Masked. */
   readonly result: RunResult;
   /** Its report and its command. */
-  readonly run: SuiteRun;
+  readonly run: RunLink;
 }
 
 interface TableOptions {
@@ -33,7 +33,7 @@ interface TableOptions {
 /** What a row of a search shows. */
 interface Evidence {
   readonly outcome: IncidentOutcome;
-  readonly run: SuiteRun;
+  readonly run: RunLink;
 }
 
 const MORE_TIMINGS = 'With "incidents: all" in the scenario, faultline run tries eight timings of each incident.';
