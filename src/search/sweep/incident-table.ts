@@ -1,5 +1,6 @@
 // Turns the incidents of a search into the rows of a suite. A search has run only the first timing of each incident.
 import { exitCodeOf } from "../../lab/run/outcome.ts";
+import { DEFAULT_TIMINGS } from "../../lab/scenario/suite-schema.ts";
 import type { IncidentTable, RunLink } from "../../report/suite/suite-model.ts";
 import { findTitle } from "../../trace/headline.ts";
 import { runLine } from "../../trace/replay-line.ts";
@@ -36,7 +37,7 @@ interface Evidence {
   readonly run: RunLink;
 }
 
-const MORE_TIMINGS = 'With "incidents: all" in the scenario, faultline run tries eight timings of each incident.';
+const MORE_TIMINGS = `With "incidents: all" in the scenario, faultline run tries ${DEFAULT_TIMINGS} timings of each incident.`;
 
 /** @param scenario  Its index in the plan. */
 export function tabulateSearch(
