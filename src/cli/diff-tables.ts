@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import { isAcceptedFile } from "../lab/scenario/accepted-path.ts";
 import { ScenarioError, valueAt } from "../lab/scenario/problems.ts";
+import { DEFAULT_TIMINGS } from "../lab/scenario/suite-schema.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { readAccepted } from "../suite/accepted-file.ts";
 import { compareCosts } from "../suite/compare.ts";
@@ -64,7 +65,9 @@ export function diffTables(flags: Paths): number | undefined {
   });
   const notices = [...new Set(rows.flatMap((row) => row.notices))].map((text) => `${MARKS.warned()} ${text}`);
   const exitCode = worstExitCode(rows.map((row) => row.exitCode));
-  const caveat = first.isSearch ? " A search has only one timing of each; faultline run compares eight." : "";
+  const caveat = first.isSearch
+    ? ` A search has only one timing of each; faultline run compares ${DEFAULT_TIMINGS}.`
+    : "";
   forPeople(flags.json).write(
     `${[...notices, ...lines, `${changed.length} of ${plural(rows.length, "row")} changed.${caveat}`].join("\n")}\n`,
   );
