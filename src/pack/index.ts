@@ -39,7 +39,8 @@ export type {
   SendOptions,
   StepFacts,
 } from "../lab/pack/request-list.ts";
-export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
+// oxlint-disable-next-line typescript/no-deprecated -- Released packs import `Incident`.
+export { type Incident, type Line, type StoryFault, StoryLog } from "../lab/pack/story-log.ts";
 export { writeGaps, writeOverlaps } from "../lab/pack/write-spans.ts";
 export type { Column } from "../report/packed/columns.ts";
 export { formatCount, plural } from "../trace/words.ts";

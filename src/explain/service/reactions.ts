@@ -14,14 +14,14 @@ import { describeAnswer, isSlow, listPauses, overlaps, type Attempt, type WorkSe
 /** A shorter start or wait is not worth a line. */
 const NOTABLE: Micros = 1_000_000;
 const STARTS_MAX = 3;
-const INCIDENTS_MAX = 6;
-/** With this many lines about them, our components have told an incident themselves. */
+const FAULT_GROUPS_MAX = 6;
+/** With this many lines about them, our components have told a group of faults themselves. */
 const COMPONENT_LINES = 2;
 
 type Line = Pick<StoryLine, "time" | "record" | "text">;
 
 /** Faults that overlap. */
-interface Incident extends Span {
+interface FaultGroup extends Span {
   readonly targets: readonly string[];
   /** The start of the next one, or the end of the run. */
   readonly until: Micros;
@@ -32,15 +32,15 @@ export function tellReactions(run: RecordedRun): readonly StoryLine[] {
   const { story } = run.result;
   const activity = readActivity(run);
   if (activity === undefined) return story;
-  const isTold = ({ from, until }: Incident): boolean =>
+  const isTold = ({ from, until }: FaultGroup): boolean =>
     story.filter(({ time, component }) => component && time >= from && time < until).length >= COMPONENT_LINES;
-  const incidents = listIncidents(activity).filter((incident) => !isTold(incident));
-  const reactions = incidents.slice(0, INCIDENTS_MAX).flatMap((incident) => {
-    const trouble = findTrouble(activity, incident);
+  const faultGroups = listFaultGroups(activity).filter((faultGroup) => !isTold(faultGroup));
+  const reactions = faultGroups.slice(0, FAULT_GROUPS_MAX).flatMap((faultGroup) => {
+    const trouble = findTrouble(activity, faultGroup);
     return [
-      ...tellLock(activity, incident),
-      ...tellFirstError(activity, incident, trouble),
-      ...tellWork(activity, incident, trouble),
+      ...tellLock(activity, faultGroup),
+      ...tellFirstError(activity, faultGroup, trouble),
+      ...tellWork(activity, faultGroup, trouble),
     ];
   });
   const lines = new Map(story.map((line, i) => [`${i}`, line]));
@@ -58,7 +58,7 @@ export function tellReactions(run: RecordedRun): readonly StoryLine[] {
   return [...lines.values()].sort((a, b) => a.time - b.time);
 }
 
-function listIncidents({ faults, endTime }: Activity): Incident[] {
+function listFaultGroups({ faults, endTime }: Activity): FaultGroup[] {
   const joined: { from: Micros; to: Micros; targets: string[] }[] = [];
   for (const { from, to, groups } of faults) {
     const last = joined.at(-1);
@@ -70,7 +70,7 @@ function listIncidents({ faults, endTime }: Activity): Incident[] {
       last.targets.push(...groups.flat());
     }
   }
-  return joined.map((incident, i) => ({ ...incident, until: joined[i + 1]?.from ?? endTime }));
+  return joined.map((faultGroup, i) => ({ ...faultGroup, until: joined[i + 1]?.from ?? endTime }));
 }
 
 function tellStart(activity: Activity): Line[] {
@@ -91,13 +91,13 @@ function findLongest(waits: readonly LockWait[]): LockWait | undefined {
   return waits.filter(({ from, to }) => to - from >= NOTABLE).sort((a, b) => b.to - b.from - (a.to - a.from))[0];
 }
 
-function tellLock(activity: Activity, incident: Incident): Line[] {
+function tellLock(activity: Activity, faultGroup: FaultGroup): Line[] {
   const affected = activity.waits.flatMap((wait) => {
-    const steps = wait.steps.filter(({ time }) => wait.isBlocked || time >= incident.from);
-    const isHit = wait.holder !== wait.node && incident.targets.includes(wait.holder ?? "");
-    const wasHeld = (wait.lease?.granted.time ?? 0) <= incident.from && wait.from < incident.until;
-    if (!isHit || !wasHeld || wait.to < incident.from || steps[0] === undefined) return [];
-    if (wait.isBlocked) return overlaps(wait, incident) ? wait : [];
+    const steps = wait.steps.filter(({ time }) => wait.isBlocked || time >= faultGroup.from);
+    const isHit = wait.holder !== wait.node && faultGroup.targets.includes(wait.holder ?? "");
+    const wasHeld = (wait.lease?.granted.time ?? 0) <= faultGroup.from && wait.from < faultGroup.until;
+    if (!isHit || !wasHeld || wait.to < faultGroup.from || steps[0] === undefined) return [];
+    if (wait.isBlocked) return overlaps(wait, faultGroup) ? wait : [];
     return { ...wait, steps, from: steps[0].time };
   });
   const wait = findLongest(affected);
@@ -105,7 +105,7 @@ function tellLock(activity: Activity, incident: Incident): Line[] {
   const { lease } = wait;
   if (lease === undefined) return [describeWait(wait, activity)];
   const text = `${lease.node} holds ${nameLock(lease, activity)} at that moment.`;
-  return [{ time: incident.from, record: lease.granted.record, text }, describeWait(wait, activity)];
+  return [{ time: faultGroup.from, record: lease.granted.record, text }, describeWait(wait, activity)];
 }
 
 function describeWait({ node, from, to, holder, lease, steps, isBlocked }: LockWait, activity: Activity): Line {
@@ -127,12 +127,12 @@ interface Trouble {
 }
 
 /** The first call of a service that failed or hung, of a kind that had not done so before the faults. Clients tell their own failures. */
-function findTrouble({ work: all, faults }: Activity, incident: Incident): Trouble | undefined {
+function findTrouble({ work: all, faults }: Activity, faultGroup: FaultGroup): Trouble | undefined {
   const troubles = all.flatMap((work) => {
     const bad = work.attempts.filter((one) => one.outcome === "failed" || (isSlow(one, work) && !mayWait(one)));
     if (work.type === "request" || bad.some(({ end }) => end < (faults[0]?.from ?? 0))) return [];
-    const attempt = bad.find(({ time, end }) => end >= incident.from && time <= incident.to + (work.gapMax ?? 0));
-    return attempt === undefined || attempt.time >= incident.until ? [] : { work, attempt };
+    const attempt = bad.find(({ time, end }) => end >= faultGroup.from && time <= faultGroup.to + (work.gapMax ?? 0));
+    return attempt === undefined || attempt.time >= faultGroup.until ? [] : { work, attempt };
   });
   const showsAt = ({ work, attempt }: Trouble): Micros => (isSlow(attempt, work) ? attempt.time : attempt.end);
   return troubles.sort((a, b) => showsAt(a) - showsAt(b))[0];
@@ -142,7 +142,7 @@ function mayWait({ step }: Attempt): boolean {
   return step?.call.waited !== undefined || step?.call.request.mayWait === true;
 }
 
-function tellFirstError(activity: Activity, { from, until }: Incident, trouble: Trouble | undefined): Line[] {
+function tellFirstError(activity: Activity, { from, until }: FaultGroup, trouble: Trouble | undefined): Line[] {
   const { errors, faults } = activity;
   const usual = new Set(errors.flatMap(({ time, shape }) => (time < (faults[0]?.from ?? 0) ? shape : [])));
   const error = errors.find(({ time, shape }) => time >= from && time < until && !usual.has(shape));
@@ -163,27 +163,29 @@ function tellFirstError(activity: Activity, { from, until }: Incident, trouble: 
 }
 
 /** The most telling work that came back after a pause, or else the node that had the trouble; and work that did not come back. */
-function tellWork(activity: Activity, incident: Incident, trouble: Trouble | undefined): Line[] {
+function tellWork(activity: Activity, faultGroup: FaultGroup, trouble: Trouble | undefined): Line[] {
   const { endTime, loadEnd } = activity;
   const pauses = activity.work.flatMap((work) => {
-    const pause = work.isOfLock ? undefined : listPauses(work, loadEnd).find((one) => overlaps(one, incident));
+    const pause = work.isOfLock ? undefined : listPauses(work, loadEnd).find((one) => overlaps(one, faultGroup));
     // Work that had ended before the fault is no reaction to it.
-    const wasDue = pause !== undefined && isRecent({ last: pause.from }, work.gapMax ?? 0, incident.from);
+    const wasDue = pause !== undefined && isRecent({ last: pause.from }, work.gapMax ?? 0, faultGroup.from);
     return wasDue ? { work, ...pause } : [];
   });
-  const back = pauses.find(({ next }) => next !== undefined && next.end <= incident.until);
+  const back = pauses.find(({ next }) => next !== undefined && next.end <= faultGroup.until);
   const gone = pauses.find(({ next, work }) => next === undefined && (back === undefined || work.type !== "read"));
-  const lines = tellMove(activity, incident);
+  const lines = tellMove(activity, faultGroup);
   if (back?.next !== undefined && lines.length === 0) {
     const { next, work, from } = back;
-    const text = `${next.node} ${nameSuccess(work)} again${describeDelay(next, incident)}. No node had for ${formatLength(next.end - from)}.`;
+    const text = `${next.node} ${nameSuccess(work)} again${describeDelay(next, faultGroup)}. No node had for ${formatLength(next.end - from)}.`;
     lines.push({ time: next.end, record: next.record, text });
   }
-  if (gone !== undefined && loadEnd >= incident.to) {
+  if (gone !== undefined && loadEnd >= faultGroup.to) {
     const text = `No node ${nameSuccess(gone.work)} in the last ${formatLength(endTime - gone.from)} of the run.`;
     lines.push({ time: endTime, record: gone.last.record, text });
   }
-  return lines.some(({ time }) => time >= incident.to) ? lines : [...lines, ...tellReturn(activity, incident, trouble)];
+  return lines.some(({ time }) => time >= faultGroup.to)
+    ? lines
+    : [...lines, ...tellReturn(activity, faultGroup, trouble)];
 }
 
 function nameSuccess({ type, label }: WorkSeries): string {
@@ -192,14 +194,14 @@ function nameSuccess({ type, label }: WorkSeries): string {
 }
 
 /** A replica that begins to do what another one did alone. */
-function tellMove(activity: Activity, incident: Incident): Line[] {
+function tellMove(activity: Activity, faultGroup: FaultGroup): Line[] {
   return activity.stints.flatMap((stints) => {
     const place = stints.findIndex(
-      ({ node, from }, i) => from.time >= incident.from && i > 0 && node !== stints[i - 1]?.node,
+      ({ node, from }, i) => from.time >= faultGroup.from && i > 0 && node !== stints[i - 1]?.node,
     );
     const stint = stints[place];
     const former = stints[place - 1];
-    if (stint === undefined || former === undefined || stint.from.time >= incident.until) return [];
+    if (stint === undefined || former === undefined || stint.from.time >= faultGroup.until) return [];
     const { node, from } = stint;
     const work = activity.work.find(({ attempts }) => attempts.some(({ record }) => record === from.record));
     const { label = "the work" } = work ?? {};
@@ -212,19 +214,19 @@ function tellMove(activity: Activity, incident: Incident): Line[] {
 }
 
 /** Where the other nodes kept the work going: the next success of the one that had the trouble. */
-function tellReturn({ work: all }: Activity, incident: Incident, trouble: Trouble | undefined): Line[] {
+function tellReturn({ work: all }: Activity, faultGroup: FaultGroup, trouble: Trouble | undefined): Line[] {
   if (trouble === undefined) return [];
   const { node, peer, end } = trouble.attempt;
   const isBack = (one: Attempt): boolean =>
-    one.outcome === "ok" && one.node === node && one.peer === peer && one.end >= Math.max(end, incident.to);
+    one.outcome === "ok" && one.node === node && one.peer === peer && one.end >= Math.max(end, faultGroup.to);
   const returns = all.flatMap((work) => work.attempts.find(isBack) ?? []);
   const [next] = returns.sort((a, b) => a.end - b.end);
-  if (next === undefined || next.end > incident.until) return [];
+  if (next === undefined || next.end > faultGroup.until) return [];
   const meanwhile = all
     .flatMap(({ attempts }) => attempts)
     .filter((one) => one.outcome === "ok" && one.node === node && one.peer === peer)
-    .filter((one) => one.time > end && one.end < incident.to);
-  const delay = describeDelay(next, incident);
+    .filter((one) => one.time > end && one.end < faultGroup.to);
+  const delay = describeDelay(next, faultGroup);
   const text =
     meanwhile.length === 0
       ? `A call of ${node} to ${peer} succeeds again${delay}.`
@@ -232,6 +234,6 @@ function tellReturn({ work: all }: Activity, incident: Incident, trouble: Troubl
   return [{ time: next.end, record: next.record, text }];
 }
 
-function describeDelay({ end }: Attempt, { to }: Incident): string {
+function describeDelay({ end }: Attempt, { to }: FaultGroup): string {
   return end > to ? `, ${formatLength(end - to)} after the fault's end` : "";
 }

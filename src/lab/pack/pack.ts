@@ -14,7 +14,7 @@ import type { ClientLibrary, PackIncident } from "./incident-kind.ts";
 import type { NodeEnv } from "../../system/ports/node.ts";
 import type { StandardStreams } from "../../system/ports/streams.ts";
 import type { Probe } from "./probe.ts";
-import type { Incident, StoryLog } from "./story-log.ts";
+import type { StoryFault, StoryLog } from "./story-log.ts";
 import type { FaultKind } from "../../sim/faults/fault.ts";
 import type { LeaseSource } from "../../trace/tasks/lease.ts";
 import type { Decoder } from "../../trace/decoder.ts";
@@ -123,9 +123,9 @@ export interface Caveat {
 /** Derives story lines from a run's records. They go to the story log, or into a separate chapter. */
 export interface Narrator extends TraceListener {
   /** A fault starts. @returns more sentences for its line, each after a space. */
-  begins?(incident: Incident): string;
+  begins?(storyFault: StoryFault): string;
   /** A fault ends. @returns more sentences for its line, each after a space. */
-  ends?(incident: Incident, record: FaultRecord): string;
+  ends?(storyFault: StoryFault, record: FaultRecord): string;
   /** The run is over. */
   finish?(endTime: Micros): Chapter;
 }

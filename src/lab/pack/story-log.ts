@@ -19,8 +19,8 @@ export interface Line {
   readonly component: string | undefined;
 }
 
-/** A fault of the run. */
-export interface Incident {
+/** A fault of the run, with the times at which it started and stopped. */
+export interface StoryFault {
   readonly fault: RecordedFault;
   readonly startedAt: Micros;
   /** −1 while it lasts. */
@@ -28,6 +28,13 @@ export interface Incident {
   /** Sentence about its end; absent while it lasts, and if its end is no event of its own. */
   endLine?: Line;
 }
+
+/**
+ * Another name for a fault in the story of a run. It is unrelated to the incidents of a suite.
+ *
+ * @deprecated Use {@link StoryFault}.
+ */
+export type Incident = StoryFault;
 
 /** A record, or a moment with the record −1. */
 interface Moment {
@@ -37,7 +44,8 @@ interface Moment {
 
 /** Collects the lines that the console prints about a run, each with the fault that caused it. */
 export class StoryLog {
-  readonly incidents: Incident[] = [];
+  /** The faults that have started so far, in the order of their starts. */
+  readonly faults: StoryFault[] = [];
   readonly #lines: Line[] = [];
   readonly #counts = new Map<string, number>();
   /** By subject: the last line that {@link addFew} has kept, and the time of the last one that it has left out. */
@@ -61,9 +69,14 @@ export class StoryLog {
     this.#alikeMax = options.alikeMax ?? 2;
   }
 
+  /** @deprecated Use {@link faults}. */
+  get incidents(): StoryFault[] {
+    return this.faults;
+  }
+
   /** The fault that is the likeliest reason of what happens now: the last to start. */
-  get current(): Incident | undefined {
-    return this.incidents.at(-1);
+  get current(): StoryFault | undefined {
+    return this.faults.at(-1);
   }
 
   /** @param options.since  Default: the time since the start of the current fault, while it lasts. */
@@ -121,7 +134,7 @@ export class StoryLog {
    * first.
    */
   lines(): StoryLine[] {
-    const from = this.incidents[0]?.startedAt ?? 0;
+    const from = this.faults[0]?.startedAt ?? 0;
     let kept = this.#lines.filter((line) => line.isKept || line.time >= from);
     for (let weight = 3; weight > 0; weight--) {
       const excess = kept.length - this.#linesMax;

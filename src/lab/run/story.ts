@@ -15,7 +15,7 @@ import type { Fields } from "../../trace/plain.ts";
 import type { FaultRecord, Micros, PointRecord, StateRecord, TraceRecord, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Narrator } from "../pack/pack.ts";
-import { StoryLog, type Incident } from "../pack/story-log.ts";
+import { StoryLog, type StoryFault } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { describeJointSides } from "./story-sides.ts";
 import { ScriptStory } from "./script-story.ts";
@@ -86,32 +86,32 @@ export class Story implements TraceListener {
     // A spare may join during a fault on links, and is then affected by it.
     const isOnProcesses = this.#kinds.find(named.kind)?.takesDown === true || named.kind === "pause";
     const fault = isOnProcesses ? withoutAbsent(named, (node) => this.#spares.has(node)) : named;
-    const incident: Incident = { fault, startedAt: record.time, stoppedAt: -1 };
-    const more = this.#narrators.map((narrator) => narrator.begins?.(incident) ?? "");
-    this.#log.incidents.push(incident);
-    const active = this.#log.incidents.flatMap((other) => (other.stoppedAt < 0 ? other.fault : []));
+    const storyFault: StoryFault = { fault, startedAt: record.time, stoppedAt: -1 };
+    const more = this.#narrators.map((narrator) => narrator.begins?.(storyFault) ?? "");
+    this.#log.faults.push(storyFault);
+    const active = this.#log.faults.flatMap((other) => (other.stoppedAt < 0 ? other.fault : []));
     const sides = fault.kind === "partition" ? describeJointSides(active) : "";
     const text = withTrigger(beginning(fault, this.#kinds, this.#nodes), record.fields);
     this.#log.add(record, text + sides + more.join(""), { since: -1 });
   }
 
   #end(record: FaultRecord): void {
-    const incident = this.#log.incidents.findLast(({ fault, stoppedAt }) => fault.id === record.fault && stoppedAt < 0);
-    if (incident === undefined) return;
-    const more = this.#narrators.map((narrator) => narrator.ends?.(incident, record) ?? "");
-    incident.stoppedAt = record.time;
+    const storyFault = this.#log.faults.findLast(({ fault, stoppedAt }) => fault.id === record.fault && stoppedAt < 0);
+    if (storyFault === undefined) return;
+    const more = this.#narrators.map((narrator) => narrator.ends?.(storyFault, record) ?? "");
+    storyFault.stoppedAt = record.time;
     const isOneOfSeveral =
-      incident.fault.kind === "partition" &&
-      this.#log.incidents.some(({ fault, stoppedAt }) => fault.kind === "partition" && stoppedAt < 0);
-    const text = isOneOfSeveral ? PARTLY_HEALED : ending(incident.fault, this.#kinds);
+      storyFault.fault.kind === "partition" &&
+      this.#log.faults.some(({ fault, stoppedAt }) => fault.kind === "partition" && stoppedAt < 0);
+    const text = isOneOfSeveral ? PARTLY_HEALED : ending(storyFault.fault, this.#kinds);
     // Partitions that end at one moment share their line.
-    const shared = this.#log.incidents.find(
+    const shared = this.#log.faults.find(
       ({ endLine }) => endLine?.time === record.time && endLine.text.startsWith(PARTLY_HEALED),
     )?.endLine;
-    if (shared !== undefined && incident.fault.kind === "partition") {
+    if (shared !== undefined && storyFault.fault.kind === "partition") {
       shared.text = text + shared.text.slice(PARTLY_HEALED.length) + more.join("");
-      incident.endLine = shared;
-    } else if (text !== "") incident.endLine = this.#log.add(record, text + more.join(""), { since: -1 });
+      storyFault.endLine = shared;
+    } else if (text !== "") storyFault.endLine = this.#log.add(record, text + more.join(""), { since: -1 });
   }
 
   #changeMembers(record: StateRecord): void {

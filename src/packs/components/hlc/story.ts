@@ -61,7 +61,7 @@ export class HlcStory implements Narrator {
     if (stamp <= (this.#lastStamps.get(clock) ?? "") || stamp <= textOf(fields["remote"])) this.#isOrdered = false;
     this.#lastStamps.set(clock, stamp);
     const behindMs = measureLeadMs(fields);
-    const faults = this.#log.incidents.length;
+    const faults = this.#log.faults.length;
     if (behindMs < BEHIND_MS_MIN || faults === this.#toldAt || this.#told.has(node)) return;
     this.#toldAt = faults;
     this.#told.add(node);

@@ -58,7 +58,7 @@ export class MongodbStory implements Narrator {
     const addFew = (kind: string, text: string, weight: number): void => {
       count(kind);
       // Each fault has its own few lines.
-      this.#log.addFew(`${node} ${kind} ${this.#log.incidents.length}`, record, `${text}: ${truncate(statement)}`, {
+      this.#log.addFew(`${node} ${kind} ${this.#log.faults.length}`, record, `${text}: ${truncate(statement)}`, {
         weight,
       });
     };

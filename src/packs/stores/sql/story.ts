@@ -39,7 +39,7 @@ export class SqlStory implements Narrator {
     const describe = isWait ? describeWait : isTimeout ? describeTimeout : describeError;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
     // Each fault has its own few lines.
-    const subject = `${record.node} ${kind} ${this.#log.incidents.length}`;
+    const subject = `${record.node} ${kind} ${this.#log.faults.length}`;
     this.#log.addFew(subject, record, describe(record, kind), { weight: isWait ? 3 : 2 });
   }
 

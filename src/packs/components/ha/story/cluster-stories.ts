@@ -1,6 +1,6 @@
 import { configEntry } from "../../../../lab/checkers/views/fields.ts";
 import type { Chapter, Narrator } from "../../../../lab/pack/pack.ts";
-import type { Incident, StoryLog } from "../../../../lab/pack/story-log.ts";
+import type { StoryFault, StoryLog } from "../../../../lab/pack/story-log.ts";
 import { groupByCluster } from "../../../../topology/clusters.ts";
 import type { FaultRecord, Micros, TraceRecord } from "../../../../trace/record.ts";
 import type { RunResult } from "../../../../trace/result.ts";
@@ -38,12 +38,12 @@ export class ClusterStories implements Narrator {
     (this.#byNode.get(record.node) ?? this.#first).on(record);
   }
 
-  begins(incident: Incident): string {
-    return this.#tell(incident, (story, name) => story.begins(incident, name));
+  begins(storyFault: StoryFault): string {
+    return this.#tell(storyFault, (story, name) => story.begins(storyFault, name));
   }
 
-  ends(incident: Incident, record: FaultRecord): string {
-    return this.#tell(incident, (story) => story.ends(incident, record));
+  ends(storyFault: StoryFault, record: FaultRecord): string {
+    return this.#tell(storyFault, (story) => story.ends(storyFault, record));
   }
 
   finish(endTime: Micros): Chapter {
@@ -52,7 +52,7 @@ export class ClusterStories implements Narrator {
   }
 
   /** Every story learns of the fault. Its line names the leaders of the clusters that it hits, or of all if it hits none. */
-  #tell({ fault }: Incident, tell: (story: LeaderStory, name: string) => string): string {
+  #tell({ fault }: StoryFault, tell: (story: LeaderStory, name: string) => string): string {
     const hit = new Set(fault.groups.flat().flatMap((id) => (this.#lone.has(id) ? [] : (this.#byNode.get(id) ?? []))));
     const isAlone = [...this.#stories.values()].filter(({ hasRoles }) => hasRoles).length < 2;
     return [...this.#stories]

@@ -9,7 +9,7 @@ import type {
 import { formatDuration, formatSeconds } from "../../../../trace/units.ts";
 import { list } from "../../../../sim/faults/words.ts";
 import type { Chapter, Narrator } from "../../../../lab/pack/pack.ts";
-import type { Incident, Line, StoryLog } from "../../../../lab/pack/story-log.ts";
+import type { StoryFault, Line, StoryLog } from "../../../../lab/pack/story-log.ts";
 import { DETECTOR, FENCER } from "../components.ts";
 import { SIDE_EVENT_TRIGGERS, SideEvents } from "./side-events.ts";
 import { FirstWrites } from "./first-writes.ts";
@@ -18,7 +18,7 @@ import { Roster, type NodeFacts } from "./roster.ts";
 
 /** Consequences of a fault for the group. */
 interface Outcome {
-  readonly incident: Incident;
+  readonly storyFault: StoryFault;
   /** The node that has led since its start, `""` for none. */
   ledBy: string;
   /** End of a node's leadership: its fence and its step-down form one line. */
@@ -102,17 +102,17 @@ export class LeaderStory implements Narrator {
   }
 
   /** @param cluster  Its name, where the run has several. */
-  begins(incident: Incident, cluster = ""): string {
+  begins(storyFault: StoryFault, cluster = ""): string {
     const leader = this.#roster.leader();
     // Later events follow from this fault.
     for (const { returns } of this.#outcomes) returns.close();
-    this.#outcomes.push({ incident, ledBy: leader, falls: new Map(), returns: new Returns(), leaderLost: -1 });
+    this.#outcomes.push({ storyFault, ledBy: leader, falls: new Map(), returns: new Returns(), leaderLost: -1 });
     if (leader === "") return this.hasRoles ? ` Nobody leads${cluster === "" ? "" : ` ${cluster}`}.` : "";
     return ` ${leader} leads${this.#roster.ofTerm(leader, " term")}.`;
   }
 
-  ends(incident: Incident, { time, id }: FaultRecord): string {
-    const outcome = this.#outcomes.find((one) => one.incident === incident) as Outcome;
+  ends(storyFault: StoryFault, { time, id }: FaultRecord): string {
+    const outcome = this.#outcomes.find((one) => one.storyFault === storyFault) as Outcome;
     this.#leaderlessLine(outcome, time, id);
     const leader = this.#roster.leader();
     this.#whoIsBehind(outcome, leader, time);
@@ -284,7 +284,7 @@ export class LeaderStory implements Narrator {
     const fall = outcome.falls.get(record.node);
     if (fall === undefined) {
       if (this.#log.room(`${record.node} falls`)) this.#fall(outcome, record, { isFenced: true, to: "" });
-    } else if (!fall.isFenced && outcome.incident.stoppedAt < 0) {
+    } else if (!fall.isFenced && outcome.storyFault.stoppedAt < 0) {
       // It stepped down a moment before its fence was verified: one fact, reported at the fence.
       this.#log.takeBack(fall.line);
       this.#fall(outcome, record, { isFenced: true, to: fall.to });
@@ -314,16 +314,16 @@ export class LeaderStory implements Narrator {
     const end = { time: endTime, id: -1 };
     for (const outcome of this.#outcomes) {
       this.#leaderlessLine(outcome, endTime, -1);
-      const { incident, returns } = outcome;
-      if (incident.endLine === undefined) continue;
-      incident.endLine.text += returns.text();
+      const { storyFault, returns } = outcome;
+      if (storyFault.endLine === undefined) continue;
+      storyFault.endLine.text += returns.text();
       const missing = returns
         .missing()
-        .filter((node) => !this.#outcomes.some((other) => other.incident.stoppedAt < 0 && names(other, node)))
+        .filter((node) => !this.#outcomes.some((other) => other.storyFault.stoppedAt < 0 && names(other, node)))
         .filter((node) => this.#roster.of(node).reportsLeader && this.#roster.of(node).role !== "leader");
       if (missing.length === 0 || this.#roster.leader() === "") continue;
       const isDown = (node: string): boolean => this.#roster.of(node).isDown;
-      for (const text of notBack(missing, isDown, endTime - incident.stoppedAt))
+      for (const text of notBack(missing, isDown, endTime - storyFault.stoppedAt))
         this.#log.add(end, text, { since: -1 });
     }
     const untold = this.#elections - ELECTIONS_MAX;
@@ -332,8 +332,8 @@ export class LeaderStory implements Narrator {
   }
 }
 
-function names({ incident }: Outcome, node: string): boolean {
-  return incident.fault.groups.some((group) => group.includes(node));
+function names({ storyFault }: Outcome, node: string): boolean {
+  return storyFault.fault.groups.some((group) => group.includes(node));
 }
 
 function fallText(node: string, fall: { readonly isFenced: boolean; readonly to: string }): string {

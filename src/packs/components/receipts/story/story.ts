@@ -2,7 +2,7 @@ import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "..
 import { formatDuration } from "../../../../trace/units.ts";
 import { list } from "../../../../sim/faults/words.ts";
 import type { Chapter, Narrator } from "../../../../lab/pack/pack.ts";
-import { StoryLog, type Incident, type Line } from "../../../../lab/pack/story-log.ts";
+import { StoryLog, type StoryFault, type Line } from "../../../../lab/pack/story-log.ts";
 import { BREAKER } from "../../circuit-breaker/story.ts";
 import { BreakerTale } from "./breakers.ts";
 import { ReceiptCounts, summarize } from "./summary.ts";
@@ -68,7 +68,7 @@ export class ReceiptStory implements Narrator {
     this.#hasOneBuffer = options.hasOneBuffer;
   }
 
-  begins({ fault }: Incident): string {
+  begins({ fault }: StoryFault): string {
     const hit = fault.groups.flat();
     this.#isNews ||= hit.length === 0 || hit.some((id) => this.#involved.includes(id));
     return "";

@@ -22,7 +22,7 @@ export function createStory(log: StoryLog): Narrator {
       const text = describe(record);
       const isOfSentinel = record.name === "redis.sentinel";
       // The Sentinels repeat each other.
-      if (text !== undefined && (!isOfSentinel || log.room(`${text} ${log.incidents.length}`)))
+      if (text !== undefined && (!isOfSentinel || log.room(`${text} ${log.faults.length}`)))
         log.add(record, `${record.node} ${text}.`, { weight: isOfSentinel ? 2 : 0 });
     },
   };
