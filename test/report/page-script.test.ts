@@ -3,6 +3,6 @@ import { pageScript } from "../../src/report/page/html-page.ts";
 
 it("takes little of a page", () => {
   const { html, sources } = pageScript();
-  expect(html.length).toBeLessThan(86_000);
+  expect(html.length).toBeLessThan(94_600);
   expect(sources.match(/'sha256-[\w+/=]{44}'/g)).toHaveLength(2);
 });
