@@ -16,12 +16,7 @@ async function scriptOf(input) {
   const bundle = await rolldown({
     input: resolve(root, "src/report/viewer", input),
     tsconfig: false,
-    transform: {
-      target: "es2022",
-      // Calls of createElement are shorter than those of the automatic runtime, which name `children` in each element.
-      jsx: { runtime: "classic", pragma: "createElement", pragmaFrag: "Fragment" },
-      inject: { createElement: ["preact", "createElement"], Fragment: ["preact", "Fragment"] },
-    },
+    transform: { target: "es2022", jsx: { runtime: "automatic", importSource: "preact" } },
     plugins: [ownOnly],
     onLog: failOnWarning,
   });
@@ -45,7 +40,7 @@ function formatNotice() {
 const ownOnly = {
   name: "own-only",
   resolveId(name, importer) {
-    if (importer === undefined || name.startsWith(".") || /^preact(\/hooks)?$/.test(name)) return null;
+    if (importer === undefined || name.startsWith(".") || /^preact(\/hooks|\/jsx-runtime)?$/.test(name)) return null;
     throw new Error(`${relative(root, importer)} imports "${name}"; the viewer has no package but Preact.`);
   },
 };

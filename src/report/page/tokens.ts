@@ -45,14 +45,11 @@ export type Token = keyof typeof TOKENS;
 export const SANS_FONT = `Inter,-apple-system,"Segoe UI",system-ui,sans-serif`;
 export const MONO_FONT = `ui-monospace,"SF Mono","Cascadia Mono","JetBrains Mono",Menlo,Consolas,monospace`;
 
-function formatTokens(): string {
-  const colors = Object.entries(TOKENS)
-    .map(([name, [light, dark]]) => `--${name}:light-dark(${light},${dark})`)
-    .join(";");
-  return `:root{color-scheme:light dark;${colors};--sans:${SANS_FONT};--mono:${MONO_FONT}}
-:root[data-theme=light]{color-scheme:light}:root[data-theme=dark]{color-scheme:dark}
-@media print{:root,:root[data-theme]{color-scheme:light}}`;
-}
+const COLOR_PROPERTIES = Object.entries(TOKENS)
+  .map(([name, [light, dark]]) => `--${name}:light-dark(${light},${dark})`)
+  .join(";");
 
 /** Follows the system's theme, unless the root element has `data-theme="light"` or `data-theme="dark"`. Print is always light. */
-export const TOKENS_CSS = /* @__PURE__ */ formatTokens();
+export const TOKENS_CSS = `:root{color-scheme:light dark;${COLOR_PROPERTIES};--sans:${SANS_FONT};--mono:${MONO_FONT}}
+:root[data-theme=light]{color-scheme:light}:root[data-theme=dark]{color-scheme:dark}
+@media print{:root,:root[data-theme]{color-scheme:light}}`;
