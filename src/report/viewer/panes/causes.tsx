@@ -5,6 +5,7 @@ import type { RunView } from "../run-view.ts";
 import type { Store } from "../store.ts";
 import { Line, Time } from "./parts.tsx";
 import { visibleText } from "../../../trace/visible-text.ts";
+import type { Reaction } from "../../model/told-model.ts";
 
 const CAUSES_MAX = 5;
 const EFFECTS_MAX = 5;
@@ -19,37 +20,31 @@ interface Chain {
   readonly later: number;
 }
 
-/** The events that led to the selected one, and those that came of it. The causes of a component's reaction begin at its fault. */
-export function Causes({ store, event }: { readonly store: Store; readonly event: RunEvent }): JSX.Element | null {
+interface CausesProps {
+  readonly store: Store;
+  readonly event: RunEvent;
+}
+
+/**
+ * The events that led to the selected event, and the events that came of it. If the selected event is the reaction of a
+ * component, its causes begin at the fault.
+ */
+export function Causes({ store, event }: CausesProps): JSX.Element | null {
   const { reaction } = store.run;
   const chain = findChain(store.run, event);
-  const { timer, events, earlier, later } = reaction
-    ? {
-        ...chain,
-        timer: undefined,
-        earlier: 0,
-        events: chain.events.filter(({ record, kind }) => record > reaction.record || kind === "violation"),
-      }
-    : chain;
-  const [first = event] = events;
-  if (reaction === undefined && events.length < (timer === undefined ? 2 : 1)) return null;
+  const hasOnlyItself = chain.events.length === 0 || (chain.events.length === 1 && chain.timer === undefined);
+  if (reaction === undefined && hasOnlyItself) return null;
+
+  const { timer, events, earlier, later } = reaction === undefined ? chain : keepEffects(chain, reaction);
+  const first = events[0] ?? event;
+  const lacksFault = reaction !== undefined && !reaction.steps.some(({ isFault }) => isFault);
   return (
     <section id="causes">
       <h3>Causes and effects</h3>
       {earlier > 0 && <p class="dim">{plural(earlier, "earlier cause")}</p>}
-      {reaction?.steps.some(({ isFault }) => isFault) === false && <p class="dim">No record links this to a fault.</p>}
+      {lacksFault && <p class="dim">No record links this to a fault.</p>}
       <div class="chain">
-        {reaction?.steps.map(({ record, time, text, isFault }) => (
-          <button
-            type="button"
-            class="cause told"
-            aria-current={record === event.record}
-            onClick={() => store.openRecord(record, time)}
-          >
-            <Time at={time} />
-            <span class={isFault ? "by-fault" : ""}>{visibleText(text)}</span>
-          </button>
-        ))}
+        {reaction !== undefined && <ReactionSteps store={store} event={event} reaction={reaction} />}
         {timer !== undefined && (
           <div class="cause">
             <Time at={first.time} />
@@ -76,6 +71,31 @@ export function Causes({ store, event }: { readonly store: Store; readonly event
       {later > 0 && <p class="dim">{plural(later, "more effect")}</p>}
     </section>
   );
+}
+
+/** The steps from a fault to the reaction of a component. */
+function ReactionSteps({ store, event, reaction }: CausesProps & { readonly reaction: Reaction }): JSX.Element {
+  return (
+    <>
+      {reaction.steps.map(({ record, time, text, isFault }) => (
+        <button
+          type="button"
+          class="cause told"
+          aria-current={record === event.record}
+          onClick={() => store.openRecord(record, time)}
+        >
+          <Time at={time} />
+          <span class={isFault ? "by-fault" : ""}>{visibleText(text)}</span>
+        </button>
+      ))}
+    </>
+  );
+}
+
+/** Drops the causes from a chain, because the steps of the reaction replace them. */
+function keepEffects(chain: Chain, reaction: Reaction): Chain {
+  const events = chain.events.filter(({ record, kind }) => record > reaction.record || kind === "violation");
+  return { timer: undefined, events, earlier: 0, later: chain.later };
 }
 
 function findChain({ model, events, cone, details }: RunView, event: RunEvent): Chain {
