@@ -110,13 +110,10 @@ export async function bundlePackage(root, replaced = new Map()) {
   const holds = (file, isWanted) => file.moduleIds?.some((id) => isWanted(pathInDist(id))) === true;
   const loader = output.find((file) => holds(file, (path) => path === CHUNK_LOADER[0])).fileName;
   const isCached = (file) => file.code?.length >= CACHED_SIZE_MIN && !holds(file, (path) => NEVER_CACHED.test(path));
-  // d3-node with its DOM is a tenth of the package, and no user reads its frames.
-  const toCached = (file) =>
-    toCachedChunk(file, loader, { keepsLines: !holds(file, (path) => path.includes("/d3-node/")) });
   const math = await bundleMath(root);
   return new Map([
     [MATH, math.code],
-    ...output.map((file) => [file.fileName, isCached(file) ? toCached(file) : (file.code ?? file.source)]),
+    ...output.map((file) => [file.fileName, isCached(file) ? toCachedChunk(file, loader) : (file.code ?? file.source)]),
     ...listRequireEntries(exports),
     [".npmignore", formatIgnoreFile(output, plan.roots)],
     ["packages/LICENSES.txt", formatLicences([...output, math].flatMap((file) => file.moduleIds ?? []))],

@@ -9,7 +9,7 @@
 import { createHash } from "node:crypto";
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
-import { minifySync, parseSync } from "rolldown/utils";
+import { parseSync } from "rolldown/utils";
 
 /** Only a module has `import()` and `import.meta`. These names replace them, and are as long, so that no column moves. */
 const IMPORT = "load$$";
@@ -18,10 +18,9 @@ const IMPORT_META = "import$meta";
 /**
  * @param {{ fileName: string, code: string }} chunk
  * @param {string} loader  Path in dist of the chunk that exports `compileChunk`.
- * @param {{ keepsLines?: boolean }} [options]  False removes the white space.
  * @returns {string} The new code of the chunk.
  */
-export function toCachedChunk({ fileName, code }, loader, { keepsLines = true } = {}) {
+export function toCachedChunk({ fileName, code }, loader) {
   const { staticImports, staticExports, dynamicImports, importMetas } = parseSync(fileName, code).module;
   if (staticExports.length !== 1)
     throw new Error(`${fileName} has ${staticExports.length} export statements; expected 1.`);
@@ -44,9 +43,7 @@ export function toCachedChunk({ fileName, code }, loader, { keepsLines = true } 
 
   const imported = staticImports.flatMap(({ entries }) => entries.map(({ localName }) => localName.value));
   const results = exported.map(({ localName }) => localName.name);
-  const whole = `(function (${[...imported, IMPORT, IMPORT_META].join(", ")}) { "use strict";${body}return [${results.join(", ")}]; })`;
-  const compact = { compress: false, mangle: false, codegen: { removeWhitespace: true, asciiOnly: true } };
-  const text = keepsLines ? whole : minifySync(fileName, whole, compact).code;
+  const text = `(function (${[...imported, IMPORT, IMPORT_META].join(", ")}) { "use strict";${body}return [${results.join(", ")}]; })`;
   const hash = createHash("sha256").update(text).digest("hex");
   const place = `{ url: import.meta.url, line: ${head.split("\n").length - 1}, hash: "${hash}" }`;
   const requests = dynamicImports.map(({ moduleRequest }) => code.slice(moduleRequest.start, moduleRequest.end));
