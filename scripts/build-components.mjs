@@ -91,7 +91,6 @@ async function bundleCode() {
 function collectTypes() {
   const nameOf = (path) => `${NAME}/${version}/${path}`;
   const types = joinTypes(root, Object.values(ENTRIES), nameOf);
-  // Tabs, as in the bundled code, make the largest file smaller.
   const files = [["lib/types.d.ts", types]];
   for (const [name, paths] of Object.entries({ index: Object.values(ENTRIES), ...ENTRIES })) {
     const exports = [paths].flat().map((path) => `export * from "${nameOf(path)}";\n`);
