@@ -1,4 +1,4 @@
-// The rows that the README and the guide to CI show. Only those rows run here; the worker tutorial runs its whole table in a release.
+// The rows that the README, the guide to CI and the reference show. Only those rows run here; the worker tutorial runs its whole table in a release.
 import { execSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -63,10 +63,13 @@ ${findBlock("README.md", "kind: http")}`,
 
 it("the guide's longer election timeout makes its row worse", () => {
   const page = "docs/guides/ci.md";
-  const { run, edit } = createFolder({ "failover.yaml": findBlock(page, "# failover.yaml") });
+  const reference = "docs/reference/accepted-results.md";
+  const { path, run, edit } = createFolder({ "failover.yaml": findBlock(page, "# failover.yaml") });
   expectShown(run("run failover.yaml --update --no-report"), findBlock(page, "Commit it."));
+  expectShown({ text: readText(join(path, "failover.accepted")) }, findBlock(reference, "rows:"));
   edit("failover.yaml", "300ms", "2s");
   const worse = run("run failover.yaml --no-report");
   expectShown(worse, findBlock(page, "got worse"));
+  expectShown(worse, findBlock(reference, "got worse"));
   expect(worse.code).toBe(1);
 });
