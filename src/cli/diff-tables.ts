@@ -6,7 +6,7 @@ import { ScenarioError, valueAt } from "../lab/scenario/problems.ts";
 import { DEFAULT_TIMINGS } from "../lab/scenario/suite-schema.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { readAccepted } from "../suite/accepted-file.ts";
-import { compareCosts } from "../suite/compare.ts";
+import { compareCosts, type Comparison } from "../suite/compare.ts";
 import { createRange } from "../suite/ranges.ts";
 import { CHANGE_EXIT_CODES } from "../suite/judge-row.ts";
 import { describeMove } from "../suite/suite-table.ts";
@@ -24,6 +24,8 @@ interface CostTable {
   /** A search has one timing of each row, and no ids of failures. */
   readonly isSearch?: true;
   readonly isPartial?: boolean;
+  /** The rows that ended at their first failure. They have no costs. */
+  readonly endedEarly?: readonly string[];
 }
 
 interface Paths {
@@ -46,9 +48,12 @@ export function diffTables(flags: Paths): number | undefined {
   const rows = [...new Set([...first.rows.keys(), ...second.rows.keys()])].map((name) => {
     const old = first.rows.get(name);
     const now = second.rows.get(name);
+    const compare = [first, second].some(({ endedEarly }) => endedEarly?.includes(name))
+      ? compareFailures
+      : compareCosts;
     const { change, differences, notices } =
       old && now
-        ? compareCosts(old, now, margins)
+        ? compare(old, now, margins)
         : { change: old ? ("gone" as const) : ("new" as const), differences: now?.fails ?? [], notices: [] };
     return {
       name,
@@ -75,6 +80,14 @@ export function diffTables(flags: Paths): number | undefined {
   return exitCode;
 }
 
+function compareFailures(old: Cost, now: Cost, margins: Margins): Comparison {
+  const comparison = compareCosts({ fails: old.fails, metrics: {} }, { fails: now.fails, metrics: {} }, margins);
+  return {
+    ...comparison,
+    notices: ["A row that ended at its first failure has no costs, so only its failures are compared."],
+  };
+}
+
 function readTable(path: string): CostTable | undefined {
   const accepted = isAcceptedFile(path) ? readAccepted(path) : undefined;
   if (accepted !== undefined) return { rows: accepted };
@@ -95,8 +108,14 @@ function readTable(path: string): CostTable | undefined {
 }
 
 function readSuite({ rows, margins }: SuiteResult): CostTable {
+  const costs = rows.flatMap(({ name, cost, known, failedAt, worst }): [string, Cost][] => {
+    if (cost !== undefined) return [[name, cost]];
+    const fails = failedAt === undefined ? undefined : worst?.failureIds;
+    return fails === undefined ? [] : [[name, { fails: [...new Set([...known, ...fails])], metrics: {} }]];
+  });
   return {
-    rows: new Map(rows.flatMap(({ name, cost }) => (cost === undefined ? [] : [[name, cost] as const]))),
+    rows: new Map(costs),
+    endedEarly: rows.flatMap(({ name, failedAt }) => (failedAt === undefined ? [] : name)),
     margins,
     isPartial: rows.some(({ isSample }) => isSample),
   };

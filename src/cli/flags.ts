@@ -129,7 +129,7 @@ export const RUN = table({
   "last-failed": { ...SWITCH, describe: "repeat the failed runs of the last command, with their seeds" },
   bail: BAIL,
   workers: { ...WORKERS, describe: "number of processes for incidents" },
-  shard: text("<index/count>", "run one part of the scenarios and incidents, such as 2/4"),
+  shard: text("<index/count>", "run one part of the scenarios and incidents, such as 2/4; merge combines the parts"),
   verify: { type: "boolean", describe: "repeat each run in another process, and check that it is the same" },
   live: { ...SWITCH, describe: "run each node as a real process, in real time" },
   json: JSON_RESULT,
@@ -222,9 +222,12 @@ export const SHOW = table({
 
 export const MERGE = table({
   paths: { type: "string", array: true, demandOption: true, describe: "results of shards, or their folders" },
-  out: text("<file>", "file for the merged result"),
+  out: text("<file>", "file for the merged result of a sweep"),
   metrics: METRICS,
   ...SUMMARY_FLAGS,
+  reports: { ...REPORTS, describe: "folder for the joined pages of run" },
+  bare: BARE,
+  config: CONFIG,
 });
 
 /** The argument of verbs that repeat a run. */

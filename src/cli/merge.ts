@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import "../lab/catalog/all-packs.ts";
 import { mergeSweeps, type MergePart } from "../search/sweep/merge.ts";
@@ -7,15 +7,35 @@ import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, MERGE } from "./flags.ts";
 import { OUTPUT } from "../reporters/console/output.ts";
-import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "../reporters/names.ts";
+import { prepareFiles, reporterChoice, reportingProblems, SWEEP_REPORTERS, withJson } from "../reporters/names.ts";
 import { reportSweep } from "../reporters/sweep-reporters.ts";
 import { writing } from "../reporters/reports-folder.ts";
 import { decideSweep } from "../search/sweep/verdict.ts";
 import { join } from "../trace/paths.ts";
 import { parseMetrics } from "../reporters/console/metric-lines.ts";
+import { settingsFor } from "./config/settings.ts";
+import { findShardFiles } from "./shard-file.ts";
+import { UsageError } from "./usage.ts";
 
-/** Makes one result of the shards of a sweep. */
-export async function run({
+type Flags = FlagsOf<typeof MERGE>;
+
+/** Makes one result of the shards of `run`, or of a sweep. */
+export async function run(flags: Flags): Promise<number> {
+  const paths = flags.paths.map(String);
+  const ofRuns = paths.some((path) => existsSync(join(path, "sweep.json"))) ? [] : paths.flatMap(findShardFiles);
+  if (ofRuns.length === 0) return mergeSweep(flags);
+  const unfit = (["out", "metrics", "require-coverage"] as const).find((flag) => flags[flag]);
+  if (unfit !== undefined)
+    throw new UsageError(`--${unfit} is for the shards of a sweep, but ${ofRuns[0]} is a shard of run. Omit the flag.`);
+  const settings = await settingsFor({ reports: flags.reports, bare: flags.bare, config: flags.config });
+  const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"]);
+  return reportingProblems(choice, async () => {
+    await prepareFiles(choice);
+    return (await import("./merge-runs.ts")).mergeRuns([...new Set(ofRuns)], choice, settings);
+  });
+}
+
+async function mergeSweep({
   paths,
   out,
   metrics: shown,
@@ -23,7 +43,7 @@ export async function run({
   json,
   "output-file": files,
   "require-coverage": isCoverageRequired,
-}: FlagsOf<typeof MERGE>): Promise<number> {
+}: Flags): Promise<number> {
   const choice = reporterChoice(withJson(reporter, json), files, SWEEP_REPORTERS);
   await prepareFiles(choice);
   const parts: MergePart[] = [];
@@ -50,7 +70,10 @@ async function readPart(file: string): Promise<MergePart> {
     text = await readFile(file, "utf8");
   } catch (error) {
     const message = `The file cannot be read (${(error as NodeJS.ErrnoException).code ?? "?"}).`;
-    throw new ScenarioError({ code: "SWEEP_FILE", file, message, expected: "a sweep.json" }, { cause: error });
+    throw new ScenarioError(
+      { code: "SWEEP_FILE", file, message, expected: "a sweep.json, or the reports of the shards of run" },
+      { cause: error },
+    );
   }
   return { file, result: parseSweep(text, file) };
 }

@@ -91,7 +91,15 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
     );
   await prepareFiles(choice);
   const { logs, live } = flags;
+  const recorder =
+    shard === undefined || !settings.report
+      ? undefined
+      : new (await import("./shard-file.ts")).ShardRecorder(shard, settings.reports);
   let reporters!: Reporters<ReportedTest>;
+  const onTest = (test: ReportedTest): Promise<void> => {
+    recorder?.add(test);
+    return reporters.report(test);
+  };
   const command: TestCommand = {
     async openSession(suites) {
       return (await import("./suite-session.ts")).openSuiteSession(suites, {
@@ -108,13 +116,14 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
       const output = { choice, streams: OUTPUT, env: process.env, page, isBare: settings.bare };
       reporters = await Reporters.open(RUN_FORMATS, output);
     },
-    finish: (test) => finishTest(test, { ...settings, verify: settings.verify && !live, logs, live, reporters }),
+    finish: (test) => finishTest(test, { ...settings, verify: settings.verify && !live, logs, live, onTest }),
   };
   const end = await runTests(planned, command, { grep, shard, bail: settings.bail });
   if (shard !== undefined && planned.length > 0 && end.planned === 0 && end.exitCode === 0)
     stderr.write(`Nothing to run: shard ${shard} is empty, because there are fewer tests than shards.\n`);
   if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, end.finished));
   await reporters.end(end);
+  await recorder?.write(end);
   if (flags.quick && planned.some(({ kind }) => kind === "suite"))
     stderr.write("This check was partial. Run it without --quick before you merge.\n");
   // The report has loaded more since the run.
@@ -129,7 +138,7 @@ interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" 
   /** Show the output of programs; default for a single program's file. */
   readonly logs: boolean | undefined;
   readonly live: boolean;
-  readonly reporters: Reporters<ReportedTest>;
+  readonly onTest: (test: ReportedTest) => Promise<void>;
 }
 
 async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd> {
@@ -139,7 +148,7 @@ async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd
     case "case":
       return runKept(test, context);
     case "suite":
-      await context.reporters.report(test);
+      await context.onTest(test);
       return { exitCode: test.result.exitCode, run: test.sample, html: test.page };
   }
 }
@@ -148,7 +157,7 @@ async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd
  * Runs a scenario once. The result is printed before the report is written, because a signal can interrupt the
  * writing.
  */
-async function runOne(planned: SingleTest, { reporters, ...args }: RunContext): Promise<TestEnd> {
+async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Promise<TestEnd> {
   const { seed, folder } = planned;
   const loaded = await resolveTimingSeed(planned.loaded, seed);
   const keepTrace = args.report || args.verify;
@@ -211,7 +220,7 @@ async function runOne(planned: SingleTest, { reporters, ...args }: RunContext): 
     interruption.release();
   }
   const place = args.report ? placeOfRun(args.reports, result, trace !== undefined, folder) : undefined;
-  await reporters.report({
+  await onTest({
     result,
     verification,
     reportPath: place?.html ?? place?.directory,
@@ -241,7 +250,7 @@ async function runKept({ loaded, folder }: CaseTest, context: RunContext): Promi
   if (verdict.state === "fixed" && decisive.fingerprint !== undefined)
     return runOne({ kind: "single", loaded, folder, seed: decisive.result.seed }, context);
   const result = asRegressionResult(decisive, verdict, isStrict);
-  await context.reporters.report({ result });
+  await context.onTest({ result });
   return { exitCode: result.exitCode, run: result, html: undefined };
 }
 

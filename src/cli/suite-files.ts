@@ -15,7 +15,9 @@ import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import { verifyRun } from "../runner/verify.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
 import { buildSuiteTable } from "../suite/suite-table.ts";
-import type { SuiteResult } from "../suite/suite.ts";
+import { judgeSuite } from "../suite/judge-suite.ts";
+import { nameShard } from "../suite/shard.ts";
+import { isUnfinished, type SuiteResult } from "../suite/suite.ts";
 import type { EndedSuite, ReadyTest, SingleTest, SuiteTest } from "../suite/tests.ts";
 import { join } from "../trace/paths.ts";
 import type { VerbSettings } from "./config/settings.ts";
@@ -41,7 +43,8 @@ export async function concludeSuite(test: SuiteTest, suite: SuiteRun, ending: En
   if (suite.isBroken) return [replaceBrokenSuite(test, suite, isUpdate)];
   if (isUpdate && signalExitCode === 0)
     await writing(findAcceptedPath(test.loaded) ?? test.loaded.scenario.name, () => suite.update());
-  const judged = suite.judge({ isShard: shard !== undefined });
+  const { parts } = suite;
+  const judged = judgeSuite(parts, { isShard: shard !== undefined });
   const result = { ...judged, exitCode: decideExitCode(judged, signalExitCode) };
   const { faultless } = suite.plan;
   if (faultless === undefined && !isUpdate && isAsAccepted(result))
@@ -49,22 +52,35 @@ export async function concludeSuite(test: SuiteTest, suite: SuiteRun, ending: En
 
   const explained = suite.chosen.flatMap((row) => row.explained?.result ?? []);
   const known = faultless ?? explained[0] ?? suite.chosen[0]?.firstResult;
-  if (known === undefined && isUnfinished(result)) return [];
+  if (known === undefined && result.rows.some(isUnfinished)) return [];
   // A scenario whose rows are all gone has not run yet, but its JSON has the fields of a run.
   const sample = asChecked(known ?? (await runScenario(test.loaded, { seed: test.seed })).result);
-  const ofShard = shard === undefined ? "" : `-shard-${shard.replace("/", "-of-")}`;
-  const folder = join(ending.reports, `suite-${test.folder ?? result.scenario}${ofShard}`);
-  const page = ending.report ? join(folder, "index.html") : undefined;
-  const outcome = findOutcome(result);
-  const table = buildSuiteTable(result);
-  const ended: EndedSuite = { kind: "suite", result, outcome, table, explained, sample, page, startedAt, wallMs };
-  if (page !== undefined) {
-    const html = formatPage({ tests: [fromSuite(ended)], planned: 1 }, { folder, isBare: ending.bare });
-    await makeFolder(folder);
-    await writing(folder, () => writeWhole(join(folder, "suite.json"), `${JSON.stringify(result)}\n`));
-    await writing(folder, () => writeWhole(page, html));
-  }
+  const folder = test.folder ?? result.scenario;
+  const ended = await endSuite({ result, parts, folder, explained, sample, startedAt, wallMs }, ending);
   return [ended, ...(ending.verify && signalExitCode === 0 ? await findUnrepeatable(test, result) : [])];
+}
+
+/** Makes the table of a judged suite, and writes `suite.json` and its page. */
+export async function endSuite(
+  suite: Omit<EndedSuite, "kind" | "outcome" | "table" | "page">,
+  { report, reports, bare, shard }: Pick<SuiteSettings, "report" | "reports" | "bare" | "shard">,
+): Promise<EndedSuite> {
+  const { result } = suite;
+  const folder = join(reports, `suite-${suite.folder}${shard === undefined ? "" : `-${nameShard(shard)}`}`);
+  const page = report ? join(folder, "index.html") : undefined;
+  const ended: EndedSuite = {
+    ...suite,
+    kind: "suite",
+    outcome: findOutcome(result),
+    table: buildSuiteTable(result),
+    page,
+  };
+  if (page === undefined) return ended;
+  const html = formatPage({ tests: [fromSuite(ended)], planned: 1 }, { folder, isBare: bare });
+  await makeFolder(folder);
+  await writing(folder, () => writeWhole(join(folder, "suite.json"), `${JSON.stringify(result)}\n`));
+  await writing(folder, () => writeWhole(page, html));
+  return ended;
 }
 
 /** A scenario that does not pass without faults is reported as that run. */
@@ -78,16 +94,12 @@ function replaceBrokenSuite(test: SuiteTest, suite: SuiteRun, isUpdate: boolean)
   return { ...test, kind: "single", loaded: suite.faultless, seed: SURVEY_SEED };
 }
 
-function isUnfinished({ rows }: SuiteResult): boolean {
-  return rows.some(({ ran, timings }) => ran < timings);
-}
-
 function isAsAccepted({ exitCode, rows }: SuiteResult): boolean {
   return exitCode === 0 && rows.every(({ change, failed }) => change === "same" && failed === 0);
 }
 
 function decideExitCode(judged: SuiteResult, signalExitCode: number): number {
-  if (!isUnfinished(judged)) return judged.exitCode;
+  if (!judged.rows.some(isUnfinished)) return judged.exitCode;
   if (signalExitCode !== 0) return signalExitCode;
   return judged.exitCode === 0 ? exitCodeOf("inconclusive") : judged.exitCode;
 }

@@ -4,14 +4,15 @@ import "../lab/catalog/all-packs.ts";
 import { formatRowNews } from "../reporters/console/incident-lines.ts";
 import { StatusLine } from "../reporters/console/progress.ts";
 import { describeBusyLoad } from "../suite/conditions.ts";
+import { weighRow } from "../suite/row-weight.ts";
 import type { RowRun } from "../suite/run-rows.ts";
 import type { SuiteSession } from "../suite/run-suites.ts";
 import { nameTest } from "../suite/suite.ts";
 import type { SuiteTest } from "../suite/tests.ts";
-import { formatCount } from "../trace/words.ts";
+import { formatCount, shortSeconds } from "../trace/words.ts";
 import { onSignals } from "./ending.ts";
 import { adviseOnSnapshot } from "./snapshot-advice.ts";
-import { describeEstimate, estimateTimeLeft, formatWait } from "./suite-estimate.ts";
+import { adviseOnShards, describeEstimate, estimateTimeLeft, formatWait, type Table } from "./suite-estimate.ts";
 import { concludeSuite, type SuiteSettings } from "./suite-files.ts";
 import { openSuiteWorkers } from "./suite-workers.ts";
 
@@ -26,8 +27,10 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
   );
   const startedAtMs = Date.now();
   let wallMs = 0;
-  let planMs = 0;
   let running: readonly RowRun[] = [];
+  let table: Table = { rows: [], weights: [], workers, planMs: 0 };
+  /** False if only a part of the rows or of their timings runs, whose time says nothing about the jobs of CI. */
+  let isWholeTable = false;
   let estimate: string | undefined;
   let search: string | undefined;
   const endHeartbeat = line.keepAlive(
@@ -42,17 +45,21 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
     },
     onChosen(suites) {
       running = suites.flatMap(({ chosen }) => chosen);
-      planMs = Date.now() - startedAtMs;
-      for (const { loaded, hasAccepted, plan } of suites)
-        if (!hasAccepted && plan.survey?.service !== undefined)
-          for (const notice of [...describeBusyLoad(loaded.scenario), ...adviseOnSnapshot(loaded, plan)])
-            line.say(notice);
+      const weights = suites.flatMap((suite) => suite.chosen.map((run) => weighRow(run, suite)));
+      table = { rows: running, weights, workers, planMs: Date.now() - startedAtMs };
+      isWholeTable = !isQuick && suites.every(({ chosen, all }) => chosen.length === all.length);
+      for (const { loaded, accepted, plan } of suites) {
+        if (plan.survey?.service === undefined) continue;
+        if (accepted === undefined) for (const notice of describeBusyLoad(loaded.scenario)) line.say(notice);
+        for (const notice of adviseOnSnapshot(loaded, plan)) line.say(notice);
+      }
     },
-    onRowNews({ loaded, hasAccepted }, name, row) {
+    onRowNews({ loaded, accepted }, name, row) {
       // Beside accepted results, only a row that fails is worth a line.
-      if (!hasAccepted || row.state === "failed") line.say(formatRowNews(nameTest(loaded.scenario.name, name), row));
+      if (accepted === undefined || row.state === "failed")
+        line.say(formatRowNews(nameTest(loaded.scenario.name, name), row));
       if (estimate !== undefined) return;
-      estimate = describeEstimate(running, { workers, planMs });
+      estimate = describeEstimate(table);
       if (estimate !== undefined) line.say(estimate);
     },
     async blame(suites) {
@@ -64,6 +71,8 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
     },
     async close() {
       endHeartbeat();
+      const advice = isWholeTable ? adviseOnShards(table) : undefined;
+      if (advice !== undefined) line.say(advice);
       await pool.close();
       interruption.release();
       wallMs = Date.now() - startedAtMs;
@@ -79,8 +88,16 @@ function describeProgress(rows: readonly RowRun[], workers: number): string {
   const sum = (count: (row: RowRun) => number): string =>
     formatCount(rows.reduce((total, row) => total + count(row), 0));
   if (rows.length === 0) return "running without faults";
-  if (rows.every(({ isDone }) => isDone)) return "explaining the rows that failed";
+  const current = describeJob(rows);
+  if (rows.every(({ isDone }) => isDone)) return `writing the timelines of failed rows${current}`;
   const leftMs = estimateTimeLeft(rows, workers);
   const left = leftMs === undefined ? "" : `  (about ${formatWait(leftMs)} left)`;
-  return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows${left}`;
+  return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows${left}${current}`;
+}
+
+/** The simulated time of a job that has been running for a while. */
+function describeJob(rows: readonly RowRun[]): string {
+  const { planned, progress } = rows.find((row) => row.progress !== undefined) ?? {};
+  if (planned === undefined || progress === undefined) return "";
+  return `  ${planned.name}: at ${shortSeconds(progress.now)}${progress.isFurther ? " of a further run" : ""}`;
 }

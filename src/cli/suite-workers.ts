@@ -34,8 +34,10 @@ export function openSuiteWorkers(
   const pool = new WorkerPool({ ...options, ...findWorkerOptions(scenarios), plan });
   signal.addEventListener("abort", () => pool.stop());
   return {
-    jobsOf: (loaded) => (type, job) =>
-      pool.ask({ scenario: scenarios.indexOf(loaded), type, job } satisfies SentJob, loaded.scenario.name) as never,
+    jobsOf: (loaded) => (type, job, onProgress) => {
+      const sent: SentJob = { scenario: scenarios.indexOf(loaded), type, job };
+      return pool.ask(sent, loaded.scenario.name, onProgress) as never;
+    },
     close: () => pool.close(),
   };
 }

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import "../lab/catalog/all-packs.ts";
-import { serveBatches } from "../search/sweep/worker-process.ts";
+import { serveBatches, type JobContext } from "../search/sweep/worker-process.ts";
 import { WriterOf } from "../runner/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
 import { encodeTrace } from "../trace/codec.ts";
@@ -24,12 +24,12 @@ else await runTask(JSON.parse(task) as RunTask);
 async function doSuiteJob(
   { scenarios }: SweepSource,
   sent: SentJob | VersionJob,
-  signal: AbortSignal,
+  { signal, onProgress }: JobContext,
 ): Promise<unknown> {
   if ("origin" in sent) return (await import("./version-jobs.ts")).doVersionJob(sent, signal);
   const { scenario, type, job } = sent;
   const { createLocalJobs } = await import("../suite/suite-jobs.ts");
-  return createLocalJobs(scenarios[scenario] as LoadedScenario, signal)(type, job);
+  return createLocalJobs(scenarios[scenario] as LoadedScenario, signal)(type, job, onProgress);
 }
 
 /** Runs a scenario once, for a comparison with another run. */

@@ -116,7 +116,7 @@ export const VERB_GROUPS: readonly VerbGroup[] = [
     verbs: [
       [
         "merge <paths..>",
-        "join the shards of a sweep that ran on several machines",
+        "join the shards of a run or a sweep from several machines",
         flags.MERGE,
         () => import("./merge.ts"),
       ],

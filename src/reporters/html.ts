@@ -96,11 +96,15 @@ function describeScenario(
 function describeIncidents({ table, checkedOnly, advice }: TestIncidents, folder: string): TestIncidents["table"] {
   return {
     ...table,
-    rows: table.rows.map((row) => ({ ...row, run: row.run && link(row.run, folder) })),
+    rows: table.rows.map((row) => ({
+      ...row,
+      run: row.run && link(row.run, folder),
+      sameFailure: row.sameFailure && link(row.sameFailure, folder),
+    })),
     notes: [...table.notes, ...(checkedOnly === undefined ? [] : [checkedOnly]), ...advice],
   };
 }
 
-function link<Run extends RunLink>(run: Run, folder: string): Run {
+function link<Run extends Pick<RunLink, "report">>(run: Run, folder: string): Run {
   return run.report === undefined ? run : { ...run, report: relative(folder, run.report) };
 }

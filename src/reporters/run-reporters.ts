@@ -3,6 +3,10 @@ import { maskRun } from "../lab/secrets/find-secrets.ts";
 import type { ReportedTest } from "./reporter.ts";
 import type { CommandFormats } from "./reporters.ts";
 
+export function maskTest(test: ReportedTest): ReportedTest {
+  return test.kind === "suite" ? { ...test, sample: maskRun({ result: test.sample }).result } : maskRun(test);
+}
+
 export const RUN_FORMATS: CommandFormats<ReportedTest> = {
   async open(name, { isStdoutTaken, page }) {
     switch (name) {
@@ -22,9 +26,7 @@ export const RUN_FORMATS: CommandFormats<ReportedTest> = {
     }
   },
 
-  mask(test) {
-    return test.kind === "suite" ? { ...test, sample: maskRun({ result: test.sample }).result } : maskRun(test);
-  },
+  mask: maskTest,
 
   async toTests(test) {
     if (test.kind === "suite") return { tests: [(await import("./results/from-suite.ts")).fromSuite(test)] };

@@ -26,6 +26,8 @@ export interface RunOptions extends ReliableRunOptions {
   readonly onFurtherTime?: ServiceOptions["onFurtherTime"];
   /** @internal {@link ServiceOptions.confirmedRules} */
   readonly confirmedRules?: ServiceOptions["confirmedRules"];
+  /** @internal {@link ServiceOptions.confirmedCounts} */
+  readonly confirmedCounts?: ServiceOptions["confirmedCounts"];
   /** @internal {@link ServiceOptions.soughtRule} */
   readonly soughtRule?: ServiceOptions["soughtRule"];
   /** @internal {@link ServiceOptions.skipsLearnedCounts} */
@@ -43,7 +45,15 @@ export interface RunOptions extends ReliableRunOptions {
 /** Translates the earlier names of options, and turns `notesOrigins` and the options of the analysis into their extensions. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
   const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...rest } = options;
-  const { createOtherRuns, onFurtherTime, confirmedRules, soughtRule, skipsLearnedCounts, ...current } = rest;
+  const {
+    createOtherRuns,
+    onFurtherTime,
+    confirmedRules,
+    confirmedCounts,
+    soughtRule,
+    skipsLearnedCounts,
+    ...current
+  } = rest;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../service/tasks/origin-log.ts")).noteOrigins);
   return {
@@ -53,6 +63,13 @@ export async function resolveRunOptions(options: RunOptions): Promise<ReliableRu
     ...(onEscape !== undefined && { onNonDeterministicCall: onEscape }),
     ...current,
     extensions,
-    analysis: analyseService({ createOtherRuns, onFurtherTime, confirmedRules, soughtRule, skipsLearnedCounts }),
+    analysis: analyseService({
+      createOtherRuns,
+      onFurtherTime,
+      confirmedRules,
+      confirmedCounts,
+      soughtRule,
+      skipsLearnedCounts,
+    }),
   };
 }

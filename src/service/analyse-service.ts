@@ -34,6 +34,8 @@ export interface ServiceOptions {
   readonly onFurtherTime?: JudgedRun["onTime"];
   /** {@link OtherRuns.confirmedRules} */
   readonly confirmedRules?: readonly string[] | undefined;
+  /** Lost and repeated work that an earlier timing of the same incident has shown. It needs no second control run. */
+  readonly confirmedCounts?: RunResult["workCounts"];
   /** The run matters only if it breaks this rule. Once it is clear that it does not, no rule gets a further run. */
   readonly soughtRule?: string | undefined;
   /** Only the verdict will be read, so lost and repeated work is learned only if `expect` limits a metric. */
@@ -152,7 +154,8 @@ class ServiceAnalysis implements RunAnalysis {
     await this.#meters?.outage.consult(others);
     if (skipsLearnedCounts && !limitsMetric) return;
     const hasFailed = run.checkers.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
-    await this.#meters?.work.consult(others, { endTime, hasFailed });
+    const { confirmedCounts = [] } = this.#options;
+    await this.#meters?.work.consult(others, { endTime, hasFailed, confirmedCounts });
   }
 }
 

@@ -3,9 +3,10 @@
 // A lock that is never released raises `handover` in fourteen rows. Those rows are one cause, which the worst of them stands for.
 import { METRIC_UNITS, nameWork, OUTAGE_TITLES, type MetricDefinition } from "../trace/metrics.ts";
 import type { GrownCost, Regression } from "../trace/regression.ts";
+import { plural } from "../trace/words.ts";
 import { describeMove, findShownValues, weighMove } from "./compare.ts";
 import { formatAmount } from "./incidents/row-words.ts";
-import { nameTest, type Cause, type Move, type RowResult, type TimingOutcome } from "./suite.ts";
+import { nameTest, type Move, type RowResult, type TimingOutcome } from "./suite.ts";
 import { readMove } from "./worst-timing.ts";
 
 /** A message lists this many grown costs. `suite.json` has all. */
@@ -20,8 +21,8 @@ export interface CauseContext {
   readonly describeFaultless: (row: RowResult) => string | undefined;
 }
 
-/** The worst cause comes first. */
-export function listCauses(rows: readonly RowResult[], context: CauseContext): Cause[] {
+/** The rows of each cause. The worst cause comes first, and so does the worst row of a cause. */
+export function groupByCause(rows: readonly RowResult[]): [RowResult, ...RowResult[]][] {
   const worse = rows.filter(({ change, exitCode }) => change === "worse" && exitCode !== 0).sort(bySeverity);
   const groups: [RowResult, ...RowResult[]][] = [];
   for (const row of worse) {
@@ -29,10 +30,7 @@ export function listCauses(rows: readonly RowResult[], context: CauseContext): C
     if (group === undefined) groups.push([row]);
     else group.push(row);
   }
-  return groups.map((group) => ({
-    rows: group.map(({ name }) => name),
-    details: describeCause(group[0], context),
-  }));
+  return groups;
 }
 
 function bySeverity(first: RowResult, second: RowResult): number {
@@ -55,7 +53,8 @@ export function describeWithComponent(move: Move, definitions: Definitions): str
   return `${describeMove(move)}${component === undefined ? "" : ` in the ${component}`}`;
 }
 
-function describeCause(row: RowResult, { definitions, describeFaultless }: CauseContext): string[] {
+/** What has changed in a row that got worse. */
+export function describeCause(row: RowResult, { definitions, describeFaultless }: CauseContext): string[] {
   const { regressions = [], differences, worseFailures, reason } = row;
   const shown = chooseMoves(regressions);
   const texts = regressions.map(describeMove);
@@ -105,7 +104,7 @@ export interface RegressionSources extends CauseContext {
 /** What the page of a row's worst timing says first. */
 export function describeRegression(row: RowResult, sources: RegressionSources): Regression {
   const { scenario, outcomes, updateCommand, definitions, describeFaultless } = sources;
-  const { regressions = [], worseFailures: [failure] = [], failed, reason = "" } = row;
+  const { regressions = [], worseFailures: [failure] = [], reason = "" } = row;
   const moves = chooseMoves(regressions);
   const costs = moves.map((move) => describeCost(move, outcomes));
   const ofWork = moves.find(({ work }) => work !== undefined);
@@ -118,14 +117,10 @@ export function describeRegression(row: RowResult, sources: RegressionSources): 
   });
   const units = describeUnits(row);
   const work = ofWork?.work === undefined ? [] : `It affects ${nameWork(ofWork.work, ofWork.after)}.`;
-  const timings = Math.min(row.ran, row.timings);
   return {
     test: nameTest(scenario, row.name),
     incident: row.title,
-    headline:
-      failure === undefined
-        ? describeGrowth(costs[0] as GrownCost, definitions)
-        : `A rule now fails at ${failed} of ${timings} ${timings === 1 ? "timing" : "timings"}`,
+    headline: failure === undefined ? describeGrowth(costs[0] as GrownCost, definitions) : describeNewFailure(row),
     details: [
       describeFaultless(row) ?? [],
       failure === undefined ? [] : reason.replace(/\.?$/, "."),
@@ -136,6 +131,11 @@ export function describeRegression(row: RowResult, sources: RegressionSources): 
     costs,
     updateCommand,
   };
+}
+
+function describeNewFailure({ failedAt, failed, ran, timings }: RowResult): string {
+  if (failedAt !== undefined) return `A rule now fails at timing ${failedAt}`;
+  return `A rule now fails at ${failed} of ${plural(Math.min(ran, timings), "timing")}`;
 }
 
 function describeCost(move: Move, outcomes: readonly TimingOutcome[]): GrownCost {

@@ -76,6 +76,9 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
     ...(isExcused ? ["Faultline has added or changed this incident since the last update, so it only warns."] : []),
   ];
 
+  // The build is red whatever further timings show. A failure that any row has accepted is judged by its number of timings.
+  const hasNewFailure = refusals.length > 0 || failures.fresh.some(({ known }) => known.length === 0);
+  const endsEarly = hasNewFailure && outcomes.length < row.timings && !isUpdate && !isExcused;
   const worst = findWorst(outcomes, { verdict: judged.verdict, fresh: failures.fresh, regressions, margins });
   return {
     ...row,
@@ -83,6 +86,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
     reason: judged.verdict === "failed" ? (worst?.reason ?? judged.reason) : judged.reason,
     ran: all.length,
     failed: outcomes.filter(({ verdict }) => verdict === "failed").length,
+    ...(endsEarly && { failedAt: outcomes.length }),
     worst,
     workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
     cost,
@@ -98,12 +102,13 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
 }
 
 /**
- * The number of timings that a row needs. If its planned timings make it worse only by narrow costs, it gets as many again, and the
- * costs of all decide. Fewer than three timings have no typical value that further ones could refine.
+ * The number of timings that a row needs. A new failure ends the row. If its planned timings make it worse only by narrow costs, it
+ * gets as many again, and the costs of all decide. Fewer than three timings have no typical value that further ones could refine.
  */
 export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): number {
   const { timings } = row;
-  if (outcomes.length < timings || timings < 3) return timings;
+  if (outcomes.length < timings) return judgeRow(row, outcomes, context).failedAt ?? timings;
+  if (timings < 3) return timings;
   const { exitCode, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
   const isNarrow = regressions.length > 0 && regressions.every((move) => move.isNarrow) && worseFailures === undefined;
   return exitCode === FAILED && isNarrow ? 2 * timings : timings;

@@ -2,7 +2,7 @@
 // any shard and any choice of rows give a row the same result.
 import type { Survey } from "../runner/survey/survey.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
-import type { DoJob, PlayedTiming } from "./suite-jobs.ts";
+import type { DoJob, JobProgress, PlayedTiming } from "./suite-jobs.ts";
 import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
 import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import type { Blame, Regression } from "../trace/regression.ts";
@@ -25,8 +25,10 @@ export class RowRun {
   blame: Blame | undefined;
   firstResult: PlayedTiming["result"];
   readonly planned: PlannedRow;
-  /** The number of timings to run, which grows if a narrow result must be confirmed. */
+  /** The number of timings to run. A new failure lowers it, and a narrow result that must be confirmed raises it. */
   needed: number;
+  /** How far the job that is now running has come. */
+  progress: JobProgress | undefined;
   readonly #settings: RowSettings;
   /** The timings of its sample; empty if it runs all timings. */
   #sampled: readonly number[];
@@ -63,23 +65,26 @@ export class RowRun {
 
   /** @returns false after an interruption. */
   async runNext(): Promise<boolean> {
-    const { doJob, survey, accepted } = this.#settings;
-    const confirmed = this.outcomes.flatMap(({ failures }) => failures);
+    const { survey, accepted } = this.#settings;
     const startedAtMs = performance.now();
-    const played = await doJob("timing", {
+    const played = await this.#doJob("timing", {
       row: this.planned,
       timing: this.#sampled[this.played.length] ?? this.played.length + 1,
       survey,
       known: this.known,
       isAccepted: accepted?.has(this.planned.name) === true,
-      confirmed,
+      confirmed: this.outcomes.flatMap(({ failures }) => failures),
+      confirmedCounts: this.outcomes.flatMap(({ workCounts = [] }) => workCounts),
+      identified: this.played.flatMap(({ failureKey: key, outcome: { failures } }) =>
+        key === undefined ? [] : { key, failures },
+      ),
     });
     if (played === undefined) return false;
     this.firstResult ??= played.result;
     this.played.push(played);
     this.wallTimesMs.push(performance.now() - startedAtMs);
     if (this.#sampled.length > 0) this.#reviewSample();
-    else this.needed = countNeededTimings(this.planned, this.outcomes, this.#settings);
+    if (this.#sampled.length === 0) this.needed = countNeededTimings(this.planned, this.outcomes, this.#settings);
     return true;
   }
 
@@ -89,66 +94,58 @@ export class RowRun {
     if (this.#bySample !== undefined) return;
     this.#sampled = [];
     this.played.splice(1);
-    this.needed = this.planned.timings;
   }
 
-  /** Writes the timeline of a row that has failed, as soon as that is certain. */
-  async explain(): Promise<void> {
-    const { worst, exitCode, verdict, change, worseFailures } = this.judge();
-    // Rows that only cost more share one page, once all rows have run.
-    const isWanted = exitCode !== 0 && verdict === "failed" && (change !== "worse" || worseFailures !== undefined);
-    if (!isWanted || this.explained?.result.seed === worst?.seed) return;
-    // A later timing may be worse still.
-    if (this.explained === undefined || this.isDone) await this.writeTimeline();
-  }
-
+  /** Writes the timeline of the worst timing, unless that has been done. */
   async writeTimeline(regression?: Regression): Promise<void> {
-    const { doJob, output } = this.#settings;
+    const { output } = this.#settings;
     const row = this.judge();
     const { worst, change, title, differences } = row;
     const written = worst && this.played[worst.timing - 1]?.written;
-    if (worst === undefined || written === undefined) return;
+    if (worst === undefined || written === undefined || this.explained?.result.seed === worst.seed) return;
     const check = regression && listGrownCounts(row)[0]?.check;
     // Without a page, a run that breaks no rule has nothing to add.
     if (regression !== undefined && check === undefined && output === undefined) return;
     const about = change === "worse" ? `"${title}" is worse than accepted: ${differences.join("; ")}` : title;
     const job = { written: { ...written, about }, seed: worst.seed, output, regression, check };
-    this.explained = await doJob("timeline", job);
+    this.explained = await this.#doJob("timeline", job);
   }
+
+  readonly #doJob: DoJob = (type, job) =>
+    this.#settings
+      .doJob(type, job, (progress) => (this.progress = progress))
+      .finally(() => (this.progress = undefined));
 }
 
 export interface RunRowsOptions {
   readonly workers: number;
-  /** Called after each timing. @returns false to start no further one. */
+  /** Called after each timing. @returns false to start no further timing. */
   readonly onTiming?: (row: RowRun) => boolean;
+  /** Called for each row that has ended, so that a failure has its timeline even if the user interrupts the table. */
+  readonly explain?: (row: RowRun) => Promise<void>;
 }
 
-/**
- * The first timing of every row comes first, since most failures show there. Their timelines come next, because each takes several
- * runs, and would hold up the table.
- */
-export async function runRows(rows: readonly RowRun[], { workers, onTiming }: RunRowsOptions): Promise<void> {
+/** The first timing of every row comes first, since most failures show there. Timelines come next, and then the other timings. */
+export async function runRows(rows: readonly RowRun[], { workers, onTiming, explain }: RunRowsOptions): Promise<void> {
   const fresh = rows.filter((row) => !row.isDone);
-  const unexplained: RowRun[] = [];
+  const ended: RowRun[] = [];
   const begun: RowRun[] = [];
   let isOver = false;
   /** @returns false if nothing is left to do. */
   const takeTurn = async (): Promise<boolean> => {
-    const waiting = isOver || fresh.length === 0 ? unexplained.shift() : undefined;
-    if (waiting !== undefined) {
-      await waiting.explain();
-      if (!waiting.isDone) begun.push(waiting);
+    if (isOver) return false;
+    const unexplained = fresh.length === 0 ? ended.shift() : undefined;
+    if (unexplained !== undefined) {
+      await explain?.(unexplained);
       return true;
     }
-    const row = isOver ? undefined : (fresh.shift() ?? begun.shift());
-    if (row === undefined) return false;
-    if (!(await row.runNext())) return false;
+    const isFirstTiming = fresh.length > 0;
+    const row = fresh.shift() ?? begun.shift();
+    if (row === undefined || !(await row.runNext())) return false;
     if (onTiming?.(row) === false) isOver = true;
-    if (row.outcomes.length === 1) unexplained.push(row);
-    else {
-      await row.explain();
-      if (!row.isDone) begun.unshift(row);
-    }
+    if (row.isDone) ended.push(row);
+    else if (isFirstTiming) begun.push(row);
+    else begun.unshift(row);
     return true;
   };
   const work = async (): Promise<void> => {

@@ -1,9 +1,9 @@
 // The first part of `run-tests.ts`: it plans the suites among the tests, and runs their chosen rows together.
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { readAccepted } from "./accepted-file.ts";
-import { chooseTests, type TestChoice } from "./choose-tests.ts";
+import { chooseTests, NO_TESTS, type ChosenTests, type TestChoice } from "./choose-tests.ts";
 import { runRows, type RowRun } from "./run-rows.ts";
-import { parseShard } from "./shard.ts";
+import { parseShard, type Split } from "./shard.ts";
 import { SuiteRun, type SuiteOptions } from "./suite-run.ts";
 import { describeRow } from "./suite-table.ts";
 import type { PlannedTest, ReadyTest, SuiteTest } from "./tests.ts";
@@ -28,47 +28,55 @@ export interface SuiteSession {
 
 export type OpenSession = (tests: readonly SuiteTest[]) => Promise<SuiteSession>;
 
-/** @returns the chosen tests in their order, and the exit code of a signal, which is 0 without one. */
+export interface PreparedTests {
+  /** The chosen tests, in their order. */
+  readonly ready: readonly ReadyTest[];
+  readonly split: Split;
+  /** 0 without a signal. */
+  readonly signalExitCode: number;
+}
+
 export async function runSuites(
   planned: readonly PlannedTest[],
   openSession: OpenSession,
   options: TestChoice & { readonly bail?: number },
-): Promise<{ readonly ready: ReadyTest[]; readonly signalExitCode: number }> {
+): Promise<PreparedTests> {
   const suiteTests = planned.filter((test) => test.kind === "suite");
   // Bad input is refused before any run.
   parseShard(options.shard);
   for (const { loaded } of suiteTests) readAccepted(findAcceptedPath(loaded));
   const session = await openSession(suiteTests);
   let suites: ReadonlyMap<PlannedTest, SuiteRun>;
-  let chosen: readonly PlannedTest[];
+  let chosen: ChosenTests;
   let signalExitCode = 0;
   try {
     suites = await planSuites(suiteTests, session);
-    chosen = session.signal.aborted ? [] : chooseTests(planned, suites, options);
+    chosen = session.signal.aborted ? NO_TESTS : chooseTests(planned, suites, options);
     session.onChosen([...suites.values()]);
     await playRows([...suites.values()], session, options.bail ?? 0);
-    const pages = [...suites.values()].flatMap((suite) => suite.listWorstRows().map((run) => suite.explainCosts(run)));
-    await Promise.all(pages);
+    await Promise.all([...suites.values()].map((suite) => suite.explainAll()));
+    const hasGotWorse = [...suites.values()].some((suite) => suite.listWorstRows().length > 0);
     if (session.signal.aborted) signalExitCode = Number(session.signal.reason);
     // The verdict is certain by now, so a signal ends only this search.
-    else if (pages.length > 0) await session.blame([...suites.values()]);
+    else if (hasGotWorse) await session.blame([...suites.values()]);
   } finally {
     await session.close();
   }
   const ready: ReadyTest[] = [];
-  for (const test of chosen) {
+  for (const test of chosen.tests) {
     const suite = suites.get(test);
     if (test.kind !== "suite") ready.push(test);
     else if (suite === undefined) ready.push({ ...test, kind: "single", rows: undefined });
     else ready.push(...(await session.conclude(test, suite, signalExitCode)));
   }
-  return { ready, signalExitCode };
+  return { ready, split: chosen.split, signalExitCode };
 }
 
 async function planSuites(tests: readonly SuiteTest[], session: SuiteSession): Promise<Map<PlannedTest, SuiteRun>> {
   const entries = tests.map(async (test) => {
     const options = session.optionsOf(test);
-    const plan = await options.doJob("plan", { hasIncidents: test.loaded.input.incidents !== undefined });
+    const hasIncidents = test.loaded.input.incidents !== undefined;
+    const plan = await options.doJob("plan", { hasIncidents, isUpdate: options.isUpdate });
     if (plan === undefined) return [];
     const suite = new SuiteRun(test.loaded, plan, options);
     // `--update` passes over a scenario that has no faults to measure.
@@ -91,5 +99,6 @@ function playRows(suites: readonly SuiteRun[], session: SuiteSession, bail: numb
     states.set(run, row.state);
     return bail === 0 || failed.size < bail;
   };
-  return runRows([...owners.keys()], { workers: session.workers, onTiming });
+  const explain = (run: RowRun): Promise<void> => (owners.get(run) as SuiteRun).explainFailure(run);
+  return runRows([...owners.keys()], { workers: session.workers, onTiming, explain });
 }

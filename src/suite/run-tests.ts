@@ -6,7 +6,9 @@
 import { worstExitCode } from "../lab/run/outcome.ts";
 import type { RunResult } from "../trace/result.ts";
 import { chooseTests, type TestChoice } from "./choose-tests.ts";
-import type { OpenSession } from "./run-suites.ts";
+import type { OpenSession, PreparedTests } from "./run-suites.ts";
+import type { Split } from "./shard.ts";
+import { isUnfinished } from "./suite.ts";
 import type { PlannedTest, ReadyTest, RowChoice } from "./tests.ts";
 
 export interface TestOptions extends TestChoice {
@@ -43,6 +45,7 @@ export interface TestsEnd {
   readonly finished: readonly FinishedTest[];
   /** The number of tests that were to be finished. */
   readonly planned: number;
+  readonly split: Split;
   readonly exitCode: number;
 }
 
@@ -51,7 +54,7 @@ export async function runTests(
   command: TestCommand,
   options: TestOptions = {},
 ): Promise<TestsEnd> {
-  const { ready, signalExitCode } = await prepareTests(planned, command, options);
+  const { ready, split, signalExitCode } = await prepareTests(planned, command, options);
   await command.begin?.(ready.length);
   // After a signal nothing more runs, but the suites still report the rows that they have.
   const remaining = signalExitCode === 0 ? ready : ready.filter(({ kind }) => kind === "suite");
@@ -64,25 +67,25 @@ export async function runTests(
     if (end.exitCode !== 0 && ++failedCount === options.bail) break;
   }
   const exitCode = signalExitCode === 0 ? worstExitCode(finished.map((end) => end.exitCode)) : signalExitCode;
-  return { finished, planned: ready.length, exitCode };
+  return { finished, planned: ready.length, split, exitCode };
 }
 
 async function prepareTests(
   planned: readonly PlannedTest[],
   { openSession }: TestCommand,
   options: TestOptions,
-): Promise<{ readonly ready: readonly ReadyTest[]; readonly signalExitCode: number }> {
+): Promise<PreparedTests> {
   if (openSession !== undefined && planned.some(({ kind }) => kind === "suite")) {
-    const { ready, signalExitCode } = await (await import("./run-suites.ts")).runSuites(planned, openSession, options);
+    const prepared = await (await import("./run-suites.ts")).runSuites(planned, openSession, options);
     const rank = (test: ReadyTest): number => (test.kind === "suite" && test.result.exitCode !== 0 ? 0 : 1);
-    return { ready: ready.toSorted((a, b) => rank(a) - rank(b)), signalExitCode };
+    return { ...prepared, ready: prepared.ready.toSorted((a, b) => rank(a) - rank(b)) };
   }
-  const chosen = chooseTests(planned, new Map(), options);
-  return { ready: chosen.filter((test) => test.kind !== "suite"), signalExitCode: 0 };
+  const { tests, split } = chooseTests(planned, new Map(), options);
+  return { ready: tests.filter((test) => test.kind !== "suite"), split, signalExitCode: 0 };
 }
 
 function listRowsToRepeat(test: ReadyTest): RowChoice | undefined {
   if (test.kind !== "suite") return test.kind === "single" ? test.rows : undefined;
-  const open = test.result.rows.filter(({ exitCode, ran, timings }) => exitCode !== 0 || ran < timings);
+  const open = test.result.rows.filter((row) => row.exitCode !== 0 || isUnfinished(row));
   return open.length === 0 ? "all" : open.map(({ name }) => name);
 }

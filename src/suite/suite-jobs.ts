@@ -11,8 +11,10 @@ import { runAlone, runExclusively } from "../runner/run-alone.ts";
 import { runWritten, surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { nearest } from "../trace/nearest.ts";
+import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
-import { identifyFailures } from "../runner/failures/failure-ids.ts";
+import type { WorkCount } from "../trace/work-counts.ts";
+import { findFailureKey, identifyFailures, type IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { findReason } from "../runner/failures/failure.ts";
 import { chooseIncidents, type Lengths } from "./incidents/choose-incidents.ts";
 import { findIncidentBase, withIncidentSurvey } from "./incidents/incident-base.ts";
@@ -24,8 +26,9 @@ import { measureFailover } from "../runner/faults/failover.ts";
 import { readAccepted } from "./accepted-file.ts";
 import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
 import { applyRenames, findRenames } from "./renames.ts";
+import { waitsWholeTurn } from "./revisions.ts";
 import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
-import { sketchTiming, writeTimeline, type WrittenTiming } from "./timeline-jobs.ts";
+import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
 import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
 import { chooseRemedy } from "./incidents/remedy.ts";
 import { describeCommandServices } from "../lab/scenario/services.ts";
@@ -54,6 +57,10 @@ export interface TimingJob {
   readonly isAccepted?: boolean;
   /** The failures of the row's earlier timings, which need no second proof. */
   readonly confirmed: readonly { readonly rule: string; readonly id: string }[];
+  /** The same for lost and repeated work. */
+  readonly confirmedCounts?: readonly WorkCount[];
+  /** The failures of the row's earlier timings, by their {@link PlayedTiming.failureKey}. */
+  readonly identified?: readonly { readonly key: string; readonly failures: readonly IdentifiedFailure[] }[];
 }
 
 export interface PlayedTiming {
@@ -64,6 +71,15 @@ export interface PlayedTiming {
   readonly files: readonly string[];
   /** Of the first timing of written faults. */
   readonly result?: RunResult;
+  /** See {@link findFailureKey}. */
+  readonly failureKey?: string | undefined;
+}
+
+/** The simulated time of the run that a job is making. */
+export interface JobProgress {
+  readonly now: Micros;
+  /** True for a run that only judges or explains another one. */
+  readonly isFurther: boolean;
 }
 
 const SUITE_JOBS = {
@@ -81,11 +97,20 @@ export type JobOf<Type extends keyof Jobs> = Parameters<Jobs[Type]>[1];
 export type AnswerOf<Type extends keyof Jobs> = Awaited<ReturnType<Jobs[Type]>>;
 
 /** Has a job done, here or in a worker. @returns `undefined` after an interruption. */
-export type DoJob = <Type extends keyof Jobs>(type: Type, job: JobOf<Type>) => Promise<AnswerOf<Type> | undefined>;
+export type DoJob = <Type extends keyof Jobs>(
+  type: Type,
+  job: JobOf<Type>,
+  onProgress?: (progress: JobProgress) => void,
+) => Promise<AnswerOf<Type> | undefined>;
 
 export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): DoJob {
-  return async (type, job) => {
-    const answer = await SUITE_JOBS[type](loaded, job as never, signal);
+  return async (type, job, onProgress) => {
+    const watch: JobWatch = {
+      signal,
+      onTime: (now) => onProgress?.({ now, isFurther: false }),
+      onFurtherTime: (now) => onProgress?.({ now, isFurther: true }),
+    };
+    const answer = await SUITE_JOBS[type](loaded, job as never, watch);
     return signal.aborted ? undefined : (answer as never);
   };
 }
@@ -101,7 +126,7 @@ export function listLengths(accepted: Accepted = new Map()): Lengths {
 
 export async function planSuite(
   loaded: LoadedScenario,
-  { hasIncidents }: { readonly hasIncidents: boolean },
+  { hasIncidents, isUpdate = false }: { readonly hasIncidents: boolean; readonly isUpdate?: boolean },
 ): Promise<SuitePlan> {
   const { scenario, input } = loaded;
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(scenario);
@@ -126,12 +151,14 @@ export async function planSuite(
     incidents,
     scenario.nodeList.groups.map(({ label }) => label),
   );
-  const lengths = listLengths(applyRenames(accepted, renames));
+  const renamed = applyRenames(accepted, renames);
+  const lengths = listLengths(renamed);
   const rows = chooseIncidents(base, lengths).map(
     ({ name, target, length, describe, obstacle, isUnused, own, timingsMax = timings }): PlannedRow => {
       const amount = own ? { faults: describeFaults(own.faults) } : length > 0 && { length };
       const count = obstacle === undefined ? (isUnused === true ? 1 : Math.min(timings, timingsMax)) : 0;
       const load = describeLoad(base.template.scenario);
+      const old = isUpdate ? undefined : renamed.get(name);
       return {
         name,
         title: describe(formatLength(length)),
@@ -142,6 +169,7 @@ export async function planSuite(
         load,
         ...amount,
         ...settings,
+        ...(old !== undefined && waitsWholeTurn(old) && { waitsWholeTurn: true }),
       };
     },
   );
@@ -171,8 +199,9 @@ function listShortRows(incidents: readonly Incident[], lengths: Lengths): string
   ];
 }
 
-async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortSignal): Promise<PlayedTiming> {
-  const { row, timing, survey, known, confirmed } = job;
+async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
+  const { row, timing, survey, known, confirmed, confirmedCounts, identified = [] } = job;
+  const { signal } = watch;
   const base = row.name === WRITTEN_ROW ? undefined : findIncidentBase(loaded, survey as Survey);
   const incident =
     base && chooseIncidents(base, new Map([[row.name, row.length]])).find(({ name }) => name === row.name);
@@ -184,10 +213,13 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortS
     seed,
     strict: timing === 1,
     confirmedRules: confirmed.map(({ rule }) => rule),
-    ...(signal && { signal }),
+    confirmedCounts,
+    ...watch,
   };
   const run = await runExclusively(() =>
-    subject ? playTiming(subject.base, { incident: subject.incident, timing }, options) : playWritten(loaded, options),
+    subject
+      ? playTiming(subject.base, { incident: subject.incident, timing, waitsWholeTurn: row.waitsWholeTurn }, options)
+      : playWritten(loaded, options),
   );
   const { result } = run.trial;
   const written = run.trial.written();
@@ -200,18 +232,22 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortS
     files: Object.keys(result.files ?? {}).filter((file) => !file.includes("node_modules/")),
     ...(base === undefined && timing === 1 && { result }),
   });
-  if (outcome.verdict !== "failed" || signal?.aborted === true) return finish({});
+  if (outcome.verdict !== "failed" || signal.aborted) return finish({});
   if (result.outcome !== "violated") return finish({ exitCode: result.exitCode });
 
-  const failures = await identifyFailures(run.trial, { written, known, signal });
-  if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return finish({ failures });
+  const failureKey = findFailureKey(result);
+  const failures =
+    identified.find(({ key }) => key === failureKey)?.failures ??
+    (await identifyFailures(run.trial, { written, known, signal }));
+  const failed = { ...finish({ failures }), failureKey };
+  if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
   if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
-    return runTiming(loaded, { ...job, confirmed: [] }, signal);
+    return runTiming(loaded, { ...job, confirmed: [] }, watch);
   if (base !== undefined) {
     const ofLoad = await runExclusively(() => blameLoad(run.trial, base, options));
-    return finish(ofLoad ?? { failures });
+    return ofLoad === undefined ? failed : finish(ofLoad);
   }
-  if (!(await failsWithoutFaults(written, run.trial))) return finish({ failures });
+  if (!(await failsWithoutFaults(written, run.trial))) return failed;
   return finish({
     exitCode: result.exitCode,
     reason: `it fails without faults too, which cannot be accepted: ${outcome.reason ?? ""}`,
@@ -245,10 +281,10 @@ async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRu
 async function replayTiming(
   loaded: LoadedScenario,
   { written: input, seed, known, confirmed }: WrittenTiming & Pick<TimingJob, "known" | "confirmed">,
-  signal?: AbortSignal,
+  { signal }: JobWatch,
 ): Promise<TimingOutcome> {
   const written = recheck(loaded, input);
-  const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), ...(signal && { signal }) };
+  const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), signal };
   const run = await runExclusively(() => playWritten(written, options));
   const outcome = judgeTiming(run);
   const failures = outcome.verdict === "failed" ? await identifyFailures(run.trial, { written, known, signal }) : [];
@@ -280,8 +316,9 @@ export async function writeOutTiming(loaded: LoadedScenario, seed: string): Prom
             incidents.map(({ name }) => nameTimingSeed(name, timing)),
           ),
     });
+  const row = rows.find(({ name }) => name === incident.name);
   const { trial } = await runExclusively(() =>
-    playTiming(base, { incident, timing }, { seed, createOtherRuns: undefined }),
+    playTiming(base, { incident, timing, waitsWholeTurn: row?.waitsWholeTurn }, { seed, createOtherRuns: undefined }),
   );
   return trial.written();
 }

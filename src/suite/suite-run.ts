@@ -1,13 +1,10 @@
 // One suite from its plan to its result, with the update of its accepted results.
 import { dirname } from "node:path";
-import { adviseOnIdleRule, isJudgedBySearch, listRequiredRules } from "../lab/run/listed-rules.ts";
-import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
+import { isJudgedBySearch, listRequiredRules } from "../lab/run/listed-rules.ts";
 import { findAcceptedPath, listOrphans } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { formatWarning, listWarnings } from "../trace/warnings.ts";
-import { plural } from "../trace/words.ts";
-import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { hasPassed } from "../runner/faults/variations.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
 import { listNeverSeen } from "./ranges.ts";
@@ -15,21 +12,15 @@ import { updateCost } from "./row-cost.ts";
 import { applyRenames } from "./renames.ts";
 import { RowRun, type RowSettings } from "./run-rows.ts";
 import { createLocalJobs, planSuite, type SuitePlan } from "./suite-jobs.ts";
-import {
-  SUITE_VERSION,
-  type Accepted,
-  type Cause,
-  type Cost,
-  type PlannedRow,
-  type RowResult,
-  type SuiteResult,
-} from "./suite.ts";
+import type { Accepted, Cost, PlannedRow, RowResult, SuiteResult } from "./suite.ts";
+import type { JudgedRow, SuiteFacts, SuiteParts } from "./judge-suite.ts";
+import { findFirstAlike, listExplainedRows } from "./timelines.ts";
 import { withoutPlan } from "../runner/plans/generate-plan.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 import type { Regression } from "../trace/regression.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
-import { describeRegression, listCauses, type CauseContext } from "./causes.ts";
+import { describeCause, describeRegression, groupByCause, type CauseContext } from "./causes.ts";
 import { describeFaultless, measureFaultless, updateFaultless } from "./faultless.ts";
 
 export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted" | "isQuick">;
@@ -47,8 +38,9 @@ export class SuiteRun {
   readonly all: readonly RowRun[];
   /** The rows that this command runs. */
   chosen: readonly RowRun[];
+  /** Under the present names of its nodes. */
+  readonly accepted: Accepted | undefined;
   readonly #path: string | undefined;
-  readonly #accepted: Accepted | undefined;
   readonly #requiresAccepted: boolean;
   #update: SuiteResult["update"];
 
@@ -59,7 +51,7 @@ export class SuiteRun {
     this.#requiresAccepted = options.requiresAccepted === true;
     this.#path = findAcceptedPath(loaded);
     const stored = readAccepted(this.#path);
-    const accepted = (this.#accepted = stored && applyRenames(stored, new Map(plan.renames)));
+    const accepted = (this.accepted = stored && applyRenames(stored, new Map(plan.renames)));
     const gone = [...(accepted?.keys() ?? [])]
       .filter((name) => !rows.some((row) => row.name === name))
       .map((name): PlannedRow => ({
@@ -90,10 +82,6 @@ export class SuiteRun {
     return withoutPlan(findIncidentBase(this.loaded, this.plan.survey as Survey).template);
   }
 
-  get hasAccepted(): boolean {
-    return this.#accepted !== undefined;
-  }
-
   get #faultlessCosts(): Cost["metrics"] {
     return this.plan.faultless === undefined ? {} : measureFaultless(this.plan.faultless);
   }
@@ -105,7 +93,7 @@ export class SuiteRun {
       definitions,
       describeFaultless: (row) =>
         describeFaultless(row, {
-          accepted: this.#accepted?.get(row.name),
+          accepted: this.accepted?.get(row.name),
           now: this.#faultlessCosts,
           margins,
           definitions,
@@ -113,14 +101,13 @@ export class SuiteRun {
     };
   }
 
-  #findWorstRow({ rows }: Cause): RowRun {
-    return this.chosen.find(({ planned }) => planned.name === rows[0]) as RowRun;
+  #findRun({ name }: RowResult): RowRun {
+    return this.chosen.find(({ planned }) => planned.name === name) as RowRun;
   }
 
   /** For each cause, the row that stands for it. */
   listWorstRows(): RowRun[] {
-    const rows = this.chosen.map((run) => run.judge());
-    return listCauses(rows, this.#causeContext).map((cause) => this.#findWorstRow(cause));
+    return groupByCause(this.chosen.map((run) => run.judge())).map(([worst]) => this.#findRun(worst));
   }
 
   describeRegression(run: RowRun): Regression {
@@ -130,11 +117,25 @@ export class SuiteRun {
     return describeRegression(run.judge(), sources);
   }
 
-  /** Writes the page of a row whose costs have grown. A row with a new failure already has the page of that failure. */
-  async explainCosts(run: RowRun): Promise<void> {
-    const { change, exitCode, worseFailures } = run.judge();
-    if (change === "worse" && exitCode !== 0 && worseFailures === undefined)
-      await run.writeTimeline(this.describeRegression(run));
+  /** Writes the timeline of a row that has just ended, unless an earlier row shows the same failure. */
+  async explainFailure(run: RowRun): Promise<void> {
+    const row = run.judge();
+    if (row.exitCode === 0 || onlyCostsMore(row)) return;
+    const earlier = this.chosen.slice(0, this.chosen.indexOf(run)).filter(({ isDone }) => isDone);
+    if (findFirstAlike(row, [...earlier.map((other) => other.judge()), row]) === row) await this.explain(run);
+  }
+
+  /** Writes the timelines that are still missing once no further timing will run. */
+  async explainAll(): Promise<void> {
+    const rows = listExplainedRows(this.chosen.map((run) => run.judge()));
+    await Promise.all(rows.map((row) => this.explain(this.#findRun(row))));
+  }
+
+  /** Writes the timeline of a row that fails or has got worse. */
+  async explain(run: RowRun): Promise<void> {
+    const row = run.judge();
+    if (onlyCostsMore(row)) await run.writeTimeline(this.describeRegression(run));
+    else if (row.exitCode !== 0 && (row.verdict === "failed" || row.change === "worse")) await run.writeTimeline();
   }
 
   /** Stores the rows that have changed. The file is read again, since another shard may have written it. */
@@ -156,71 +157,49 @@ export class SuiteRun {
     if (!isSame || stored !== undefined) this.#update = isSame ? "unchanged" : "written";
   }
 
-  /** @param options.isShard  True if other commands run the other rows. */
-  judge({ isShard }: { readonly isShard: boolean }): SuiteResult {
-    const { scenario, source } = this.loaded;
-    const { margins, notes, faultless } = this.plan;
-    const rows = this.chosen.map((run) => run.judge());
-    const checked = [...new Set(this.chosen.flatMap(({ outcomes }) => outcomes.flatMap(({ judged }) => judged)))];
-    const isOpen = rows.every(({ exitCode, ran, timings }) => exitCode === 0 && ran >= timings);
-    const doubts = isOpen ? this.#listDoubts(rows, { isShard, checked }) : [];
+  get parts(): SuiteParts {
+    const rows = this.chosen.map((run): JudgedRow => {
+      const result = run.judge();
+      return {
+        place: this.all.indexOf(run),
+        result,
+        isAccepted: this.accepted?.has(result.name) === true,
+        checked: [...new Set(run.outcomes.flatMap(({ judged }) => judged))],
+        details: result.change === "worse" ? describeCause(result, this.#causeContext) : [],
+        blame: run.blame,
+      };
+    });
+    return { facts: this.#facts, rows };
+  }
+
+  get #facts(): SuiteFacts {
+    const { scenario, source, input } = this.loaded;
+    const { rows, margins, notes, faultless } = this.plan;
+    const hasFile = (this.accepted ?? this.#update) !== undefined;
+    const [orphan] = this.#path === undefined || hasFile ? [] : listOrphans(dirname(this.#path));
     const usual =
       faultless === undefined ? [] : listWarnings(faultless).filter(({ kind }) => kind !== "nothing-checked");
+    const named = faultless?.verdicts.map(({ checker }) => checker) ?? [];
+    const incidents = {
+      areUsed: rows.some(({ timings, isUnused }) => timings > 0 && isUnused !== true),
+      requiredRules: listRequiredRules(input).filter((rule) => named.includes(rule) && !isJudgedBySearch(rule)),
+    };
     return {
-      schema: SUITE_VERSION,
-      kind: "suite",
       scenario: scenario.name,
       path: source?.path ?? "",
       flags: { checks: source?.checks, strict: source?.strict },
-      accepted: (this.#accepted ?? this.#update) && this.#path,
+      accepted: hasFile ? this.#path : undefined,
       update: this.#update,
       margins,
-      rows,
-      causes: listCauses(rows, this.#causeContext).map((cause) => ({
-        ...cause,
-        blame: this.#findWorstRow(cause).blame,
-      })),
-      doubts,
       notes: [...notes, ...usual.map((warning) => `Without faults, a warning of ${formatWarning(warning)}`)],
-      notices:
-        this.#update === undefined
-          ? [...new Set([...this.#listUnaccepted(rows), ...rows.flatMap((row) => row.notices ?? [])])]
-          : [],
-      checked,
-      exitCode: worstExitCode([
-        ...rows.map(({ exitCode }) => exitCode),
-        doubts.length > 0 ? exitCodeOf("inconclusive") : 0,
-      ]),
+      rowCount: this.all.length,
+      ...(input.incidents !== undefined && { incidents }),
+      requiredFile: this.#requiresAccepted ? (this.#path ?? "their file") : undefined,
+      orphanDoubt: orphan && `${orphan} belongs to no scenario. Rename it to ${this.#path ?? ""}, or delete it.`,
     };
   }
+}
 
-  #listUnaccepted(rows: readonly RowResult[]): string[] {
-    const lacking = rows.filter(({ name, cost }) => cost !== undefined && this.#accepted?.has(name) !== true);
-    if (!this.#requiresAccepted || lacking.length === 0) return [];
-    const what = this.#accepted === undefined ? "does not exist" : `lacks ${plural(lacking.length, "row")}`;
-    return [`Accepted results are required, but ${this.#path ?? "their file"} ${what}.`];
-  }
-
-  #listDoubts(
-    rows: readonly RowResult[],
-    { isShard, checked }: { readonly isShard: boolean; readonly checked: readonly string[] },
-  ): string[] {
-    const { input } = this.loaded;
-    const [orphan] =
-      this.#path === undefined || (this.#accepted ?? this.#update) !== undefined
-        ? []
-        : listOrphans(dirname(this.#path));
-    if (orphan !== undefined)
-      return [`${orphan} belongs to no scenario. Rename it to ${this.#path ?? ""}, or delete it.`];
-    if (input.incidents === undefined) return [];
-    const isExercised = isShard
-      ? this.plan.rows.some(({ timings, isUnused }) => timings > 0 && isUnused !== true)
-      : rows.some(({ verdict, change }) => compareVerdicts(verdict, "passed") >= 0 || change === "gone");
-    if (!isExercised) return ["No incident was exercised."];
-    const isPartial = rows.length < this.all.length || rows.some(({ isSample }) => isSample);
-    const listed = isPartial ? [] : listRequiredRules(input);
-    const named = this.plan.faultless?.verdicts.map(({ checker }) => checker) ?? [];
-    const idle = listed.filter((rule) => named.includes(rule) && !checked.includes(rule) && !isJudgedBySearch(rule));
-    return idle.map((rule) => `The listed rule ${rule} had nothing to check. ${adviseOnIdleRule(rule)}`);
-  }
+function onlyCostsMore({ change, exitCode, worseFailures }: RowResult): boolean {
+  return change === "worse" && exitCode !== 0 && worseFailures === undefined;
 }

@@ -13,7 +13,7 @@ import {
   KNOWN_WORDS,
   listMeasuredWork,
 } from "./incidents/row-words.ts";
-import { nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
+import { isUnfinished, nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
 import { omitUsualDelay, type Measurement } from "../trace/metrics.ts";
 import { findShownValues, weighMove } from "./compare.ts";
 import { createRange } from "./ranges.ts";
@@ -92,10 +92,10 @@ function listSummaryWords(suite: Pick<SuiteResult, "rows">): string[] {
     suite.rows.flatMap((row) => (row.change === change ? word : [])),
   );
   const verdicts = suite.rows.flatMap((row) => {
-    const { change, verdict, exitCode, ran, timings } = row;
+    const { change, verdict, exitCode } = row;
     if (change !== undefined) return [];
     if (verdict === "failed" && exitCode === 0) return "failed and accepted";
-    return ran < timings && verdict !== "failed" ? "unfinished" : describeOutcome(row).verdictText;
+    return isUnfinished(row) && verdict !== "failed" ? "unfinished" : describeOutcome(row).verdictText;
   });
   const known = [...new Set(suite.rows.flatMap((row) => row.known))].map(() => KNOWN_WORDS.verdictText);
   return [...changes, ...verdicts.sort(), ...known];
@@ -114,7 +114,8 @@ function describeOnlyTiming(row: RowResult): string {
 export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
   const { scenario, path, flags } = origin;
   const change = describeChange(row, scenario);
-  const { title, target, worst, report } = row;
+  const { title, target, worst, report, sameFailureAs } = row;
+  const alike = origin.rows?.find(({ name }) => name === sameFailureAs);
   return {
     title,
     target,
@@ -125,6 +126,7 @@ export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
     metrics: describeCost(worst ?? {}),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },
+    ...(alike && { sameFailure: { title: alike.title, report: alike.report } }),
     change: change && { ...change, ...describeCause(row, origin) },
   };
 }
@@ -137,8 +139,9 @@ function findState(row: RowResult): SuiteIncident["state"] {
 }
 
 function describeVerdict(row: RowResult): string {
-  const { verdict, change, exitCode, failed, ran, timings } = row;
+  const { verdict, change, exitCode, failed, failedAt, ran, timings } = row;
   const { verdictText } = describeOutcome(row);
+  if (failedAt !== undefined) return `${verdictText} at timing ${failedAt}`;
   if (verdict === "failed")
     return `${exitCode === 0 ? "known failure," : verdictText} ${failed} of ${Math.min(ran, timings)}`;
   if (change !== undefined && change !== "same" && change !== "new") return CHANGE_WORDS[change];

@@ -3,11 +3,13 @@
 // An example. `shop.yaml` has `incidents: all`, and `shop.accepted` says that "redis is down" costs about 60 requests:
 //
 // 1. `suite-jobs.ts` surveys the shop and lists its rows, with the accepted lengths. `renames.ts` recognises a renamed node.
-// 2. `run-rows.ts` has workers run eight timings of each row.
+// 2. `run-rows.ts` has workers run the timings of each row. A new failure ends its row at once.
 // 3. `judge-row.ts` sums them up as a *cost*: the failures, and the range of each metric for each kind of work.
 //    Now it is about 140 requests.
 // 4. `compare.ts` finds that beyond the margin, so the row is worse and fails. With `--update`, `accepted-file.ts` stores it instead.
 // 5. `causes.ts` groups the worse rows, so that one bug gets one message and one page. With `--base`, `blame` finds its line.
+//
+// 6. `judge-suite.ts` makes the result of the whole table, also from the rows of several shards.
 //
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
 //
@@ -109,6 +111,8 @@ export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margi
   readonly isUnused?: boolean | undefined;
   /** True if a service of its scenario runs as a command. */
   readonly hasCommandService?: true;
+  /** True if it keeps the later timings with which an earlier release has accepted it. */
+  readonly waitsWholeTurn?: true;
 }
 
 export interface TimingOutcome extends IncidentOutcome {
@@ -131,8 +135,10 @@ export interface RowResult extends PlannedRow {
   /** Set if `--quick` has left out timings. `timings` is then the size of the sample, and the row has no `cost`. */
   readonly isSample?: true;
   readonly failed: number;
+  /** Set if a new failure at this timing has ended the row early. The row then has no `cost`. */
+  readonly failedAt?: number;
   /** The timing that shows the row best: a new failure, or what has become worse, or the highest cost. */
-  readonly worst?: (IncidentOutcome & { readonly timing: number }) | undefined;
+  readonly worst?: WorstTiming | undefined;
   /** The work that any timing has lost or repeated. */
   readonly workCounts?: IncidentOutcome["workCounts"];
   /** Absent unless all timings have run and decided it. */
@@ -154,6 +160,15 @@ export interface RowResult extends PlannedRow {
   readonly exitCode: number;
   /** Path of the timeline of its worst timing, if that was written. */
   readonly report?: string | undefined;
+  /** The name of an earlier row whose timeline shows the same failures. This row then has no timeline of its own. */
+  readonly sameFailureAs?: string;
+}
+
+export interface WorstTiming extends IncidentOutcome {
+  /** From 1. */
+  readonly timing: number;
+  /** The ids of its failures, if it has any. Absent in version 0.10. */
+  readonly failureIds?: readonly string[];
 }
 
 /** Rows that have got worse in the same way. */
@@ -198,6 +213,11 @@ export interface Margins {
   readonly requestRate: number;
   /** The counts of lost or repeated work that are 0 in all accepted rows. */
   readonly neverSeen?: readonly string[];
+}
+
+/** True if `--bail` or a signal has left out timings of the row. */
+export function isUnfinished({ ran, timings, failedAt }: RowResult): boolean {
+  return ran < timings && failedAt === undefined;
 }
 
 /** `shop › redis is down` */

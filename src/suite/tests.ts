@@ -2,6 +2,7 @@
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { IncidentTable } from "../report/suite/suite-model.ts";
 import type { RunResult } from "../trace/result.ts";
+import type { SuiteParts } from "./judge-suite.ts";
 import type { SuiteResult } from "./suite.ts";
 
 /** The rows of a suite that are to run, by their names. */
@@ -42,6 +43,10 @@ export type PlannedTest = SingleTest | CaseTest | SuiteTest;
 export interface EndedSuite {
   readonly kind: "suite";
   readonly result: SuiteResult;
+  /** What its result was made from. */
+  readonly parts: SuiteParts;
+  /** The name of its report folder, without `suite-` and the shard. */
+  readonly folder: string;
   readonly outcome: "holds" | "violated" | "inconclusive";
   readonly table: IncidentTable;
   /** The worst timings of the rows that fail. */

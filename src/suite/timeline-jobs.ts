@@ -7,10 +7,18 @@ import { writeRun } from "../report/write-run.ts";
 import { explainRun } from "../runner/explain-run.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import { runAlone } from "../runner/run-alone.ts";
+import type { Micros } from "../trace/record.ts";
 import type { Regression, RunSketch } from "../trace/regression.ts";
 import type { RunResult } from "../trace/result.ts";
 import { maskTexts } from "../trace/secrets/secrets.ts";
 import type { Trace } from "../trace/trace.ts";
+
+/** The options with which the runs of a job are interrupted and watched. */
+export interface JobWatch {
+  readonly signal: AbortSignal;
+  readonly onTime: (now: Micros) => void;
+  readonly onFurtherTime: (now: Micros) => void;
+}
 
 /** A timing as an ordinary scenario. */
 export interface WrittenTiming {
@@ -37,18 +45,17 @@ export interface ExplainedTiming {
 export async function writeTimeline(
   loaded: LoadedScenario,
   job: TimelineJob,
-  signal?: AbortSignal,
+  { signal, onFurtherTime: onTime }: JobWatch,
 ): Promise<ExplainedTiming> {
   const { seed, output, regression } = job;
-  const detail = { isForPage: output !== undefined, ...(signal && { signal }) };
-  const run = await explainRun(await runAlone(withCheck(loaded, job), { ...detail, seed, keepTrace: true }), detail);
+  const detail = { isForPage: output !== undefined, signal, onTime };
+  const options = { ...detail, seed, keepTrace: true, onFurtherTime: onTime };
+  const run = await explainRun(await runAlone(withCheck(loaded, job), options), detail);
   const result = { ...run.result, ...(regression && { regression }) };
   // A replay of this seed compares nothing, and its page must not replace this one.
   const name = regression === undefined ? output?.name : `${output?.name ?? result.scenarioName}-worse`;
   const files =
-    output && signal?.aborted !== true
-      ? await writeRun(output.reports, result, run.trace, { ...output, name })
-      : undefined;
+    output && !signal.aborted ? await writeRun(output.reports, result, run.trace, { ...output, name }) : undefined;
   return { result: maskRun(run).result, report: files?.html };
 }
 
@@ -62,10 +69,10 @@ function withCheck(loaded: LoadedScenario, { written, check }: TimelineJob): Loa
 export async function sketchTiming(
   loaded: LoadedScenario,
   { written, seed, regression }: WrittenTiming & { readonly regression: Regression },
-  signal?: AbortSignal,
+  { signal }: JobWatch,
 ): Promise<RunSketch> {
   const { sketchRun } = await import("../report/model/sketch.ts");
-  const options = { seed, keepTrace: true, strict: false, ...(signal && { signal }) };
+  const options = { seed, keepTrace: true, strict: false, signal };
   const { result, trace } = await runAlone(recheck(loaded, written), options);
   const run = { result, trace: trace as Trace };
   return maskTexts(sketchRun(run, regression), findSecrets(run).mask);

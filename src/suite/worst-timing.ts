@@ -23,13 +23,14 @@ export function findWorst(outcomes: readonly TimingOutcome[], focus: Focus): Row
   const most = Math.max(...weights);
   const worst = most - (weights[0] ?? 0) < slack ? candidates[0] : candidates[weights.indexOf(most)];
   if (worst === undefined) return undefined;
-  const { failures: _, judged: __, exitCode: ___, metrics, ...outcome } = worst;
+  const { failures, judged: _, exitCode: __, metrics, ...outcome } = worst;
   // A table has no room for the metrics of all components.
   const shown = [...Object.keys(margins.own), ...regressions.map(({ metric }) => metric)];
   return {
     ...outcome,
     ...(metrics && { metrics: selectOutageMetrics(metrics, shown) }),
     timing: outcomes.indexOf(worst) + 1,
+    ...(failures.length > 0 && { failureIds: [...new Set(failures.map(({ id }) => id))] }),
   };
 }
 

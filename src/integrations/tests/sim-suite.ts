@@ -4,6 +4,7 @@ import "../../lab/catalog/all-packs.ts";
 import { didFail } from "../../reporters/results/test-result.ts";
 import { listSuiteCases } from "../../reporters/results/suite-cases.ts";
 import { adviseOnUpdate } from "../../reporters/console/suite-lines.ts";
+import { judgeSuite } from "../../suite/judge-suite.ts";
 import { runRows, type RowRun } from "../../suite/run-rows.ts";
 import { openSuite, type SuiteRun } from "../../suite/suite-run.ts";
 import { nameTest } from "../../suite/suite.ts";
@@ -52,7 +53,7 @@ export function simSuiteBy(test: Declare & { readonly skip: Declare }): SimSuite
     for (const row of suite.all)
       test(nameTest(name, row.planned.name), { timeout }, async (context) => {
         await runRows([row], { workers: 1, onTiming: () => context.signal?.aborted !== true });
-        await suite.explainCosts(row);
+        await suite.explain(row);
         const gap = checkRow(suite, row);
         if (gap !== undefined) (context as { skip?: (reason: string) => void }).skip?.(gap);
       });
@@ -61,7 +62,7 @@ export function simSuiteBy(test: Declare & { readonly skip: Declare }): SimSuite
 
 /** The last row also fails for a doubt about the whole suite. @returns the reason why the row says nothing. */
 function checkRow(suite: SuiteRun, row: RowRun): string | undefined {
-  const result = suite.judge({ isShard: false });
+  const result = judgeSuite(suite.parts, { isShard: false });
   const cases = listSuiteCases(result, row.explained === undefined ? [] : [row.explained.result]);
   const own = (row === suite.all.at(-1) ? cases.at(-1) : cases[suite.all.indexOf(row)]) as (typeof cases)[number];
   if (!didFail(own)) return own.state === "skipped" ? own.message : undefined;

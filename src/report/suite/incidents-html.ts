@@ -118,11 +118,13 @@ interface RowOptions {
 }
 
 function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOptions): string {
-  const { title, state, verdictText, metrics, chart, run } = row;
+  const { title, state, verdictText, metrics, chart, run, sameFailure } = row;
   const { icon, filters } = STATES[state];
   const reason = isBare ? "" : (row.reason ?? "");
   // A reason may quote the program, whose backticks are its own.
-  const remarks = [escapeHtml(reason), ...(row.advice ?? []).map(sentenceHtml)].filter((text) => text !== "");
+  const remarks = [escapeHtml(reason), sameFailureHtml(sameFailure), ...(row.advice ?? []).map(sentenceHtml)].filter(
+    (text) => text !== "",
+  );
   const cells = [
     `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title).replace(/\b[\d.]+ (?:s|min|h)\b/g, '<span class="unit">$&</span>')}${row.isExpensive === true ? ' <span class="tag">expensive</span>' : ""}</span></span>`,
     state === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
@@ -138,6 +140,11 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
   const filter = filterAttributes(filters, [name, title, reason]);
   const below = remarks.map((text) => `<small>${text}</small>`).join("");
   return `<tr ${filter}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>${below && `<tr class="remarks" ${filter}><td colspan="${cells.length}">${below}</td></tr>`}`;
+}
+
+function sameFailureHtml(earlier: SuiteIncident["sameFailure"]): string {
+  if (earlier?.report === undefined) return "";
+  return `The same failure is in <a href="${formatHref(earlier.report)}">the timeline of “${escapeHtml(earlier.title)}”</a>.`;
 }
 
 function timelineHtml({ report }: RunLink, classes: string): string {

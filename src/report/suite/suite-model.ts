@@ -132,6 +132,8 @@ export interface SuiteIncident {
   readonly isExpensive?: boolean;
   /** Its worst timing. */
   readonly run: RunLink | undefined;
+  /** Set if an earlier row has the same failure, and its timeline explains that for both rows. */
+  readonly sameFailure?: { readonly title: string; readonly report?: string | undefined } | undefined;
   /** Set if it differs from its accepted result. */
   readonly change?: RowChange | undefined;
 }

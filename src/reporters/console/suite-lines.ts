@@ -1,7 +1,7 @@
 // Formats a suite for the console: what has changed, or else its table and its failures.
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import { formatCause, listChangedRows, type SuiteIncident } from "../../report/suite/suite-model.ts";
-import { nameTest, type SuiteResult } from "../../suite/suite.ts";
+import { isUnfinished, nameTest, type SuiteResult } from "../../suite/suite.ts";
 import type { EndedSuite } from "../../suite/tests.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
@@ -20,17 +20,17 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
     ({ state, change }) => change === undefined && (state === "failed" || state === "inconclusive"),
   );
   const rows = changed.length === 0 || isVerbose ? table.rows : open;
-  // One bug often fails several rows.
-  const told = [...changed, ...open].filter(
-    (row, i, all) => all.findIndex(({ reason }) => reason === row.reason) === i,
-  );
+  // One bug often fails several rows. The row that has its timeline tells it.
+  const told = [...changed, ...open]
+    .toSorted((a, b) => Number(a.sameFailure !== undefined) - Number(b.sameFailure !== undefined))
+    .filter((row, i, all) => all.findIndex(({ reason }) => reason === row.reason) === i);
   const formatRun = (row: SuiteIncident): string[] => (told.includes(row) ? formatStory(row, suite) : []);
   const sections = [
     formatNotices(result),
     ...changed.map((row) => [
       `${MARKS[row.state]()} ${pc.bold(row.change.title)}`,
       ...[...row.change.details, ...formatCause(row.change), ...(row.advice ?? [])].map((line) => `  ${line}`),
-      ...formatCommands(row),
+      ...formatCommands(row, suite),
       ...formatRun(row),
     ]),
     [...(rows.length === 0 ? [] : [formatHead(result)]), ...formatIncidents({ rows, notes: table.notes })],
@@ -38,7 +38,7 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
       .filter((row) => row.state === "failed" && told.includes(row))
       .map((row) => [
         `${MARKS.failed()} ${pc.bold(`${nameTest(result.scenario, row.title)}: ${row.reason ?? ""}`)}`,
-        ...formatCommands(row),
+        ...formatCommands(row, suite),
         ...formatRun(row),
       ]),
     formatAcceptedFailures(result),
@@ -61,12 +61,24 @@ function formatNotices({ notices = [] }: SuiteResult): string[] {
 
 function formatHead({ scenario, rows }: SuiteResult): string {
   if (rows.every(({ ran }) => ran < 2)) return pc.bold(scenario);
-  return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran, timings }) => Math.min(ran, timings))), "timing")}`)}`;
+  return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran, timings }) => Math.min(ran, timings))), "timing")}${rows.some(({ failedAt }) => failedAt) ? ", or ends at its first new failure" : ""}`)}`;
 }
 
-function formatCommands({ run, state }: SuiteIncident): string[] {
+function formatCommands({ title, run, state, sameFailure }: SuiteIncident, { table }: EndedSuite): string[] {
   if (run === undefined || state !== "failed") return [];
-  return [`  replay ${run.command}`, ...(run.report === undefined ? [] : [`  report ${run.report}`])];
+  if (sameFailure !== undefined) {
+    const place = sameFailure.report === undefined ? "." : `: ${sameFailure.report}`;
+    return [`  replay ${run.command} --open`, `  The same failure is explained for "${sameFailure.title}"${place}`];
+  }
+  // The message of a cause already lists the other rows that got worse.
+  const alike = table.rows.filter((row) => row.sameFailure?.title === title && row.change?.isRepeat !== true);
+  const example = alike[0]?.run?.command;
+  const others = `${plural(alike.length, "more row")} failed in the same way. Open the timeline of such a row by its seed:`;
+  return [
+    `  replay ${run.command}`,
+    ...(run.report === undefined ? [] : [`  report ${run.report}`]),
+    ...(example === undefined ? [] : [`  ${others}`, `    ${example} --open`]),
+  ];
 }
 
 function formatStory({ run }: SuiteIncident, { explained }: EndedSuite): string[] {
@@ -115,9 +127,9 @@ export function adviseOnUpdate({ path, accepted = "", update, rows, notices = []
   if (update !== undefined)
     return [update === "written" ? `Wrote ${accepted}. Commit it.` : `${accepted} is up to date.`];
   const command = commandLine(`run ${shellWord(path)} --update`);
-  if (rows.some(({ ran, timings }) => ran < timings)) return [];
+  if (rows.some(isUnfinished)) return [];
   if (accepted === "")
-    return rows.some(({ cost }) => cost !== undefined)
+    return rows.some(({ cost, failedAt, worst }) => cost !== undefined || (failedAt !== undefined && worst?.failureIds))
       ? [`To accept these results, and fail when they get worse: ${command}`]
       : [];
   const hasChanged = notices.length > 0 || rows.some(({ change = "same", warnings }) => change !== "same" || warnings);

@@ -1,6 +1,6 @@
 // The rows of a suite as test cases.
 import { describeRow } from "../../suite/suite-table.ts";
-import { nameTest, type RowResult, type SuiteResult } from "../../suite/suite.ts";
+import { isUnfinished, nameTest, type RowResult, type SuiteResult } from "../../suite/suite.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { casesOf } from "./run-cases.ts";
 import { didFail, PASSED, type Case } from "./test-result.ts";
@@ -19,7 +19,7 @@ function createCase(row: RowResult, suite: SuiteResult, explained: readonly RunR
   const { state, verdictText, reason = verdictText, change, run } = describeRow(row, suite);
   const base = { name: nameTest(suite.scenario, row.name), path: PATH };
   if (row.exitCode === 0) {
-    if (state === "untested" || row.ran < row.timings)
+    if (state === "untested" || isUnfinished(row))
       return { ...base, state: "skipped", kind: row.verdict, message: reason, details: [] };
     const warnings =
       row.warnings === undefined ? state === "warned" && row.change !== "same" && [reason] : change?.details;
@@ -37,6 +37,7 @@ function createCase(row: RowResult, suite: SuiteResult, explained: readonly RunR
     details: [
       ...(change === undefined ? [] : formatCause(change)),
       ...details,
+      ...(row.sameFailureAs === undefined ? [] : [`The same failure is explained for "${row.sameFailureAs}".`]),
       ...(run === undefined ? [] : [`replay ${run.command}`]),
     ],
     ...(place !== undefined && { place, otherPlaces }),

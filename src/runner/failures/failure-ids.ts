@@ -11,6 +11,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runAlone } from "../run-alone.ts";
 import { truncate } from "../../trace/decoder.ts";
+import type { RunResult } from "../../trace/result.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import { FOLLOWED_RECORDS_MAX } from "../../trace/tasks/steps.ts";
 import { writtenExpect } from "./failure.ts";
@@ -45,7 +46,9 @@ export async function identifyFailures(run: FinishedRun, options: IdentifyOption
   const { result } = run;
   const { written, known = [] } = options;
   const broken = result.verdicts.filter(({ violation }) => violation !== undefined);
-  const trace = broken.length === 0 ? undefined : await followCode(run, options);
+  // A failure that names its check has no call or line in its id.
+  const needsCode = broken.some(({ violation }) => typeof violation?.facts?.["check"] !== "string");
+  const trace = needsCode ? await followCode(run, options) : undefined;
   const subjects = new FailureSubjects({ result, trace, scenario: written.scenario });
   const mask = createMask({ result, trace });
   const format = (rule: string, text: string): string =>
@@ -74,6 +77,19 @@ export async function identifyFailures(run: FinishedRun, options: IdentifyOption
     ...broken.flatMap((verdict) => subjects.list(verdict).map((subject) => identify(verdict.checker, subject))),
     ...missed.map(({ text }) => identify("expect", { text: writtenExpect(text) })),
   ];
+}
+
+/**
+ * Two runs of one scenario with the same key have the same failures, so the second run need not be repeated for its ids.
+ *
+ * @returns `undefined` unless every violation of the run names its calls.
+ */
+export function findFailureKey({ verdicts, expects }: RunResult): string | undefined {
+  const named = verdicts.flatMap(({ checker, violation }) =>
+    violation === undefined ? [] : { checker, calls: violation.facts?.["calls"] },
+  );
+  const isComplete = named.every(({ calls }) => typeof calls === "string") && expects.every(({ held }) => held);
+  return isComplete ? JSON.stringify(named) : undefined;
 }
 
 async function followCode(

@@ -101,12 +101,14 @@ export class WorkerPool implements Executor {
    * @param title  Names the job in an error.
    * @returns `undefined` after {@link stop}.
    */
-  ask(job: unknown, title: string): Promise<unknown> {
+  ask(job: unknown, title: string, onProgress?: (progress: never) => void): Promise<unknown> {
     return this.#inTurn("push", async () => {
       const isStopped = (): boolean => this.#isStopped;
       for (let attempt = 1; !isStopped(); attempt++) {
         const worker = this.#takeIdle();
-        const outcome = await worker.work({ type: "job", job }, () => undefined);
+        const outcome = await worker.work({ type: "job", job }, (message) => {
+          if (message.type === "progress") onProgress?.(message.progress as never);
+        });
         if (!("reason" in outcome)) {
           this.#idle.push(worker);
           return outcome.type === "answered" && !isStopped() ? outcome.answer : undefined;

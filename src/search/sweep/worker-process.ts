@@ -51,6 +51,7 @@ export type FromWorker =
   | { readonly type: "start"; readonly place: RunNumber }
   | { readonly type: "run"; readonly run: RunEvent }
   | { readonly type: "incident"; readonly incident: IncidentEvent }
+  | { readonly type: "progress"; readonly progress: unknown }
   | { readonly type: "answered"; readonly answer: unknown }
   | { readonly type: "done"; readonly part: BatchResult }
   | { readonly type: "surveyed"; readonly surveyed: TimedSurvey }
@@ -58,6 +59,15 @@ export type FromWorker =
   | { readonly type: "shrunk"; readonly finding: SentFinding | undefined }
   /** It failed, and exits. */
   | { readonly type: "broken"; readonly message: string; readonly problems?: readonly Problem[] };
+
+export interface JobContext {
+  readonly signal: AbortSignal;
+  /** Tells the parent how far the job has come. It may be called as often as is convenient. */
+  readonly onProgress: (progress: unknown) => void;
+}
+
+/** The least real time between two messages about the progress of a job. */
+const PROGRESS_MS = 400;
 
 /**
  * Main loop of a worker process: receives a plan, and then runs one batch or shrinks one failure at a time, until its parent disconnects.
@@ -67,7 +77,7 @@ export type FromWorker =
 export function serveBatches(
   open: (plan: SweepPlan) => Promise<SweepSource>,
   survey?: (loaded: LoadedScenario) => Promise<TimedSurvey>,
-  doJob?: (source: SweepSource, job: never, signal: AbortSignal) => Promise<unknown>,
+  doJob?: (source: SweepSource, job: never, context: JobContext) => Promise<unknown>,
 ): void {
   const controller = new AbortController();
   let shrinking = new AbortController();
@@ -86,7 +96,8 @@ export function serveBatches(
       assert(survey !== undefined, "only the workers of a command are asked for a survey");
       send({ type: "surveyed", surveyed: await survey((await source).scenarios[0] as LoadedScenario) });
     } else if (message.type === "job") {
-      send({ type: "answered", answer: await doJob?.(await source, message.job as never, controller.signal) });
+      const context = { signal: controller.signal, onProgress: createProgressSender(send) };
+      send({ type: "answered", answer: await doJob?.(await source, message.job as never, context) });
     } else if (message.type === "shrink") {
       const { signal } = (shrinking = new AbortController());
       send({ type: "shrunk", finding: await shrink(await source, message.job, { signal, send }) });
@@ -110,6 +121,15 @@ export function serveBatches(
       process.disconnect();
     });
   });
+}
+
+function createProgressSender(send: (message: FromWorker) => void): JobContext["onProgress"] {
+  let sentAtMs = Date.now();
+  return (progress) => {
+    if (Date.now() - sentAtMs < PROGRESS_MS) return;
+    sentAtMs = Date.now();
+    send({ type: "progress", progress });
+  };
 }
 
 async function shrink(

@@ -1,7 +1,7 @@
 // Decides whether a replica has fallen silent while the others carry on. That is only a warning, since the work is still done.
 import { formatSeconds } from "../../trace/units.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
-import { observeUntil } from "./probes.ts";
+import { observeUntil, type Observation } from "./probes.ts";
 import { findGapMax, keepRegular } from "./control.ts";
 import type { Conclusion, Suspicion } from "./suspicion.ts";
 import { describeMoment, formatRoughly } from "./words.ts";
@@ -17,8 +17,13 @@ export async function judgeIdle(
   const suspects = keepRegular(candidates, (await suspicion.probeSharedControl()).value ?? []);
   if (suspects.length === 0) return undefined;
   const until = endTime + bound + GAPS * findGapMax(suspects);
-  const { value: seen } = await runs.probeLongRun(observeUntil({ suspects, all }, until));
-  const idle = suspects.find(({ id }) => seen?.states[id]?.type === "silent");
+  const findIdle = (seen: Observation | undefined): RegularWork | undefined =>
+    suspects.find(({ id }) => seen?.states[id]?.type === "silent");
+  // A replica that has been silent for this long nearly always stays so.
+  const states = Object.fromEntries(suspects.map(({ id }) => [id, { type: "silent" } as const]));
+  const likely: Observation = { until, states, silences: [], ongoing: [] };
+  const confirm = (seen: Observation): boolean => findIdle(seen) === findIdle(likely);
+  const idle = findIdle((await runs.probeLongRun(observeUntil({ suspects, all }, until), likely, confirm)).value);
   if (idle?.replica === undefined) return undefined;
   const last = log.callers.get(idle.replica)?.latest;
   const start = last === undefined ? "made no call" : `stopped making calls after ${formatSeconds(last.time)}`;

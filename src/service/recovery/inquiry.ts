@@ -4,7 +4,8 @@
 // only if the one before has left a suspicion:
 //
 // 1. The *baseline* shows that this call is regular. In the judged run it is silent at the end.
-// 2. The *long run* continues that run with its load, for about a minute. The call is still silent.
+// 2. The *long run* continues that run with its load, for about a minute. The call is still silent. A run that has itself
+//    waited for so long needs no such continuation.
 // 3. The *shared control* has no faults, another seed and replicas that are out of step. The call goes on there, so it is neither a
 //    backlog that runs out nor an accident of timing.
 // 4. The long run waits for over 20 minutes, and then restarts the service. The call comes back only then.
@@ -29,7 +30,7 @@ import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { Circumstances } from "./circumstances.ts";
 import { judgeDoubled } from "./doubled-work.ts";
 import { judgeIdle } from "./idle-replicas.ts";
-import { areBackInTime, observeUntil, type Observation } from "./probes.ts";
+import { areBackInTime, observeEnded, observeUntil, type Observation } from "./probes.ts";
 import { judgeStopped } from "./stopped-work.ts";
 import { keepRegular } from "./control.ts";
 import { Suspicion, type Conclusion, type Symptom } from "./suspicion.ts";
@@ -145,6 +146,12 @@ export class Inquiry implements TraceListener {
   ): Promise<ProbeResult<Observation>> {
     if (open.length === 0) return { value: ASSUMED };
     const { runs, all } = suspicion;
+    const ownGlance = suspicion.findOwnGlance(open);
+    if (ownGlance !== undefined) {
+      const seen = observeEnded({ suspects: open, all }, this.log, ownGlance);
+      suspicion.noteLater(seen);
+      return { value: seen };
+    }
     const control = suspicion.peekSharedControl();
     const regular = control === undefined ? open : keepRegular(open, control);
     const confirm = (seen: Observation): boolean => {

@@ -184,14 +184,23 @@ async function observe(run: LongRun, { suspects, all }: Watched, until: Micros):
   const from = run.now;
   await run.waitUntil(until, () => recovery.update(run.read(successLog), run.now));
   const log = run.read(successLog);
-  const { states, open } = recovery;
+  return { ...describeRecovery(recovery, log, { from, to: run.now }), history: log.readHistory(run.now) };
+}
+
+/** What the last part of the judged run shows, if that run has itself waited for long enough. */
+export function observeEnded({ suspects, all }: Watched, log: SuccessLog, span: Span): Observation {
+  const recovery = new Recovery(suspects, all);
+  recovery.update(log, span.to, log.load?.to);
+  return describeRecovery(recovery, log, span);
+}
+
+function describeRecovery({ states, open }: Recovery, log: SuccessLog, span: Span): Observation {
   const silent = open.filter(({ id }) => states[id]?.type === "silent");
-  const ongoing = log.listKinds().filter(({ successes }) => silent.some((work) => goesOn(successes, work, run.now)));
+  const ongoing = log.listKinds().filter(({ successes }) => silent.some((work) => goesOn(successes, work, span.to)));
   return {
-    until: run.now,
+    until: span.to,
     states,
-    history: log.readHistory(run.now),
-    silences: silent.map((work) => describeSilence(work, log, { from, to: run.now })),
+    silences: silent.map((work) => describeSilence(work, log, span)),
     ongoing: ongoing.map(({ name, cluster, operation }) => ({ name, cluster, operation })),
   };
 }

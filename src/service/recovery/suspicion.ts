@@ -1,9 +1,10 @@
 // What the steps of an inquiry share: the judged run, its times and its controls.
 import type { Micros } from "../../trace/record.ts";
 import type { Violation } from "../../trace/verdict.ts";
-import type { WorkState } from "../regular/normal.ts";
+import { findLastSuccess, type WorkState } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import type { SuccessLog } from "../regular/success-log.ts";
+import type { Span } from "../regular/tally.ts";
 import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import type { Circumstances } from "./circumstances.ts";
 import { measureWork, type Observation } from "./probes.ts";
@@ -77,10 +78,27 @@ export class Suspicion {
 
   /** The end of the first, short continuation. By then, correct work is nearly always back. */
   findGlanceEnd(suspects: readonly RegularWork[]): Micros {
+    return Math.max(this.endTime, ...suspects.map((work) => this.#findExpiry(work))) + findGlanceLength(suspects);
+  }
+
+  /**
+   * A run that goes on for long after its faults, as that of an incident does, already contains the short continuation.
+   *
+   * @returns that last part of the run, if this work was due and silent throughout it.
+   */
+  findOwnGlance(suspects: readonly RegularWork[]): Span | undefined {
+    const { log, endTime } = this;
+    const loadEnd = suspects.some(({ needsLoad }) => needsLoad) ? (log.load?.to ?? endTime) : endTime;
+    const from = loadEnd - findGlanceLength(suspects);
+    const isSilent = suspects.every((work) => Math.max(this.#findExpiry(work), findLastSuccess(work, log)) <= from);
+    return isSilent ? { from, to: endTime } : undefined;
+  }
+
+  /** The time at which the back-off of clients and the leases from before the fault have run out. */
+  #findExpiry(work: RegularWork): Micros {
     const { circumstances } = this;
     const lease = Math.min(TIMES.outage, circumstances.leaseMax);
-    const expiries = suspects.map((work) => circumstances.findHealedAt(work) + circumstances.findBackoff(work) + lease);
-    return Math.max(this.endTime, ...expiries) + TIMES.patience + GAPS * findGapMax(suspects);
+    return circumstances.findHealedAt(work) + circumstances.findBackoff(work) + lease;
   }
 
   /** @param period  {@link OtherRuns.probeSharedControl} */
@@ -98,4 +116,8 @@ export class Suspicion {
       measureWork({ from: this.endTime, lead, length: length + GAPS * findGapMax(this.all) }),
     );
   }
+}
+
+function findGlanceLength(suspects: readonly RegularWork[]): Micros {
+  return TIMES.patience + GAPS * findGapMax(suspects);
 }

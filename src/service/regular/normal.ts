@@ -135,6 +135,12 @@ export function listDoing({ name, otherClusters }: RegularWork, log: SuccessLog)
   return (log.kinds.get(name) ?? []).filter(({ cluster }) => !otherClusters.includes(cluster));
 }
 
+/** The time of the work's last success since the faults; `-Infinity` without one. */
+export function findLastSuccess(work: RegularWork, log: SuccessLog): Micros {
+  if (work.replica !== undefined) return log.callers.get(work.replica)?.last ?? -Infinity;
+  return Math.max(...listDoing(work, log).map(({ successes }) => successes.last));
+}
+
 /** True for a write. How often scripts and keys with a lifetime are used depends on who holds a lock, unless one replica does that alone. */
 export function canMultiply({ type, isSolo, ids, replica }: RegularWork): boolean {
   return (ids ?? replica) === undefined && (isSolo || type === "effect" || type === "write");

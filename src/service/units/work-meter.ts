@@ -28,6 +28,13 @@ export interface MeasuredWork {
   readonly counts: readonly WorkCount[] | undefined;
 }
 
+interface EndedWork {
+  readonly endTime: Micros;
+  readonly hasFailed: boolean;
+  /** The counts that a control run has already confirmed for another timing of the same incident. */
+  readonly confirmedCounts: readonly WorkCount[];
+}
+
 export class WorkMeter implements TraceListener {
   readonly triggers = [];
   readonly #declared: DeclaredCounts;
@@ -64,7 +71,7 @@ export class WorkMeter implements TraceListener {
   }
 
   /** Waits for the units that are missing, and tests each count against the same run without faults. */
-  async consult(runs: OtherRuns, { endTime, hasFailed }: { endTime: Micros; hasFailed: boolean }): Promise<void> {
+  async consult(runs: OtherRuns, { endTime, hasFailed, confirmedCounts }: EndedWork): Promise<void> {
     await this.learn(runs);
     const learned = this.#learned;
     if (learned === undefined || this.#logs === undefined || learned.flows.length + learned.singles.length === 0)
@@ -79,18 +86,20 @@ export class WorkMeter implements TraceListener {
       ({ unit, front, flow }) => unit.acknowledged.time + findPauseMax(flow.slowest) < front,
     );
     const nothingLost = progress.map((own) => counts.countLost(own, { lost: [] }));
+    const needsControl = (count: Count): boolean =>
+      hasIds(count) && !confirmedCounts.some(({ metric, work }) => metric === count.metric && work === count.work);
 
     // Work that has stopped is a failure of its own, and no wait would end.
     if (overdue.length === 0) settled.lost = nothingLost;
     else if (isOvertaken || !hasFailed) {
       const confirm = (late: readonly Count[]): boolean => {
         settled.lost = late;
-        return !late.some(hasIds);
+        return !late.some(needsControl);
       };
-      const likely = isOvertaken || repeated.some(hasIds) ? undefined : nothingLost;
+      const likely = isOvertaken || repeated.some(needsControl) ? undefined : nothingLost;
       settled.lost = (await runs.probeLongRun(awaitUnits(learned.flows), likely, confirm)).value ?? [];
     }
-    if (![...settled.lost, ...repeated].some(hasIds)) return;
+    if (![...settled.lost, ...repeated].some(needsControl)) return;
     const { value: holds } = await runs.probeControl(testLearned(learned));
     settled.lost = settled.lost.filter((_, i) => holds?.flows[i]);
     settled.repeated = repeated.filter((_, i) => holds?.singles[i]);

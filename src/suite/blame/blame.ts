@@ -194,14 +194,16 @@ export class BlameSearch {
   async #compareWithBase(version: VersionRow, row: RowResult): Promise<Suspect | undefined> {
     const { base, onProgress } = this.#options;
     const { margins } = this.#run.context;
-    const samples = { branch: await version.playAll(row.ran), base: await this.#base.playAll(row.ran), margins };
+    // A row that a new failure has ended early gets its other timings now, since one timing cannot tell a cause from luck.
+    const sampled = Math.max(row.ran, row.timings);
+    const samples = { branch: await version.playAll(sampled), base: await this.#base.playAll(sampled), margins };
     const symptoms = listSymptoms(row, samples);
     const frequent = symptoms.find(({ timings }) => timings.length >= BAD_TIMINGS_MIN);
     let doubt: string | undefined;
     for (const symptom of symptoms) {
       if (symptom === frequent) return { ...samples, version, symptom };
       onProgress(`comparing more timings with ${base}, to rule out luck`);
-      let count = row.ran;
+      let count = sampled;
       let badCount = symptom.timings.length;
       let isOnBase = false;
       while (count < TIMINGS_MAX && badCount < 2 * BAD_TIMINGS_MIN && !isOnBase) {

@@ -37,7 +37,7 @@ export interface IncidentRun {
   readonly chart: OutageChart | undefined;
 }
 
-export interface Timing {
+export interface Timing extends Pick<Aim, "waitsWholeTurn"> {
   readonly incident: Incident;
   /** From 1. */
   readonly timing: number;
@@ -45,12 +45,13 @@ export interface Timing {
 
 export async function playTiming(
   base: IncidentBase,
-  { incident, timing }: Timing,
+  { incident, timing, waitsWholeTurn }: Timing,
   options: TrialOptions,
 ): Promise<IncidentRun> {
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
-    return playIncidents(base, [aimTiming(incident, timing, { work, window: base.survey.window })], options);
+    const aim = aimTiming(incident, timing, { work, window: base.survey.window });
+    return playIncidents(base, [{ ...aim, waitsWholeTurn }], options);
   }
   // The scenario's own incidents do not need a load that goes on.
   const [from, to] = base.survey.window;
@@ -169,11 +170,21 @@ function startAt(fault: FaultDraft, start: Micros): object {
 /** The work that the rules would wait for. They read the same two runs afterwards, from the cache. */
 async function readUsual(
   base: IncidentBase,
-  { seed, signal }: TrialOptions,
+  { seed, signal, onFurtherTime: onTime }: TrialOptions,
 ): Promise<Pick<PlayerOptions, "work" | "baseline">> {
   const loaded = prepare(base, []);
   const files = base.survey.service?.files;
-  const runs = createOtherRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
+  const runs = createOtherRuns({
+    loaded,
+    seed,
+    signal,
+    onTime,
+    files,
+    digest: "",
+    endTime: 0,
+    recordCount: 0,
+    isLive: false,
+  });
   const { work = [], replicas = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
   const { value: replies } = await runs.readBaseline(USUAL);
   if (work.length === 0) return { work, baseline: { work, replies } };

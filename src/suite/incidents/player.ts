@@ -7,7 +7,7 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import { faultsEnd } from "../../lab/scenario/timeline.ts";
 import { findHolder } from "../../service/holders.ts";
 import { leasesView } from "../../service/leases.ts";
-import { Recovery } from "../../service/regular/normal.ts";
+import { findLastSuccess, Recovery } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { successLog } from "../../service/regular/success-log.ts";
 import { findLongestLimit } from "../../runner/plans/settling.ts";
@@ -29,6 +29,8 @@ import type { Aim } from "./timings.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 
 const POLL: Micros = 500_000;
+/** The time for which the service works before an incident, once each kind of its work has succeeded. */
+const LEAD: Micros = 7_500_000;
 /** The longest wait for the step at which an incident is to begin. */
 const AIM_MAX: Micros = 300_000_000;
 /** The calls that one incident hits lie within this time. */
@@ -43,7 +45,7 @@ export interface Round extends Aim {
 export interface PlayerOptions {
   readonly scenario: Scenario;
   readonly survey: Survey;
-  readonly aims: readonly Aim[];
+  readonly aims: readonly [Aim, ...Aim[]];
   /** If the scenario lists the faults of the only incident: their ids. */
   readonly listedIds: readonly string[];
   readonly work: readonly RegularWork[];
@@ -123,14 +125,18 @@ export class IncidentPlayer {
 
   /** The rules compare with what a run has shown before its first fault. @returns false if it has failed by then. */
   *#awaitStart(): Course<boolean> {
-    const { scenario, survey, work } = this.#options;
+    const { scenario, survey, aims, work } = this.#options;
     const { board } = this.#run.cluster;
     const isWorking = (id: string): boolean =>
       board.get(id, "process") !== undefined && board.get(id, "workload")?.value !== "setup";
     yield* this.#waitUntil(Math.max(survey.window[0], faultsEnd(scenario)));
     const isReady = (): boolean => this.#isSetUp() && [...this.#clients].every(isWorking);
     if (!(yield* this.#waitUntil(this.#now + TIMES.outage, isReady))) return false;
-    yield* this.#waitUntil(this.#now + PROOF_MIN / 2 + findGapMax(work));
+    const wholeTurnAt = this.#now + PROOF_MIN / 2 + findGapMax(work);
+    yield* this.#waitUntil(Math.min(wholeTurnAt, this.#now + LEAD));
+    // If a slow job met its first fault before its first success, its missed turn would not count as downtime.
+    const hasBegun = (kind: RegularWork): boolean => findLastSuccess(kind, this.#run.readView(successLog)) > -Infinity;
+    yield* this.#waitUntil(wholeTurnAt, () => aims[0].waitsWholeTurn !== true && work.every(hasBegun));
     return this.#run.listViolated().length === 0;
   }
 

@@ -24,6 +24,8 @@ export interface Aim {
   /** The call for which it then waits. If that does not come, it begins at another site of the incident, or else at any time. */
   readonly site: Site | undefined;
   readonly phase: "before" | "after";
+  /** Set to repeat a timing of version 0.10, which let the service work for a whole turn of its slowest job first. */
+  readonly waitsWholeTurn?: boolean | undefined;
 }
 
 /** `incident.redis-is-down.3`. A name that a seed cannot spell gets a hash. @param timing  From 1. */

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { judgeSuite } from "../../../src/suite/judge-suite.ts";
 import { runRows } from "../../../src/suite/run-rows.ts";
 import { openSuite } from "../../../src/suite/suite-run.ts";
 import { buildSuiteTable } from "../../../src/suite/suite-table.ts";
@@ -79,7 +80,7 @@ describe("a table of incidents", () => {
       suite.all.filter(({ planned }) => planned.name === "pay fails"),
       { workers: 1 },
     );
-    const { rows, notes } = buildSuiteTable(suite.judge({ isShard: false }));
+    const { rows, notes } = buildSuiteTable(judgeSuite(suite.parts, { isShard: false }));
     return { row: rows.find(({ title }) => title === "pay fails")!, notes: notes.join("\n") };
   }
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeEstimate, estimateTimeLeft } from "../../../src/cli/suite-estimate.ts";
+import { adviseOnShards, describeEstimate, estimateTimeLeft } from "../../../src/cli/suite-estimate.ts";
 
 const row = (...seconds: number[]) => ({
   needed: 8,
@@ -13,9 +13,23 @@ it("waits for the first timing of each row, and does not extrapolate a slow firs
   expect(estimateTimeLeft([row(20, 2)], 4)).toBe(12_000);
 });
 
+const table = (seconds: number[]) => ({
+  rows: seconds.map((time) => row(time)),
+  weights: seconds,
+  workers: 2,
+  planMs: 20_000,
+});
+const thirty = (seconds: number) => table(Array(30).fill(seconds));
+
+it("announces only a long wait", () => {
+  expect(describeEstimate(thirty(0.1))).toBeUndefined();
+  expect(describeEstimate(thirty(5))).toBe("The remaining timings will take about 9 min on 2 workers.");
+});
+
 it("counts the jobs for three minutes, or for the longest row", () => {
-  const describe = (seconds: number) => describeEstimate(Array(30).fill(row(seconds)), { workers: 2, planMs: 20_000 });
-  expect(describe(0.1)).toBeUndefined();
-  expect(describe(5)).toMatch(/about 9 min on 2 workers.* 4 jobs .* about 3 min/);
-  expect(describe(35)).toMatch(/ 15 jobs .* about 5 min/);
+  expect(adviseOnShards(thirty(1))).toBeUndefined();
+  // Eight rows of 40 s on two cores, after 20 s of planning.
+  expect(adviseOnShards(thirty(5))).toMatch(/ 4 jobs .* about 3 min.*"shard: \[1, 2, 3, 4\]"/);
+  // One row takes 280 s, so a job can have only one row for each core.
+  expect(adviseOnShards(thirty(35))).toMatch(/ 15 jobs .* about 5 min/);
 });

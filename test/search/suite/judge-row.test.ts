@@ -7,7 +7,7 @@ import { REVISIONS } from "../../../src/suite/revisions.ts";
 import { updateCost } from "../../../src/suite/row-cost.ts";
 import type { Accepted, TimingOutcome } from "../../../src/suite/suite.ts";
 import { measureByWork } from "../../../src/trace/metrics.ts";
-import { listCauses } from "../../../src/suite/causes.ts";
+import { groupByCause } from "../../../src/suite/causes.ts";
 import { RowRun } from "../../../src/suite/run-rows.ts";
 
 const STALL = "work-resumes: w -> billing POST /usage";
@@ -143,8 +143,7 @@ it("reports rows with the same work and metric together, from the worst", () => 
     name,
   });
   const rows = [row("mild", 9, 1), row("same", 1, 1), row("other", 1, 20), row("worst", 50, 1)];
-  const causes = listCauses(rows, { definitions: new Map(), describeFaultless: () => undefined });
-  expect(causes.map((cause) => cause.rows)).toEqual([["worst", "mild"], ["other"]]);
+  expect(groupByCause(rows).map((group) => group.map(({ name }) => name))).toEqual([["worst", "mild"], ["other"]]);
 });
 
 describe("a narrow result", () => {

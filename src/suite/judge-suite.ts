@@ -1,0 +1,116 @@
+// From the rows of a suite to its result. One command and the merge of its shards both call this, so their results are equal.
+import { adviseOnIdleRule } from "../lab/run/listed-rules.ts";
+import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
+import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
+import type { Blame } from "../trace/regression.ts";
+import { plural } from "../trace/words.ts";
+import { groupByCause } from "./causes.ts";
+import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
+import { linkTimelines } from "./timelines.ts";
+
+/** What is known of a suite apart from its rows. Plain data. */
+export interface SuiteFacts extends Pick<
+  SuiteResult,
+  "scenario" | "path" | "flags" | "accepted" | "update" | "margins" | "notes"
+> {
+  /** The number of all its rows, whether or not the command has chosen them. */
+  readonly rowCount: number;
+  /** Absent without the key `incidents`. */
+  readonly incidents?: {
+    /** True if any row is expected to meet work. */
+    readonly areUsed: boolean;
+    /** The rules that the scenario lists, and that must have checked something in some row. */
+    readonly requiredRules: readonly string[];
+  };
+  /** With `--require-accepted`: the file that must have every row. */
+  readonly requiredFile?: string | undefined;
+  /** A sentence about accepted results that seem to be those of this scenario under an old name. */
+  readonly orphanDoubt?: string | undefined;
+}
+
+/** A row with all that the result of its suite needs. Plain data. */
+export interface JudgedRow {
+  /** Its index among all rows of the suite. */
+  readonly place: number;
+  readonly result: RowResult;
+  readonly isAccepted: boolean;
+  /** The rules that have judged something. */
+  readonly checked: readonly string[];
+  /** What has changed, if it got worse. */
+  readonly details: readonly string[];
+  readonly blame?: Blame | undefined;
+}
+
+export interface SuiteParts {
+  readonly facts: SuiteFacts;
+  readonly rows: readonly JudgedRow[];
+}
+
+export interface Coverage {
+  /** True if other commands run the other rows. */
+  readonly isShard: boolean;
+}
+
+export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
+  const { scenario, path, flags, accepted, update, margins, notes } = parts.facts;
+  const rows = linkTimelines(parts.rows.map(({ result }) => result));
+  const checked = [...new Set(parts.rows.flatMap((row) => row.checked))];
+  const mayPass = rows.every((row) => row.exitCode === 0 && !isUnfinished(row));
+  const doubts = mayPass ? listDoubts(parts, coverage) : [];
+  const notices = [...listUnaccepted(parts), ...rows.flatMap((row) => row.notices ?? [])];
+  return {
+    schema: SUITE_VERSION,
+    kind: "suite",
+    scenario,
+    path,
+    flags,
+    accepted,
+    update,
+    margins,
+    rows,
+    causes: listCauses(parts.rows),
+    doubts,
+    notes,
+    notices: update === undefined ? [...new Set(notices)] : [],
+    checked,
+    exitCode: worstExitCode([
+      ...rows.map(({ exitCode }) => exitCode),
+      doubts.length > 0 ? exitCodeOf("inconclusive") : 0,
+    ]),
+  };
+}
+
+function listCauses(rows: readonly JudgedRow[]): Cause[] {
+  return groupByCause(rows.map(({ result }) => result)).map((group) => {
+    const judged = group.map((row) => rows.find(({ result }) => result === row) as JudgedRow);
+    return {
+      rows: group.map(({ name }) => name),
+      details: judged[0]?.details ?? [],
+      // Each shard has searched for the lines behind its own worst row.
+      blame: judged.find(({ blame }) => blame !== undefined)?.blame,
+    };
+  });
+}
+
+function listUnaccepted({ facts: { requiredFile, accepted }, rows }: SuiteParts): string[] {
+  const lacking = rows.filter(
+    ({ result, isAccepted }) => (result.cost ?? result.failedAt) !== undefined && !isAccepted,
+  );
+  if (requiredFile === undefined || lacking.length === 0) return [];
+  const what = accepted === undefined ? "does not exist" : `lacks ${plural(lacking.length, "row")}`;
+  return [`Accepted results are required, but ${requiredFile} ${what}.`];
+}
+
+/** The reasons why a suite whose rows all pass is inconclusive. */
+function listDoubts({ facts, rows }: SuiteParts, { isShard }: Coverage): string[] {
+  const { orphanDoubt, incidents, rowCount } = facts;
+  if (orphanDoubt !== undefined) return [orphanDoubt];
+  if (incidents === undefined) return [];
+  const isExercised = isShard
+    ? incidents.areUsed
+    : rows.some(({ result: { verdict, change } }) => compareVerdicts(verdict, "passed") >= 0 || change === "gone");
+  if (!isExercised) return ["No incident was exercised."];
+  if (rows.length < rowCount || rows.some(({ result }) => result.isSample)) return [];
+  const idle = incidents.requiredRules.filter((rule) => rows.every(({ checked }) => !checked.includes(rule)));
+  return idle.map((rule) => `The listed rule ${rule} had nothing to check. ${adviseOnIdleRule(rule)}`);
+}
