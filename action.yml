@@ -9,7 +9,7 @@ branding:
 
 inputs:
   command:
-    description: run, sweep, explore or corpus. run also judges the kept cases in its folders, as corpus does.
+    description: run, sweep, explore, corpus or merge. run also judges the kept cases in its folders, as corpus does. merge joins the jobs that ran with the shard matrix.
     default: run
   scenarios:
     description: Files, folders or globs, with spaces between them. Without any, those of the config file.
@@ -21,8 +21,11 @@ inputs:
     description: Seeds of sweep or explore, as 1..2000.
     default: ""
   shard:
-    description: Part of the work that this job runs, as 2/4.
+    description: Part of the work that this job runs, as 2/4. For run, matrix takes the part from the job's place in its matrix, and leaves the summary and the verdict to a later job with the command merge.
     default: ""
+  from:
+    description: For merge, a pattern for the names of the artifacts to join.
+    default: faultline-*
   base:
     description: For run, the branch or commit since which to look for the lines that made an incident worse. auto takes the base of a pull request, and deepens a shallow clone for it. Nothing is looked for when it is empty.
     default: auto
@@ -56,6 +59,11 @@ outputs:
 runs:
   using: composite
   steps:
+    - if: ${{ inputs.command == 'merge' }}
+      uses: actions/download-artifact@v7
+      with:
+        pattern: ${{ inputs.from }}
+        path: ${{ runner.temp }}/faultline-shards
     - id: run
       shell: bash
       working-directory: ${{ inputs.working-directory }}
@@ -89,8 +97,9 @@ runs:
           run) unused="seeds" ;;
           sweep | explore) unused=seed ;;
           corpus) unused="seed seeds shard" ;;
+          merge) unused="scenarios seed seeds shard" ;;
           *)
-            echo "::error::The input command is \"$IN_COMMAND\"; expected run, sweep, explore or corpus."
+            echo "::error::The input command is \"$IN_COMMAND\"; expected run, sweep, explore, corpus or merge."
             exit 2
             ;;
         esac
@@ -100,6 +109,14 @@ runs:
           [ -z "${!variable}" ] || echo "::warning::The command $IN_COMMAND ignores the input $input. run takes seed and shard; sweep and explore take seeds and shard."
           printf -v "$variable" '%s' ""
         done
+        result=""
+        if [ "$IN_SHARD" = matrix ]; then
+          IN_SHARD="$((MATRIX_INDEX + 1))/${MATRIX_JOBS:-1}"
+          if [ "$IN_COMMAND" = run ]; then
+            result="shard-${IN_SHARD/\//-of-}.json"
+            if [ "$IN_REPORTERS" = auto ]; then IN_REPORTERS=default; fi
+          fi
+        fi
         # The command itself reports a config file that cannot be read.
         settings=$(node "$GITHUB_ACTION_PATH/dist/cli/action-settings.js" "$IN_CONFIG" 2> /dev/null) || settings=reports
         [ -n "$IN_REPORTS" ] || IN_REPORTS=${settings%%$'\n'*}
@@ -112,6 +129,12 @@ runs:
         # The upload takes no path with "." or ".." in it.
         echo "reports=$(node -p 'path.resolve(process.argv[1])' -- "$IN_REPORTS")" >> "$GITHUB_OUTPUT"
         args=("$IN_COMMAND" $IN_SCENARIOS ${IN_SEED:+--seed "$IN_SEED"} ${IN_SEEDS:+--seeds "$IN_SEEDS"} ${IN_SHARD:+--shard "$IN_SHARD"})
+        if [ "$IN_COMMAND" = merge ]; then
+          # The joined page links to the timelines of the shards, so those must be in the same artifact.
+          mkdir -p "$IN_REPORTS/shards" "$RUNNER_TEMP/faultline-shards"
+          cp -R "$RUNNER_TEMP/faultline-shards/." "$IN_REPORTS/shards"
+          args+=("$IN_REPORTS/shards")
+        fi
         args+=(--reports "$IN_REPORTS" ${IN_CONFIG:+--config "$IN_CONFIG"} ${IN_REPORTERS:+--reporter "$IN_REPORTERS"})
         case ",$IN_REPORTERS," in
           *,junit,*) args+=("--output-file.junit=$IN_REPORTS/junit.xml") ;;
@@ -127,6 +150,7 @@ runs:
         code=0
         npx --no-install faultline "${args[@]}" || code=$?
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"
+        if [ -n "$result" ] && [ -f "$IN_REPORTS/$result" ]; then code=0; fi
         exit "$code"
     - if: ${{ always() && steps.run.outputs.artifact != '' && steps.run.outputs.reports != '' && inputs.upload-unmasked != 'true' }}
       uses: actions/upload-artifact@v7

@@ -1,5 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { validateAction, validateWorkflow } from "@action-validator/core";
@@ -90,7 +99,7 @@ describe("workflows", () => {
         expect(Object.keys(scripts)).toContain(script);
         calls++;
       }
-      for (const [, line = ""] of run.matchAll(/\bnpx faultline (.*)/g)) {
+      for (const [, line = ""] of run.matchAll(/\bnpx faultline ([^|\n]*[^|\s])/g)) {
         expect(await strangersIn(line.split(/\s+/))).toEqual([]);
         calls++;
       }
@@ -109,7 +118,7 @@ describe("workflows", () => {
 });
 
 describe("the action", () => {
-  const script = action.runs.steps[0]?.run ?? "";
+  const script = action.runs.steps[1]?.run ?? "";
 
   /** @param job  What the runner says of the job in which the action is used. */
   function run(
@@ -130,7 +139,7 @@ describe("the action", () => {
       "strategy.job-total": String(job.total),
       "github.event.pull_request.base.sha": "",
     };
-    const env = Object.entries(action.runs.steps[0]?.env ?? {}).map(([variable, expression]): [string, string] => {
+    const env = Object.entries(action.runs.steps[1]?.env ?? {}).map(([variable, expression]): [string, string] => {
       const name = /^\$\{\{ ([\w.-]+) \}\}$/.exec(expression)?.[1] ?? "";
       expect(Object.keys(contexts)).toContain(name);
       return [variable, contexts[name] ?? ""];
@@ -218,7 +227,7 @@ describe("the action", () => {
     ]);
     run({ artifact: "faultline" });
     expect(artifact()).toBe("faultline");
-    const [, upload] = action.runs.steps;
+    const [, , upload] = action.runs.steps;
     expect(upload?.with?.["name"]).toBe("${{ steps.run.outputs.artifact }}");
   });
 
@@ -245,7 +254,28 @@ describe("the action", () => {
   it.each(["./reports", "../out", "/tmp/out"])("uploads the folder %s by its absolute path", (reports) => {
     run({ reports });
     expect(readFileSync(join(bin, "output"), "utf8").split("\n").at(-3)).toBe(`reports=${resolve(reports)}`);
-    expect(action.runs.steps[1]?.with?.["path"]).toMatch(/^\$\{\{ steps\.run\.outputs\.reports \}\}\n/);
+    expect(action.runs.steps[2]?.with?.["path"]).toMatch(/^\$\{\{ steps\.run\.outputs\.reports \}\}\n/);
+  });
+
+  it("leaves the verdict of a shard of a matrix to the merge, unless the shard has no result", () => {
+    const reports = mkdtempSync(join(bin, "reports-"));
+    const job = { id: "shard", index: 1, total: 3, temp: mkdtempSync(join(bin, "temp-")) };
+    const { code, args } = run({ shard: "matrix", reports }, 1, job);
+    expect(args.slice(2)).toEqual(["run", "--shard", "2/3", "--reports", reports, "--reporter", "default"]);
+    expect(code).toBe(1);
+    writeFileSync(join(reports, "shard-2-of-3.json"), "");
+    expect(run({ shard: "matrix", reports }, 1, job).code).toBe(0);
+  });
+
+  it("merges the downloaded shards inside the folder that it uploads", async () => {
+    const reports = mkdtempSync(join(bin, "reports-"));
+    const job = { id: "result", index: 0, total: 1, temp: mkdtempSync(join(bin, "temp-")) };
+    mkdirSync(join(job.temp, "faultline-shards/one"), { recursive: true });
+    const { code, args } = run({ command: "merge", reports }, 1, job);
+    expect(args.slice(2, 6)).toEqual(["merge", join(reports, "shards"), "--reports", reports]);
+    expect(await strangersIn(args.slice(2))).toEqual([]);
+    expect(readdirSync(join(reports, "shards"))).toEqual(["one"]);
+    expect(code).toBe(1);
   });
 
   it("refuses another command", () => {
