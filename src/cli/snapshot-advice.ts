@@ -2,13 +2,32 @@
 import { isRecorded } from "../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { Surveyed } from "../runner/run-scenario.ts";
+import type { Survey } from "../runner/survey/survey.ts";
+import { listWords } from "../trace/words.ts";
 
 export function adviseOnSnapshot(loaded: LoadedScenario, { startUpShare }: Pick<Surveyed, "startUpShare">): string[] {
-  const { name, snapshot, nodes } = loaded.scenario;
-  // A command boots in every run, also from a snapshot.
-  const maySave = snapshot === undefined && !isRecorded(loaded) && nodes.some(({ command }) => command === undefined);
-  if (startUpShare === undefined || !maySave) return [];
+  if (startUpShare === undefined || !maySave(loaded)) return [];
   return [
-    `Start-up took most of the first run of ${name}. Add "snapshot: true" to run its set-up and migrations only once.`,
+    `Start-up took most of the first run of ${loaded.scenario.name}. Add "snapshot: true" to run its set-up and migrations only once.`,
   ];
+}
+
+/** A table has over a hundred runs, so even a short migration adds up. */
+export function adviseOnSetUp(loaded: LoadedScenario, { nodes }: Survey): string[] {
+  const { name, nodeList, nodes: groups } = loaded.scenario;
+  const awaited = groups.flatMap(({ after = [] }) => after);
+  const setUp = nodeList.members.filter(
+    ({ id, group }) =>
+      group.run !== undefined && awaited.includes(id) && nodes.some((node) => node.id === id && node.isSetUp),
+  );
+  if (setUp.length === 0 || !maySave(loaded)) return [];
+  return [
+    `Every timing of ${name} runs ${listWords(setUp.map(({ id }) => id))} again. Add "snapshot: true" to run that set-up only once.`,
+  ];
+}
+
+/** A command boots in every run, also from a snapshot. */
+function maySave(loaded: LoadedScenario): boolean {
+  const { snapshot, nodes } = loaded.scenario;
+  return snapshot === undefined && !isRecorded(loaded) && nodes.some(({ command }) => command === undefined);
 }

@@ -11,7 +11,7 @@ import { nameTest } from "../suite/suite.ts";
 import type { SuiteTest } from "../suite/tests.ts";
 import { formatCount, shortSeconds } from "../trace/words.ts";
 import { onSignals } from "./ending.ts";
-import { adviseOnSnapshot } from "./snapshot-advice.ts";
+import { adviseOnSetUp, adviseOnSnapshot } from "./snapshot-advice.ts";
 import { adviseOnShards, describeEstimate, estimateTimeLeft, formatWait, type Table } from "./suite-estimate.ts";
 import { concludeSuite, type SuiteSettings } from "./suite-files.ts";
 import { openSuiteWorkers } from "./suite-workers.ts";
@@ -49,9 +49,9 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
       table = { rows: running, weights, workers, planMs: Date.now() - startedAtMs };
       isWholeTable = !isQuick && suites.every(({ chosen, all }) => chosen.length === all.length);
       for (const { loaded, accepted, plan } of suites) {
-        if (plan.survey?.service === undefined) continue;
-        if (accepted === undefined) for (const notice of describeBusyLoad(loaded.scenario)) line.say(notice);
-        for (const notice of adviseOnSnapshot(loaded, plan)) line.say(notice);
+        if (accepted !== undefined || plan.survey?.service === undefined) continue;
+        const [advice] = [...adviseOnSetUp(loaded, plan.survey), ...adviseOnSnapshot(loaded, plan)];
+        for (const notice of [describeBusyLoad(loaded.scenario), advice ?? []].flat()) line.say(notice);
       }
     },
     onRowNews({ loaded, accepted }, name, row) {

@@ -22,7 +22,7 @@ export const EXAMPLE_STEP = '- { request: POST /orders, json: { id: "{uuid}" } }
 export function formatScenarios(stack: StackDraft, folder: string, withDeployment: boolean): Map<string, string> {
   const { front } = stack;
   const scenarios = [
-    asSuite(createScenario(stack, folder)),
+    asSuite(createScenario(stack, folder), stack),
     ...(withDeployment && front ? [createDeployment(stack, front, folder)] : []),
   ];
   return new Map(scenarios.map((scenario) => [scenario.name, formatYaml(scenario, stack)]));
@@ -43,9 +43,18 @@ export function createScenario({ name, nodes, front }: StackDraft, folder: strin
   };
 }
 
-function asSuite(scenario: Scenario): Scenario {
+function asSuite(scenario: Scenario, { nodes }: StackDraft): Scenario {
   const workload = (scenario["workload"] as object[] | undefined)?.map(asSlowLoad);
-  return { ...scenario, about: "The services survive each incident.", ...(workload && { workload }), incidents: "all" };
+  const awaited = nodes.flatMap(({ after = [] }) => after);
+  // A real process boots in every run, also from a snapshot.
+  const hasSetUp = nodes.some(({ name, isSetUp, real }) => isSetUp && real === undefined && awaited.includes(name));
+  return {
+    ...scenario,
+    about: "The services survive each incident.",
+    ...(workload && { workload }),
+    ...(hasSetUp && { snapshot: true }),
+    incidents: "all",
+  };
 }
 
 function createDeployment({ name, nodes }: StackDraft, front: FrontService, folder: string): Scenario {
@@ -159,6 +168,8 @@ function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): st
       if (String(key) === "expect" && isCollection(value)) value.flow = true;
       if (["duration", "until"].includes(String(key)) && isScalar(value) && value.value === SLOW_LOAD_LENGTH)
         value.comment = " at least three turns of your slowest job";
+      if (String(key) === "snapshot" && isScalar(value))
+        value.comment = " run the migrations once, and not for each timing";
       if (String(key) === "steps" && isCollection(value) && scenario["incidents"] !== undefined)
         value.commentBefore = ` Add the requests that give your service work, as in:\n ${EXAMPLE_STEP}`;
       // Document, scenario, its pair, the list, and the entry.
