@@ -183,10 +183,10 @@ export class Progress {
     const runs =
       limitMs === undefined ? `${formatCount(this.#done)}/${formatCount(this.#total)}` : formatCount(this.#done);
     const hit = `${this.#sites.size}/${Math.max(sites, this.#sites.size)} injection points`;
-    const left =
-      limitMs === undefined && this.#done < ESTIMATE_RUNS_MIN
-        ? ""
-        : `  ${Math.max(0, Math.ceil(leftMs / 1_000))} s left`;
+    const hasEstimate = limitMs !== undefined || this.#done >= ESTIMATE_RUNS_MIN;
+    let left = hasEstimate ? `  ${Math.max(0, Math.ceil(leftMs / 1_000))} s left` : "";
+    // Nobody knows how long shrinking takes.
+    if (this.#others.size > 0 && leftMs <= 0) left = "  only shrinking is left (--shrink-for limits it)";
     return `${runs} runs  ${hit}  ${plural(this.#findings.size, "finding")}${left}`;
   }
 
