@@ -116,6 +116,8 @@ export interface Surveyed {
   readonly startUpShare?: number | undefined;
 }
 
+type SurveyWatch = Pick<RunOptions, "signal" | "extensions">;
+
 const surveys = new WeakMap<LoadedScenario, Promise<Surveyed>>();
 
 /** Lists the sites of a scenario, from a run without generated faults. Each loaded scenario is surveyed once. */
@@ -125,15 +127,22 @@ export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
   return survey;
 }
 
+/** As {@link surveyScenario}, for a caller that watches the run or may end it. A survey that was ended is not kept. */
+export async function surveyWatched(loaded: LoadedScenario, watch: SurveyWatch): Promise<Surveyed> {
+  const surveyed = await (surveys.get(loaded) ?? surveyAllWork(withoutWrittenFaults(loaded), watch));
+  if (watch.signal?.aborted !== true) adoptSurvey(loaded, surveyed);
+  return surveyed;
+}
+
 /** Takes the survey that another process has made. */
 export function adoptSurvey(loaded: LoadedScenario, surveyed: Surveyed): void {
   surveys.set(loaded, Promise.resolve(surveyed));
 }
 
 /** A final check that holds only at its usual time keeps that time. */
-async function surveyAllWork(template: LoadedScenario): Promise<Surveyed> {
+async function surveyAllWork(template: LoadedScenario, watch: SurveyWatch = {}): Promise<Surveyed> {
   const { hasFurtherSites, withLateChecks } = await import("./survey/late-work.ts");
-  const usual = await runSurvey(template);
+  const usual = await runSurvey(template, watch);
   const input = usual.result.exitCode === 0 ? withLateChecks(template, usual.survey) : undefined;
   if (input === undefined) return usual;
   const { survey, unsited, result } = await runSurvey(recheck(template, input));
@@ -141,7 +150,7 @@ async function surveyAllWork(template: LoadedScenario): Promise<Surveyed> {
   return { ...usual, unsited, survey: { ...survey, outlastsClients: true } };
 }
 
-async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
+async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Promise<Surveyed> {
   const [{ Surveyor }, { withShortClusterWindow }] = await Promise.all([
     import("./survey/surveyor.ts"),
     import("./survey/cluster-window.ts"),
@@ -150,14 +159,15 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   const connect = (steering: Steering): void => {
     surveyor = new Surveyor(template.scenario, steering);
   };
-  const extensions = [() => ({ addsFaults: true, views: Surveyor.views, changeRule: expectNoFaults, connect })];
+  const hooks = { addsFaults: true, views: Surveyor.views, changeRule: expectNoFaults, connect };
+  const extensions = [() => hooks, ...(watch.extensions ?? [])];
   let startUp: StartUpCost | undefined;
   const listeners = (): StartUpCost[] => {
     startUp = new StartUpCost(template.scenario);
     return [startUp];
   };
   const quiet = withoutPlan(withStaggeredBoots(template, SURVEY_SEED));
-  const { result } = await runWritten(quiet, { seed: SURVEY_SEED, extensions, listeners });
+  const { result } = await runWritten(quiet, { ...watch, seed: SURVEY_SEED, extensions, listeners });
   const survey = withShortClusterWindow((surveyor as Surveyor).finish(result), template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };

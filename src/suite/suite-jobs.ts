@@ -16,8 +16,9 @@ import type { RunResult } from "../trace/result.ts";
 import type { WorkCount } from "../trace/work-counts.ts";
 import { findFailureKey, identifyFailures, type IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { findReason } from "../runner/failures/failure.ts";
-import { chooseIncidents, type Lengths } from "./incidents/choose-incidents.ts";
-import { findIncidentBase, withIncidentSurvey } from "./incidents/incident-base.ts";
+import { findFirstFailure } from "./first-failure.ts";
+import { checkIncidentNames, chooseIncidents, type Lengths } from "./incidents/choose-incidents.ts";
+import { findIncidentBase, isSurveyedAsWritten, withIncidentSurvey } from "./incidents/incident-base.ts";
 import { playTiming, playWritten } from "./incidents/incident-run.ts";
 import { formatLength, type Incident } from "./incidents/incident.ts";
 import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
@@ -45,6 +46,8 @@ export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   /** With incidents: the run without faults, and what it has shown. */
   readonly faultless?: RunResult;
   readonly survey?: Survey;
+  /** If the run without faults has been ended at its first failure: the scenario of that run. The plan then has no survey. */
+  readonly failedStart?: ScenarioInput;
 }
 
 export interface TimingJob {
@@ -127,6 +130,7 @@ export function listLengths(accepted: Accepted = new Map()): Lengths {
 export async function planSuite(
   loaded: LoadedScenario,
   { hasIncidents, isUpdate = false }: { readonly hasIncidents: boolean; readonly isUpdate?: boolean },
+  watch?: JobWatch,
 ): Promise<SuitePlan> {
   const { scenario, input } = loaded;
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(scenario);
@@ -138,6 +142,14 @@ export async function planSuite(
     : [];
   if (!hasIncidents) return { rows: written, renames: [], margins: findMargins(scenario), notes: [] };
 
+  checkIncidentNames(loaded);
+  const failure = isSurveyedAsWritten(loaded)
+    ? await runExclusively(() => findFirstFailure(loaded, watch?.signal))
+    : undefined;
+  if (failure !== undefined || watch?.signal.aborted === true) {
+    const failed = failure && { faultless: failure.result, failedStart: failure.written };
+    return { rows: [], renames: [], margins: findMargins(scenario), notes: [], ...failed };
+  }
   const surveyed = await runExclusively(() => surveyScenario(loaded));
   const measured = await runExclusively(() => measureFailover(loaded, surveyed.survey));
   const survey = await runExclusively(() => withIncidentSurvey(loaded, measured));
@@ -298,7 +310,7 @@ function readInput({ input }: LoadedScenario, _job: object): Promise<ScenarioInp
 /** The ordinary scenario for which the seed of a timing stands. @throws {ScenarioError} `SEED` if it names no incident that can run. */
 export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
   const { rows, survey } = await planSuite(loaded, { hasIncidents: true });
-  const base = findIncidentBase(loaded, survey as Survey);
+  const base = findIncidentBase(loaded, survey ?? (await runExclusively(() => surveyScenario(loaded))).survey);
   const incidents = chooseIncidents(base, new Map(rows.map(({ name, length }) => [name, length])));
   const incident = findBySeed(incidents, seed);
   const timing = parseTimingSeed(seed) ?? 1;

@@ -15,7 +15,7 @@ import { createLocalJobs, planSuite, type SuitePlan } from "./suite-jobs.ts";
 import type { Accepted, Cost, PlannedRow, RowResult, SuiteResult } from "./suite.ts";
 import type { JudgedRow, SuiteFacts, SuiteParts } from "./judge-suite.ts";
 import { findFirstAlike, listExplainedRows } from "./timelines.ts";
-import { withoutPlan } from "../runner/plans/generate-plan.ts";
+import { recheck, withoutPlan } from "../runner/plans/generate-plan.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 import type { Regression } from "../trace/regression.ts";
@@ -79,7 +79,9 @@ export class SuiteRun {
 
   /** The scenario of the run without faults. */
   get faultless(): LoadedScenario {
-    return withoutPlan(findIncidentBase(this.loaded, this.plan.survey as Survey).template);
+    const { failedStart, survey } = this.plan;
+    if (failedStart !== undefined) return recheck(this.loaded, failedStart);
+    return withoutPlan(findIncidentBase(this.loaded, survey as Survey).template);
   }
 
   get #faultlessCosts(): Cost["metrics"] {

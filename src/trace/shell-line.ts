@@ -25,11 +25,12 @@ export function listShellNodes({ nodes }: Pick<RunResult, "nodes">): string[] {
   return nodes.flatMap(({ id, role, program }) => (role === "node" && /^command$|[./]/.test(program) ? id : []));
 }
 
-/** A node of the violation, or else of a fault, or else the first one that has a shell. */
+/** A node of the violation, or else of a fault, or else one that served a failed request, or else the first one that has a shell. */
 export function chooseShellNode(result: RunResult): string | undefined {
   const able = listShellNodes(result);
   const hit = result.faults.flatMap(({ groups }) => groups[0] ?? []);
-  return [...(findFailure(result)?.nodes ?? []), ...hit, ...able].find((id) => able.includes(id));
+  const serving = result.explanation?.columns.map(({ node }) => node) ?? [];
+  return [...(findFailure(result)?.nodes ?? []), ...hit, ...serving, ...able].find((id) => able.includes(id));
 }
 
 /**

@@ -5,6 +5,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { FaultRecord, Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult, StoryLine, SummaryRow } from "../../trace/result.ts";
 import type { Checker, CheckerContext } from "../checkers/checker.ts";
+import type { OtherRuns } from "../checkers/other-runs.ts";
 import type { ProgramDefinition, AnyProgram } from "./program.ts";
 import type { KnownFields } from "../scenario/check-stack.ts";
 import type { Scenario } from "../scenario/model.ts";
@@ -36,6 +37,8 @@ export interface Pack {
   /** What happens in production to a dependency that runs one of its programs. */
   readonly incidents?: readonly PackIncident[];
   readonly checkers?: readonly Checker[];
+  /** @internal Reads what its rules will need from the baseline of a service that takes locks. */
+  readonly readLockBaseline?: (runs: OtherRuns) => Promise<unknown>;
   readonly caveats?: readonly Caveat[];
   /** The metrics that it adds to each run. */
   readonly meters?: readonly Meter[];

@@ -14,8 +14,11 @@ export interface EarlyEnd {
   readonly hasEnded: () => boolean;
 }
 
-/** @param interruption  Also ends the run. */
-export function endAtViolation(rule: string, interruption: AbortSignal | undefined): EarlyEnd {
+/**
+ * @param rule  The rule whose violation ends the run; `undefined` for any rule.
+ * @param interruption  Also ends the run.
+ */
+export function endAtViolation(rule: string | undefined, interruption: AbortSignal | undefined): EarlyEnd {
   const controller = new AbortController();
   return {
     signal: interruption === undefined ? controller.signal : AbortSignal.any([interruption, controller.signal]),

@@ -23,7 +23,7 @@ import {
   isCrowd,
 } from "../../runner/faults/variations.ts";
 import { withFaults } from "./candidates.ts";
-import { endAtViolation } from "./early-end.ts";
+import { endAtViolation } from "../../runner/failures/early-end.ts";
 import { collectEvidence, type Evidence } from "./evidence.ts";
 import { pinFiles, removeFaults, withoutAbsentNodes } from "./refit.ts";
 import { listTidyForms } from "./tidy.ts";

@@ -1,4 +1,5 @@
 // Applies the key `incidents` of a scenario to the built-in list.
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readIncidentChoice, type OwnIncident } from "../../lab/scenario/suite-schema.ts";
 import { measureDisruption } from "../../runner/plans/settling.ts";
@@ -6,7 +7,7 @@ import { nearest } from "../../trace/nearest.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
-import { listIncidents } from "./list/list-incidents.ts";
+import { listIncidentNames, listIncidents } from "./list/list-incidents.ts";
 
 /** The lengths to use in place of the derived ones, by the names of incidents. */
 export type Lengths = ReadonlyMap<string, Micros | undefined>;
@@ -56,23 +57,64 @@ function matches({ name, target }: Incident, pattern: string): boolean {
 
 /** @param pattern  In it, `*` is any text. */
 export function matchesName(name: string, pattern: string): boolean {
-  const parts = pattern.split(/\*+/).map((part) => part.replace(/[^\w ]/g, "\\$&"));
-  return new RegExp(`^${parts.join(".*")}$`).test(name);
+  return toRegExp(pattern).test(name);
 }
 
-function checkPatterns({ loaded: { scenario, source } }: IncidentBase, incidents: readonly Incident[]): void {
+/** Each `*` becomes a group. */
+function toRegExp(pattern: string): RegExp {
+  const parts = pattern.split(/\*+/).map((part) => part.replace(/[^\w ]/g, "\\$&"));
+  return new RegExp(`^${parts.join("(.*)")}$`);
+}
+
+/**
+ * Refuses a misspelt name before any run. Only the run without faults shows which of the possible incidents a scenario has.
+ *
+ * @throws {ScenarioError} for a name that no incident could have.
+ */
+export function checkIncidentNames(loaded: LoadedScenario): void {
+  const { catalog, nodeList } = loaded.scenario;
+  if (readIncidentChoice(loaded.scenario).add?.[0] !== undefined) return;
+  const templates = listIncidentNames(catalog.packs);
+  // Several nodes together may be named by the stem that their ids share.
+  const isTarget = (name: string): boolean =>
+    nodeList.groups.some(({ label, ids }) => label === name || ids.some((id) => id.startsWith(name)));
+  const fits = (pattern: string, template: string): boolean =>
+    toRegExp(template.replaceAll("{target}", "*")).exec(pattern)?.slice(1).every(isTarget) === true;
+  const isPossible = (pattern: string): boolean =>
+    pattern.includes("*") || isTarget(pattern) || templates.some((template) => fits(pattern, template));
+  const names = nodeList.groups.flatMap(({ label }) => templates.map((name) => name.replaceAll("{target}", label)));
+  refuseUnmatched(loaded, isPossible, (pattern) => ({
+    expected: "a node, or the name of an incident in docs/reference/incidents.md",
+    nearest: nearest(pattern, [...names, ...nodeList.groups.map(({ label }) => label)]),
+  }));
+}
+
+function checkPatterns({ loaded }: IncidentBase, incidents: readonly Incident[]): void {
   const names = incidents.map(({ name }) => name);
+  const isMatched = (pattern: string): boolean => incidents.some((incident) => matches(incident, pattern));
+  refuseUnmatched(loaded, isMatched, (pattern) => ({
+    expected: `a node, or one of: ${names.join(", ")}`,
+    nearest:
+      incidents.find(({ replaces }) => replaces?.includes(pattern))?.name ??
+      nearest(pattern, [...names, ...incidents.map(({ target }) => target)]),
+  }));
+}
+
+function refuseUnmatched(
+  { scenario, source }: LoadedScenario,
+  isMatched: (pattern: string) => boolean,
+  advise: (pattern: string) => { readonly expected: string; readonly nearest: string | undefined },
+): void {
   for (const key of ["only", "skip"] as const)
     for (const [index, pattern] of (readIncidentChoice(scenario)[key] ?? []).entries()) {
-      if (incidents.some((incident) => matches(incident, pattern))) continue;
+      if (isMatched(pattern)) continue;
       throw new ScenarioError({
         code: "SCENARIO_UNKNOWN_INCIDENT",
         file: source?.path ?? scenario.name,
         path: ["incidents", key, index],
         message: "No incident matches.",
-        expected: `a node, or one of: ${names.join(", ")}`,
         got: JSON.stringify(pattern),
-        nearest: nearest(pattern, [...names, ...incidents.map(({ target }) => target)]),
+        ...advise(pattern),
       });
     }
 }

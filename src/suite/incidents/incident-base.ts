@@ -61,6 +61,11 @@ export async function withIncidentSurvey(loaded: LoadedScenario, survey: Survey)
   return { ...survey, ofIncidents: { obstacle } };
 }
 
+/** True if the first survey of a scenario is also the run without faults on which its incidents build. */
+export function isSurveyedAsWritten(loaded: LoadedScenario): boolean {
+  return findOwnForm(loaded) === undefined;
+}
+
 export function quoteFailure(result: RunResult): string {
   return maskSecrets(findReason(result).message).replace(/\.$/, "");
 }

@@ -185,6 +185,9 @@ async function readUsual(
     recordCount: 0,
     isLive: false,
   });
+  // The rules about locks need a baseline that follows the tasks. If they ask first, that one run serves all readers.
+  if (base.survey.nodes.some(({ lockMs = 0 }) => lockMs > 0))
+    for (const pack of loaded.scenario.catalog.packs) await pack.readLockBaseline?.(runs);
   const { work = [], replicas = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
   const { value: replies } = await runs.readBaseline(USUAL);
   if (work.length === 0) return { work, baseline: { work, replies } };

@@ -32,6 +32,8 @@ export interface Incident {
   readonly id: string;
   /** Such as `db restarts`. It has nothing that a change of the code would move, such as a length or a role. */
   readonly name: string;
+  /** The names of incidents that its target would have in its place, if the target could be killed or could not. */
+  readonly replaces?: readonly string[] | undefined;
   /** The group of nodes that it is about; empty if that is not one. */
   readonly target: string;
   /** Such as `db restarts in 5 s`. */

@@ -8,6 +8,7 @@ import { updateCost } from "../../../src/suite/row-cost.ts";
 import type { Accepted, TimingOutcome } from "../../../src/suite/suite.ts";
 import { measureByWork } from "../../../src/trace/metrics.ts";
 import { groupByCause } from "../../../src/suite/causes.ts";
+import { linkTimelines } from "../../../src/suite/timelines.ts";
 import { RowRun } from "../../../src/suite/run-rows.ts";
 
 const STALL = "work-resumes: w -> billing POST /usage";
@@ -272,7 +273,9 @@ describe("--quick", () => {
     ["stays within its range", [usage(0), usage(0), usage(10)], [1, 3]],
     ["leaves its range at once", [usage(30)], [1, 2, 3, 4, 5, 6, 7, 8]],
     ["leaves its range at timing 3", [usage(0), usage(0), usage(30)], [1, 3, 2, 3, 4, 5, 6, 7, 8]],
-    ["fails", [stalled([])], [1, 2, 3, 4, 5, 6, 7, 8]],
+    ["has a known failure", [stalled()], [1, 2, 3, 4, 5, 6, 7, 8]],
+    ["has a new failure", [stalled([])], [1]],
+    ["has a new failure at timing 3", [usage(0), usage(0), stalled([])], [1, 3, 2, 3]],
   ])("chooses the timings of a row that %s", async (_, first, expected) => {
     const asked: number[] = [];
     const doJob = async (_type: string, job: { timing: number }) => {
@@ -284,4 +287,46 @@ describe("--quick", () => {
     expect(asked).toEqual(expected);
     expect(row.judge().worst).toMatchObject({ timing: first.length, seed: String(first.length) });
   });
+});
+
+describe("a failure before the last timing", () => {
+  const context = (accepted?: Accepted, more = {}) => ({
+    accepted,
+    margins: MARGINS,
+    isStrict: false,
+    isUpdate: false,
+    ...more,
+  });
+  const healthy = accept(eight(usage(3)));
+
+  it("ends the row if no row has accepted it", () => {
+    const outcomes = [usage(3), usage(3), stalled([])];
+    expect(countNeededTimings(ROW, outcomes, context())).toBe(3);
+    expect(countNeededTimings(ROW, outcomes, context(healthy))).toBe(3);
+    expect(judge(outcomes, healthy)).toMatchObject({ failedAt: 3, change: "worse", exitCode: 1 });
+  });
+
+  it("does not end the row under --update", () => {
+    expect(countNeededTimings(ROW, [stalled([])], context(healthy, { isUpdate: true }))).toBe(8);
+  });
+
+  it("does not end the row if another row has accepted it, since its timings are counted", () => {
+    const outcomes = [stalled(), stalled()];
+    expect(judge(outcomes, healthy).exitCode).toBe(1);
+    expect(countNeededTimings(ROW, outcomes, context(healthy))).toBe(8);
+  });
+
+  it("does not end a row that only warns because its incident has changed", () => {
+    const revisions = [...REVISIONS, { metrics: [], incidents: [ROW.name] }];
+    expect(countNeededTimings(ROW, [stalled([])], context(healthy, { revisions }))).toBe(8);
+  });
+});
+
+it("gives one timeline to the first row with each failure", () => {
+  const row = (name: string, ...ids: string[]) => {
+    const failures = ids.map((id) => ({ rule: "work-resumes", id, known: [] }));
+    return { ...judge([timing({}, { verdict: "failed", failures })]), name, report: `${name}.html` };
+  };
+  const linked = linkTimelines([row("a", "x"), row("b", "x", "y"), row("c", "y"), row("d", "x")]);
+  expect(linked.map(({ report, sameFailureAs }) => report ?? sameFailureAs)).toEqual(["a.html", "b.html", "b", "a"]);
 });

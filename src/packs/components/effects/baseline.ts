@@ -26,7 +26,7 @@ export interface Baseline {
   readonly problem?: string;
 }
 
-const BASELINE: Reading<Activity, Baseline> = {
+export const BASELINE: Reading<Activity, Baseline> = {
   view: ACTIVITY,
   followsTasks: true,
   read: (activity, endTime, followed) => learn(new Service(activity, followed), endTime),

@@ -18,8 +18,13 @@
 //    `work-resumes.ts` decides a stall in a longer run.
 import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
+import { BASELINE } from "./baseline.ts";
 import { workResumes } from "./work-resumes.ts";
 import { workStaysSolo } from "./work-stays-solo.ts";
 
 /** What a service does with its locks, fences and breakers. */
-export const serviceCalls: Pack = { name: "service-calls", checkers: aboutComponents([workResumes, workStaysSolo]) };
+export const serviceCalls: Pack = {
+  name: "service-calls",
+  checkers: aboutComponents([workResumes, workStaysSolo]),
+  readLockBaseline: (runs) => runs.readBaseline(BASELINE),
+};

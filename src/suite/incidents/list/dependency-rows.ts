@@ -42,6 +42,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
   {
     kind: "outage",
     name: "{target} is down",
+    replaces: ["{target} is unreachable", "{target} refuses connections"],
     title: "{victim} is down for {length}",
     families: ["kills"],
     length: "outage",
@@ -108,6 +109,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     // An attempt fails at once, so a limit on retries is soon used up. A dependency that is killed does the same.
     kind: "refusal",
     name: "{target} refuses connections",
+    replaces: ["{target} is down"],
     title: "{victim} refuses connections for {length}",
     families: ["losses"],
     length: "outage",

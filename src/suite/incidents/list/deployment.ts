@@ -52,12 +52,14 @@ function findReasonToStopFirst(
   return run === undefined ? "no surge" : undefined;
 }
 
+export const DEPLOYMENT_NAME = "{target} is deployed";
+
 export function createDeploymentRow(deployment: Deployment): Row<Subject> {
   const extras = deployment.order === "start-first" ? [deployment.extra] : [];
   const order = deployment.order === "start-first" ? "starts first" : `stops first: ${deployment.reason}`;
   return {
     kind: "deployment",
-    name: "{target} is deployed",
+    name: DEPLOYMENT_NAME,
     title: `{target} is deployed (${order}, ${formatLength(deployment.grace)} grace)`,
     families: ["deployments"],
     length: () => offBeat(DOWN),

@@ -13,11 +13,18 @@ import { formatLength, type Incident } from "../incident.ts";
 import { CLUSTER_ROWS } from "./cluster-rows.ts";
 import { DEPENDENCY_ROWS } from "./dependency-rows.ts";
 import type { Row } from "./row.ts";
-import { CLIENTS_ROW, listServiceRows } from "./service-rows.ts";
-import { listSplitRows } from "./split-rows.ts";
+import { CLIENTS_ROW, listServiceRows, SERVICE_NAMES } from "./service-rows.ts";
+import { listSplitRows, SPLIT_NAMES } from "./split-rows.ts";
 import { Subjects, type Dependency, type Service, type SurveyedSubject } from "./subjects.ts";
 
 const CLOCK_STEP: Micros = 1_000_000;
+
+/** The names of the rows that this file builds itself. */
+const NAMES = {
+  clock: "a clock is set back",
+  firstElection: "{target} is killed in its first election",
+  firstConnection: "the first connections are reset",
+} as const;
 
 /** The permission that a family needs of its victim. Any other only stalls it. */
 const NEEDS: Partial<Record<FaultAction["family"], SearchAction["needs"]>> = {
@@ -53,6 +60,13 @@ export function listIncidents(searched: SearchedScenario): Incident[] {
     // Clients wait for the start-up, and their set-up may not fail.
     ...(scenario.workload.length > 0 ? [] : list.ofStartUp(services, searched.survey.sites)),
   ];
+}
+
+/** The names that a built-in incident may have, in which `{target}` stands for the name of any nodes. */
+export function listIncidentNames(packs: readonly Pack[]): string[] {
+  const ofPacks = packs.flatMap(({ incidents = [] }) => incidents);
+  const rows = [...CLUSTER_ROWS, ...DEPENDENCY_ROWS, ...ofPacks, CLIENTS_ROW];
+  return [...rows.map(({ name }) => name), ...SERVICE_NAMES, ...SPLIT_NAMES, ...Object.values(NAMES)];
 }
 
 class IncidentList {
@@ -97,7 +111,7 @@ class IncidentList {
     const names = listWords([first, ...others].map(({ target }) => target));
     const row: Row<Service> = {
       kind: "clock",
-      name: "a clock is set back",
+      name: NAMES.clock,
       title: `a clock of ${names} is set back by ${formatLength(CLOCK_STEP)} for good`,
       families: ["clocks"],
       length: "none",
@@ -125,7 +139,7 @@ class IncidentList {
       const row: Row<Service> = {
         ...common,
         kind: "first-election",
-        name: "{target} is killed in its first election",
+        name: NAMES.firstElection,
         families: ["kills"],
         length: "restart",
         // Any of the replicas may win.
@@ -142,7 +156,7 @@ class IncidentList {
     const row: Row<SurveyedSubject> = {
       ...common,
       kind: "first-connection",
-      name: "the first connections are reset",
+      name: NAMES.firstConnection,
       families: ["losses"],
       length: "none",
       faults: () => links.map(({ firstSite }) => ({ kind: "reset", at: { before: firstSite } })),
@@ -179,6 +193,7 @@ class IncidentList {
     return {
       id: `${kind} ${target}`,
       name: fill(name),
+      replaces: row.replaces?.map(fill),
       target,
       describe: (text) => fill(title).replaceAll("{length}", text),
       ...(nodes.length === 0 && { obstacle }),

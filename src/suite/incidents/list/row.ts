@@ -10,6 +10,7 @@ export interface Row<Subject>
     Omit<IncidentKind, "faults" | "length">,
     Pick<
       Incident,
+      | "replaces"
       | "position"
       | "reconnectResets"
       | "isEarly"

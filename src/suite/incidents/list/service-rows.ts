@@ -3,7 +3,7 @@ import { formatDuration } from "../../../trace/units.ts";
 import { offBeat } from "./lengths.ts";
 import { REPEATED, type Row } from "./row.ts";
 import type { Service } from "./subjects.ts";
-import { createDeploymentRow } from "./deployment.ts";
+import { createDeploymentRow, DEPLOYMENT_NAME } from "./deployment.ts";
 
 const SECOND = 1_000_000;
 /** The load balancers and NAT gateways of clouds forget an idle connection after about 4 to 10 minutes. */
@@ -145,4 +145,9 @@ const SURROUNDING_ROWS: readonly Row<Service>[] = [
     },
     unless: "no NAT or load balancer lies between {target} and its dependencies",
   },
+];
+
+export const SERVICE_NAMES: readonly string[] = [
+  ...[...PROCESS_ROWS, ...SURROUNDING_ROWS].map(({ name }) => name),
+  DEPLOYMENT_NAME,
 ];

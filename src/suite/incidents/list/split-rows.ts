@@ -26,6 +26,9 @@ const FROM_PEERS: Row<Service> = {
   fits: ({ hasPeerTraffic }) => hasPeerTraffic,
 };
 
+/** The second `{target}` is a store. */
+export const SPLIT_NAMES: readonly string[] = ["{target} is cut from {target}", FROM_PEERS.name];
+
 export function listSplitRows({ lockStores }: Service): Row<Service>[] {
   const fromStores = lockStores.map(({ name, nodes }): Row<Service> => ({
     ...COMMON,

@@ -1,0 +1,75 @@
+// `run --shard` on several machines, and `merge` on another one.
+import { cpSync, existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { createFolder, POLLER, SHOP } from "./folder.ts";
+
+const PLAIN = { "plain.yaml": "nodes: [{ program: ha-node, count: 3 }]\nduration: 1s\n" };
+
+/** Runs three shards, and moves the reports of each into `shards`, as a CI service downloads them. */
+function runShards(folder: ReturnType<typeof createFolder>, line: string) {
+  for (const index of [1, 2, 3]) {
+    folder.run(`${line} --shard ${index}/3`);
+    cpSync(join(folder.path, "reports"), join(folder.path, `shards/job-${index}`), { recursive: true });
+    rmSync(join(folder.path, "reports"), { recursive: true });
+  }
+}
+
+it(
+  "joins the shards into the result of one command, and never passes without one of them",
+  { timeout: 120_000 },
+  () => {
+    const folder = createFolder({ ...SHOP, ...POLLER, ...PLAIN });
+    folder.edit("poller.yaml", "timings: 1", "timings: 2");
+    expect(folder.run("run shop.yaml --update").code).toBe(0);
+    folder.edit("api.mjs", "KEEP_MS = 28000", "KEEP_MS = 1000");
+    const line = "run plain.yaml poller.yaml shop.yaml";
+    const readSuites = () =>
+      ["poller", "shop"].map((name) =>
+        folder.read(`reports/suite-${name}/suite.json`).replace(/shards\/job-\d/g, "reports"),
+      );
+    const withoutTimes = (text: string) =>
+      text.replace(/shards\/job-\d/g, "reports").replace(/(?<=digest \w+) .*/g, "");
+
+    const whole = folder.run(`${line} --reporter github`);
+    const expected = { suites: readSuites(), summary: folder.read("summary.md") };
+    expect(whole.stdout).toContain("shop › tax is unreachable got worse");
+    expect(expected.suites[0]).toContain('"sameFailureAs":"connections to licence are reset"');
+    rmSync(join(folder.path, "reports"), { recursive: true });
+    rmSync(join(folder.path, "summary.md"));
+
+    runShards(folder, line);
+    const merged = folder.run("merge shards --reporter github");
+    expect(merged.code).toBe(1);
+    expect({ suites: readSuites(), summary: folder.read("summary.md") }).toEqual(expected);
+    expect(withoutTimes(merged.stdout)).toBe(withoutTimes(whole.stdout));
+    const links = Array.from(
+      folder.read("reports/index.html").matchAll(/href="(\.\.[^"]+)"/g),
+      ([, href = ""]) => href,
+    );
+    expect(links.length).toBeGreaterThan(1);
+    expect(links.filter((href) => !existsSync(join(folder.path, "reports", href)))).toEqual([]);
+
+    const missing = folder.run("merge shards/job-1 shards/job-3");
+    expect(missing.text).toContain("Shard 2/3 has no result");
+    expect(missing.code).toBe(2);
+  },
+);
+
+it("refuses shards of different commits or commands, and a damaged file", { timeout: 120_000 }, () => {
+  const folder = createFolder(SHOP);
+  folder.edit("shop.yaml", "timings: 3", "timings: 1");
+  folder.run("run shop.yaml --shard 1/2");
+  folder.run("run shop.yaml --shard 2/2");
+  expect(folder.run("merge reports").code).toBe(0);
+
+  folder.edit("api.mjs", "28000", "29000");
+  folder.run("run shop.yaml --shard 2/2");
+  expect(folder.run("merge reports")).toMatchObject({ code: 2, text: expect.stringContaining("api.mjs differs") });
+
+  folder.run("run shop.yaml --shard 3/3");
+  expect(folder.run("merge reports").text).toContain("another number of shards");
+
+  folder.write("reports/shard-3-of-3.json", "{}");
+  expect(folder.run("merge reports").text).toMatch(/shard-3-of-3.json.*The file is damaged/);
+});
