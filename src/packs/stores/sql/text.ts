@@ -1,4 +1,5 @@
 // The tokens of SQL, as far as they decide where a statement ends and what a reader sees. No grammar.
+import { memoizeByText } from "./memoize.ts";
 
 export interface Token {
   readonly kind: "space" | "word" | "name" | "literal" | "other";
@@ -18,10 +19,8 @@ const PAIRS =
 const TOKEN =
   /(\s+|--[^\r\n]*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;
 
-/** An ORM sends the same long texts again and again. */
-const normalized = { plain: new Map<string, readonly string[]>(), masked: new Map<string, readonly string[]>() };
-const KNOWN_MAX = 500;
-const KNOWN_LENGTH_MAX = 20_000;
+const splitPlain = memoizeByText((sql): readonly string[] => normalizeEach(sql, false));
+const splitMasked = memoizeByText((sql): readonly string[] => normalizeEach(sql, true));
 
 /** Reads the token that begins at an index. */
 export function readToken(sql: string, start: number): Token {
@@ -92,14 +91,7 @@ export function cutStatements(sql: string): string[] {
 
 /** The statements of a text, each as {@link normalizeSql} writes it. */
 export function splitStatements(sql: string, masksLiterals = false): readonly string[] {
-  const known = normalized[masksLiterals ? "masked" : "plain"];
-  let statements = known.get(sql);
-  if (statements === undefined) {
-    statements = normalizeEach(sql, masksLiterals);
-    if (known.size >= KNOWN_MAX) known.clear();
-    if (sql.length <= KNOWN_LENGTH_MAX) known.set(sql, statements);
-  }
-  return statements;
+  return masksLiterals ? splitMasked(sql) : splitPlain(sql);
 }
 
 function normalizeEach(sql: string, masksLiterals: boolean): string[] {

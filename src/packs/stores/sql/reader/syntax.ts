@@ -1,4 +1,5 @@
 // The tokens of a statement as a tree, in which each pair of parentheses is one part. A clause is then a flat list.
+import { memoizeByText } from "../memoize.ts";
 import { tokenize, unquote, type Token } from "../text.ts";
 
 export interface Part {
@@ -29,18 +30,10 @@ const DEPTH_MAX = 100;
 const QUALIFIERS_MAX = 3;
 const NONE: readonly never[] = [];
 
-/** An ORM sends the same long texts again and again. */
-const known = new Map<string, Syntax>();
-const KNOWN_MAX = 200;
-const KNOWN_LENGTH_MAX = 20_000;
+/** A tree is much larger than its text. */
+const TREES_MAX = 200;
 
-export function parseSyntax(sql: string): Syntax {
-  if (sql.length > KNOWN_LENGTH_MAX) return buildTree(sql);
-  if (known.size >= KNOWN_MAX) known.clear();
-  const syntax = known.get(sql) ?? buildTree(sql);
-  known.set(sql, syntax);
-  return syntax;
-}
+export const parseSyntax = memoizeByText(buildTree, TREES_MAX);
 
 function buildTree(sql: string): Syntax {
   const top: Part[] = [];
