@@ -47,3 +47,21 @@ it("shortens a statement to its table and its conditions", () => {
   const sql = 'SELECT "L"."id" AS "L_id", "L"."address" AS "L_address" FROM "links" "L" WHERE "L"."address" = $1';
   expect(new Statement(sql, ["k2"]).brief).toBe("SELECT … FROM links WHERE address = 'k2'");
 });
+
+it("gives each statement of one text the rows of its own parameters", () => {
+  const sql = "SELECT n FROM stock WHERE id = $1";
+
+  const described = ["7", "7", "8", "7"].flatMap((id) => describeAccesses(sql, id));
+
+  expect(described).toEqual(["read stock id=7", "read stock id=7", "read stock id=8", "read stock id=7"]);
+});
+
+it.each([
+  ["SELECT n FROM shelf WHERE id = $1", true],
+  ["WITH gone AS (DELETE FROM shelf WHERE id = $1 RETURNING n) SELECT n FROM gone", false],
+  ["SELECT restock($1)", false],
+])("knows whether %s only reads, also when it comes again with other parameters", (sql, isRead) => {
+  const answers = ["7", "8"].map((id) => new Statement(sql, [id]).isRead);
+
+  expect(answers).toEqual([isRead, isRead]);
+});

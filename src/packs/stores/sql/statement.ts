@@ -7,7 +7,7 @@
 import type { Access } from "../../../trace/calls/access.ts";
 import type { CallAnswer, CallDetails, CallId, CallRequest, CallSecret, Fate } from "../../../trace/calls/call.ts";
 import { listAccessedIds, RequestWithAccesses } from "../../../trace/calls/use.ts";
-import { readAccesses } from "./reader/read-accesses.ts";
+import { findAccessesOfText, readAccesses } from "./reader/read-accesses.ts";
 import { parseSyntax } from "./reader/syntax.ts";
 import { findColumnValues } from "./secrets.ts";
 import { abbreviate, inlineParameters } from "./summary.ts";
@@ -37,6 +37,8 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
   counts: RowCounts | undefined;
   readonly #values: Values;
   #operation: string | undefined;
+  #kind: string | undefined;
+  #isRead: boolean | undefined;
   #accesses: readonly Access[] | undefined;
 
   constructor(sql: string, values: Values = [], offset = 0) {
@@ -61,7 +63,7 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
   }
 
   get kind(): string {
-    return this.showParameters(normalizeSql(this.standard, true));
+    return (this.#kind ??= this.showParameters(normalizeSql(this.standard, true)));
   }
 
   /** The kind of `SELECT 1` reads like a query for all columns. */
@@ -96,12 +98,18 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
 
   /** A COMMIT or a SET has an effect, although it names no table. */
   override get isRead(): boolean {
-    return super.isRead && listVerbs(this.standard).every((verb) => INERT_VERBS.includes(verb));
+    return (this.#isRead ??=
+      listVerbs(this.standard).every((verb) => INERT_VERBS.includes(verb)) && this.#changesNoTable());
   }
 
   get isOfSession(): boolean {
     const isOwn = (verb: string): boolean => SESSION_VERBS.includes(verb) || INERT_VERBS.includes(verb);
-    return super.isRead && listVerbs(this.standard).every(isOwn);
+    return listVerbs(this.standard).every(isOwn) && this.#changesNoTable();
+  }
+
+  #changesNoTable(): boolean {
+    const accesses = this.#accesses ?? findAccessesOfText(this.standard) ?? this.accesses;
+    return accesses.every(({ mode }) => mode === "read");
   }
 
   get changes(): CallRequest["changes"] {

@@ -14,7 +14,7 @@ import { isBuiltInCall, isBuiltInTable } from "./built-ins.ts";
 import { readSources, splitClauses, type Clauses, type Sources, type Table } from "./clauses.ts";
 import { findWhere, listColumns, listIds, readAssignments, readConstant, readSelection, readSets } from "./rows.ts";
 import type { Assignment, Bindings } from "./rows.ts";
-import { hasKeys, isQuery, parseSyntax, skip, split, visit, type Part, type Parts } from "./syntax.ts";
+import { hasKeys, isQuery, parseSyntax, skip, split, visit, type Part, type Parts, type Syntax } from "./syntax.ts";
 
 /** Statements about the session or its transaction. Only their expressions can use a table. */
 const SESSION_VERBS = new Set(
@@ -41,9 +41,36 @@ interface Query {
   readonly scope: Scope | undefined;
 }
 
-/** Returns the use of each table, with that of the outermost statement first. */
-export function readAccesses(sql: string, bindings: Bindings): Access[] {
-  const { statements, isWhole } = parseSyntax(sql);
+/** The last reading of each text. A service that polls sends one statement with the same parameters again and again. */
+const lastReadings = new WeakMap<Syntax, { readonly bindings: Bindings; readonly accesses: readonly Access[] }>();
+
+/** Returns the use of each table, with that of the outermost statement first. Equal statements may share the result. */
+export function readAccesses(sql: string, bindings: Bindings): readonly Access[] {
+  const syntax = parseSyntax(sql);
+  const last = lastReadings.get(syntax);
+  if (last !== undefined && areSameBindings(last.bindings, bindings)) return last.accesses;
+  const accesses = readSyntax(sql, syntax, bindings);
+  lastReadings.set(syntax, { bindings, accesses });
+  return accesses;
+}
+
+/**
+ * The accesses of an earlier statement with the same text, if they are still known. Parameters only select rows and values, so the
+ * tables and modes are those of every such statement.
+ */
+export function findAccessesOfText(sql: string): readonly Access[] | undefined {
+  return lastReadings.get(parseSyntax(sql))?.accesses;
+}
+
+function areSameBindings(one: Bindings, other: Bindings): boolean {
+  return (
+    one.hasNumericBooleans === other.hasNumericBooleans &&
+    one.parameters.length === other.parameters.length &&
+    one.parameters.every((value, index) => value === other.parameters[index])
+  );
+}
+
+function readSyntax(sql: string, { statements, isWhole }: Syntax, bindings: Bindings): Access[] {
   const reader = new Reader(sql, bindings);
   for (const statement of statements) reader.read(statement);
   return isWhole && reader.isSure ? reader.accesses : [...reader.accesses, { name: EVERY_PLACE, mode: "unknown" }];
