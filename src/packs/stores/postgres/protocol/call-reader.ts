@@ -10,12 +10,16 @@ import {
   type ServerError,
   type WireMessage,
 } from "./messages.ts";
+import { memoizeByText } from "../../sql/memoize.ts";
 import { normalizeSql } from "../../sql/text.ts";
 import { ROWS_MAX } from "../../sql/values.ts";
 import { classifyError, createAnswer, Statement, type Reply, type TransactionStatus } from "./statement.ts";
 import { FateLog, TransactionLog } from "./transaction.ts";
 
 const STATUSES: Readonly<Record<string, TransactionStatus>> = { I: "idle", T: "open", E: "failed" };
+
+/** The server describes the columns again at each execution of a query, also of one that finds no row. */
+const readColumnNames = memoizeByText((body): readonly string[] => parseRowDescription(body).map(({ name }) => name));
 
 /** A statement that the server has parsed. */
 interface Prepared {
@@ -193,11 +197,7 @@ export class PostgresCallReader implements CallReader {
       this.#finish(this.#batches.splice(0, 1), found, STATUSES[body]);
       if (body === "I" && this.#batches.length === 0) this.#transaction.reset();
     } else if (type === "E") this.#onError(batch, parseError(body), found);
-    else if (type === "T")
-      this.#onColumns(
-        call,
-        parseRowDescription(body).map(({ name }) => name),
-      );
+    else if (type === "T") this.#onColumns(call, readColumnNames(body));
     else if (type === "G" && call?.endsWith === "execute") this.#ignoreSync(batch);
     if (call === undefined) return;
     if (type === "D" && call.rows.length < ROWS_MAX) call.rows.push(parseDataRow(body));
@@ -257,10 +257,11 @@ export class PostgresCallReader implements CallReader {
   }
 
   #finish(batches: readonly Batch[], found: CallAnswer[], status?: TransactionStatus): void {
-    for (const call of batches.flatMap(({ calls }) => calls)) {
-      call.columns ??= call.prepared?.columns;
-      found.push(createAnswer(call.request, call, status));
-    }
+    for (const { calls } of batches)
+      for (const call of calls) {
+        call.columns ??= call.prepared?.columns;
+        found.push(createAnswer(call.request, call, status));
+      }
   }
 }
 

@@ -99,7 +99,9 @@ export class BodyReader {
 
   /** A count of 16 bits, and so many items. */
   list<Item>(read: () => Item): Item[] {
-    return Array.from({ length: Math.min(this.int16(), this.#body.length) }, read);
+    const items: Item[] = [];
+    for (let left = Math.min(this.int16(), this.#body.length); left > 0; left--) items.push(read());
+    return items;
   }
 }
 

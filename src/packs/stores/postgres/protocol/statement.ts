@@ -45,17 +45,9 @@ export interface Reply {
 export type TransactionStatus = "idle" | "open" | "failed";
 
 export function createAnswer(request: CallRequest, reply: Reply, transaction?: TransactionStatus): CallAnswer {
-  const { tags, columns, rows, error, undone } = reply;
-  const tag = tags.at(-1);
-  const count = /\d+$/.exec(tag ?? "")?.[0];
+  const { tags, rows, error, undone } = reply;
   const shown = rows.map(formatValues);
-  const details: CallDetails = {
-    ...(tag !== undefined && { tag }),
-    ...(count !== undefined && { rowCount: Number(count) }),
-    ...(rows.length > 0 && { rows: shown, ...(columns && { columns }) }),
-    ...(error && { sqlstate: error.sqlstate, message: error.message }),
-    ...(transaction && { transaction }),
-  };
+  const details = createDetails(reply, shown, transaction);
   if (error !== undefined)
     return { request, text: truncate(`${error.sqlstate} ${error.message}`), ...classifyError(error), details };
   if (undone !== undefined) return { request, text: undone, outcome: "rejected", details };
@@ -64,6 +56,20 @@ export function createAnswer(request: CallRequest, reply: Reply, transaction?: T
   const isUndone = request.commits !== undefined && !tags.includes("COMMIT");
   const changesNothing = tags.length > 0 && tags.every((one) => /^(INSERT 0|UPDATE|DELETE|MERGE) 0$/.test(one));
   return { request, text, outcome: isUndone || changesNothing ? "rejected" : "ok", details };
+}
+
+/** Every answer has details, so they are assigned: spreading each optional field costs more than decoding the answer. */
+function createDetails({ tags, columns, error }: Reply, rows: Values[], transaction?: TransactionStatus): CallDetails {
+  const details: Record<string, CallDetails[string]> = {};
+  const tag = tags.at(-1);
+  const count = /\d+$/.exec(tag ?? "")?.[0];
+  if (tag !== undefined) details["tag"] = tag;
+  if (count !== undefined) details["rowCount"] = Number(count);
+  if (rows.length > 0) details["rows"] = rows;
+  if (rows.length > 0 && columns !== undefined) details["columns"] = columns;
+  if (error !== undefined) Object.assign(details, { sqlstate: error.sqlstate, message: error.message });
+  if (transaction !== undefined) details["transaction"] = transaction;
+  return details;
 }
 
 export function classifyError({ sqlstate, message, isFatal }: ServerError): Omit<CallAnswer, "request" | "text"> {
