@@ -6,6 +6,7 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import { isStartOrder } from "../lab/scenario/start-order.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
+import { forgetRequests } from "../service/runs/following.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { runAlone, runExclusively } from "../runner/run-alone.ts";
 import { runWritten, surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
@@ -156,6 +157,7 @@ export async function planSuite(
   const base = findIncidentBase(loaded, survey);
   // Under the key `explore`, the first survey has kept the written faults.
   const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
+  forgetRequests(scenario);
   const incidents = chooseIncidents(base);
   const accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map<string, never>();
   const renames = findRenames(

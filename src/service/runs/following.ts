@@ -36,6 +36,11 @@ export function expectMoreRequests(scenario: Scenario): void {
   for (const demand of listDemands(scenario)) demand.runsLeft = RUNS_PER_REQUEST;
 }
 
+/** A run without faults asks for its tasks to learn from them. That says nothing about the runs with faults that come next. */
+export function forgetRequests(scenario: Scenario): void {
+  for (const demand of listDemands(scenario)) demand.runsLeft = 0;
+}
+
 /** A program that reads our frames may get another digest, so following its next runs at once would only double them. */
 export function noteExposure(scenario: Scenario, follower: Follower): void {
   for (const demand of listDemands(scenario)) demand.isExposed ||= follower.isExposed();
