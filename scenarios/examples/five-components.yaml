@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/scenario.json
 name: five-components
-about: A replicated database (db), and two points of sale (pos) that report the receipts of cash registers (till) to a tax service (OFD).
+about: A replicated database (db1 to db3), and two points of sale (pos1 and pos2) that report the receipts of cash registers (till) to a tax service (OFD).
 nodes:
   - { program: ha-node, name: db, count: 3 } # split-brain detector, write fencer
   - program: pos-adapter # lock, circuit breaker, hybrid logical clock

@@ -76,7 +76,7 @@ async function planSuites(tests: readonly SuiteTest[], session: SuiteSession): P
   const entries = tests.map(async (test) => {
     const options = session.optionsOf(test);
     const hasIncidents = test.loaded.input.incidents !== undefined;
-    const plan = await options.doJob("plan", { hasIncidents, isUpdate: options.isUpdate });
+    const plan = await options.doJob("plan", { hasIncidents, isUpdate: options.isUpdate, endsAtFailure: true });
     if (plan === undefined) return [];
     const suite = new SuiteRun(test.loaded, plan, options);
     // `--update` passes over a scenario that has no faults to measure.

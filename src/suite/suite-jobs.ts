@@ -51,6 +51,13 @@ export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly failedStart?: ScenarioInput;
 }
 
+export interface PlanJob {
+  readonly hasIncidents: boolean;
+  readonly isUpdate?: boolean;
+  /** The caller needs no rows of a scenario that fails without faults. */
+  readonly endsAtFailure?: boolean;
+}
+
 export interface TimingJob {
   readonly row: PlannedRow;
   readonly timing: number;
@@ -130,7 +137,7 @@ export function listLengths(accepted: Accepted = new Map()): Lengths {
 
 export async function planSuite(
   loaded: LoadedScenario,
-  { hasIncidents, isUpdate = false }: { readonly hasIncidents: boolean; readonly isUpdate?: boolean },
+  { hasIncidents, isUpdate = false, endsAtFailure = false }: PlanJob,
   watch?: JobWatch,
 ): Promise<SuitePlan> {
   const { scenario, input } = loaded;
@@ -144,9 +151,10 @@ export async function planSuite(
   if (!hasIncidents) return { rows: written, renames: [], margins: findMargins(scenario), notes: [] };
 
   checkIncidentNames(loaded);
-  const failure = isSurveyedAsWritten(loaded)
-    ? await runExclusively(() => findFirstFailure(loaded, watch?.signal))
-    : undefined;
+  const failure =
+    endsAtFailure && isSurveyedAsWritten(loaded)
+      ? await runExclusively(() => findFirstFailure(loaded, watch?.signal))
+      : undefined;
   if (failure !== undefined || watch?.signal.aborted === true) {
     const failed = failure && { faultless: failure.result, failedStart: failure.written };
     return { rows: [], renames: [], margins: findMargins(scenario), notes: [], ...failed };
@@ -209,7 +217,7 @@ function listShortRows(incidents: readonly Incident[], lengths: Lengths): string
   if (short === undefined) return [];
   const rows = `"${short.name}"${others.length === 0 ? "" : ` and ${others.length} more`}`;
   return [
-    `A lock or a timer now outlasts the accepted length of ${rows}. To derive a length again, delete its line and update.`,
+    `The fault of ${rows} lasts as long as when it was accepted, but a lock or a timer is now longer. For a fault that outlasts it again, delete the row's "length" from the accepted results, and run --update.`,
   ];
 }
 
@@ -312,7 +320,7 @@ function readInput({ input }: LoadedScenario, _job: object): Promise<ScenarioInp
 /** The ordinary scenario for which the seed of a timing stands. @throws {ScenarioError} `SEED` if it names no incident that can run. */
 export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
   const { rows, survey } = await planSuite(loaded, { hasIncidents: true });
-  const base = findIncidentBase(loaded, survey ?? (await runExclusively(() => surveyScenario(loaded))).survey);
+  const base = findIncidentBase(loaded, survey as Survey);
   const incidents = chooseIncidents(base, new Map(rows.map(({ name, length }) => [name, length])));
   const incident = findBySeed(incidents, seed);
   const timing = parseTimingSeed(seed) ?? 1;

@@ -27,7 +27,7 @@ export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "
 
 /** Plans a suite whose jobs this process does. */
 export async function openSuite(loaded: LoadedScenario, options: Omit<SuiteOptions, "doJob">): Promise<SuiteRun> {
-  const plan = await planSuite(loaded, { hasIncidents: loaded.input.incidents !== undefined });
+  const plan = await planSuite(loaded, { hasIncidents: loaded.input.incidents !== undefined, endsAtFailure: true });
   return new SuiteRun(loaded, plan, { ...options, doJob: createLocalJobs(loaded, new AbortController().signal) });
 }
 

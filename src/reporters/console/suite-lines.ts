@@ -33,7 +33,10 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
       ...formatCommands(row, suite),
       ...formatRun(row),
     ]),
-    [...(rows.length === 0 ? [] : [formatHead(result)]), ...formatIncidents({ rows, notes: table.notes })],
+    [
+      ...(rows.length === 0 ? [] : [formatHead(result), ...formatLegend(suite)]),
+      ...formatIncidents({ rows, notes: table.notes }),
+    ],
     ...open
       .filter((row) => row.state === "failed" && told.includes(row))
       .map((row) => [
@@ -62,6 +65,21 @@ function formatNotices({ notices = [] }: SuiteResult): string[] {
 function formatHead({ scenario, rows }: SuiteResult): string {
   if (rows.every(({ ran }) => ran < 2)) return pc.bold(scenario);
   return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran, timings }) => Math.min(ran, timings))), "timing")}${rows.some(({ failedAt }) => failedAt) ? ", or ends at its first new failure" : ""}`)}`;
+}
+
+/** A table without accepted results is probably the first that its reader sees. */
+function formatLegend({ result, table }: EndedSuite): string[] {
+  if (result.accepted !== undefined) return [];
+  const cells = table.rows.flatMap(({ metrics }) => Object.entries(metrics));
+  const hasDowntime = cells.some(([metric]) => metric === "downtime");
+  const lines = [
+    "A timing is one run, in which the fault begins at another moment of the work.",
+    hasDowntime ? "downtime is how long the work stood still, and recovery is the part of that after the fault." : [],
+    cells.some(([, text]) => text.startsWith("≥"))
+      ? "≥ marks an outage that had not ended when Faultline stopped waiting."
+      : [],
+  ];
+  return lines.flat().map((line) => pc.dim(`  ${line}`));
 }
 
 function formatCommands({ title, run, state, sameFailure }: SuiteIncident, { table }: EndedSuite): string[] {

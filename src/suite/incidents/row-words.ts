@@ -53,7 +53,7 @@ export function adviseOnWork(rows: readonly Pick<IncidentOutcome, "metrics" | "w
   const subject = missing.join(" and ").replace(/^./, (letter) => letter.toUpperCase());
   return [
     ...notes,
-    `${subject} work: ${NOT_COUNTED}. Give each job or request an id that reaches its effect, such as "{uuid}" in a workload, or add ${checks} to checks.`,
+    `${subject} work: ${NOT_COUNTED}. Give each job or request an id, such as "{uuid}" in a workload, and pass it on to the call that does the work. Or add ${checks} to checks.`,
   ];
 }
 
