@@ -32,7 +32,10 @@ it("the README's table and changed row are those of the tutorial's worker", { ti
 
   expect(run("init").code).toBe(0);
   edit("+  - name: bank");
-  expectShown(run("run -t bank.is.unreachable|redis.restarts --no-report"), findBlock("README.md", "failed 6 of 8"));
+  expectShown(
+    run("run -t bank.is.unreachable|redis.restarts --no-report"),
+    findBlock("README.md", "failed at timing 1"),
+  );
 
   edit("+  setTimeout(refresh");
   edit("+const options");
