@@ -80,6 +80,10 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
   // A workflow passes an empty base outside a pull request.
   const limitMs = parseRealTime("--base-timeout", flags["base-timeout"], BASE_TIMEOUT_MS);
   const base = flags.base ? { ref: flags.base, limitMs } : undefined;
+  const recorder =
+    shard === undefined || !settings.report
+      ? undefined
+      : new (await import("./shard-file.ts")).ShardRecorder(shard, settings.reports);
   const planned = await planRuns(flags, settings);
   if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
@@ -91,10 +95,6 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
     );
   await prepareFiles(choice);
   const { logs, live } = flags;
-  const recorder =
-    shard === undefined || !settings.report
-      ? undefined
-      : new (await import("./shard-file.ts")).ShardRecorder(shard, settings.reports);
   let reporters!: Reporters<ReportedTest>;
   const onTest = (test: ReportedTest): Promise<void> => {
     recorder?.add(test);

@@ -30,7 +30,10 @@ export function registerChecker(checker: Checker): Checker {
 }
 
 /** A pack as a project writes it. */
-export interface PackDefinition extends Omit<Pack, "programs" | "checkers" | "decoders" | "leases"> {
+export interface PackDefinition extends Omit<
+  Pack,
+  "programs" | "checkers" | "decoders" | "leases" | "readLockBaseline"
+> {
   /** Programs themselves, or definitions that also declare settings, states and records. */
   readonly programs?: readonly (AnyProgram | ProgramDefinition)[];
   readonly checkers?: readonly Checker[];

@@ -19,7 +19,7 @@ const table = (seconds: number[]) => ({
   workers: 2,
   planMs: 20_000,
 });
-const thirty = (seconds: number) => table(Array(30).fill(seconds));
+const thirty = (seconds: number) => table(Array<number>(30).fill(seconds));
 
 it("announces only a long wait", () => {
   expect(describeEstimate(thirty(0.1))).toBeUndefined();

@@ -59,13 +59,18 @@ it(
 it("refuses shards of different commits or commands, and a damaged file", { timeout: 120_000 }, () => {
   const folder = createFolder(SHOP);
   folder.edit("shop.yaml", "timings: 3", "timings: 1");
+  folder.edit("shop.yaml", "restart: always", "restart: always, env: { API_TOKEN: hunter2hunter2 }");
   folder.run("run shop.yaml --shard 1/2");
+  expect(folder.read("reports/shard-1-of-2.json")).not.toContain("hunter2");
   folder.run("run shop.yaml --shard 2/2");
   expect(folder.run("merge reports").code).toBe(0);
 
   folder.edit("api.mjs", "28000", "29000");
   folder.run("run shop.yaml --shard 2/2");
   expect(folder.run("merge reports")).toMatchObject({ code: 2, text: expect.stringContaining("api.mjs differs") });
+
+  expect(folder.run("run missing.yaml --shard 2/2").code).toBe(2);
+  expect(folder.run("merge reports").text).toContain("Shard 2/2 has no result");
 
   folder.run("run shop.yaml --shard 3/3");
   expect(folder.run("merge reports").text).toContain("another number of shards");

@@ -2,6 +2,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { SuiteResult } from "../../../src/suite/suite.ts";
+import type { RunResult } from "../../../src/trace/result.ts";
 import { createFolder, POLLER, SHOP } from "./folder.ts";
 
 const SLOW = { timeout: 120_000 };
@@ -10,7 +12,7 @@ const call = 'fetch("http://bank/rates", { signal: AbortSignal.timeout(500) }).t
 const createWorker = (code: string, keys: string) =>
   createFolder({ "w.mjs": code, "w.yaml": `nodes: [{ name: w, run: ./w.mjs, restart: always }, ${BANK}]\n${keys}\n` });
 const runJson = (folder: ReturnType<typeof createFolder>, line: string) =>
-  JSON.parse(folder.run(`${line} --json`).stdout);
+  JSON.parse(folder.run(`${line} --json`).stdout) as RunResult & { suite: SuiteResult };
 
 it("ends a row at its first failure, writes one timeline for it, and still compares the table", SLOW, () => {
   const folder = createFolder(POLLER);
@@ -48,7 +50,7 @@ const job = setInterval(() => ${call}.then(() => {
   const load = 'workload: [{ kind: http, target: "http://w", rate: 1/s, until: 15s, steps: [{ request: GET /ping }] }]';
   const folder = createWorker(code, `${load}\nincidents: { only: ["bank is unreachable"], timings: 1 }`);
   const [row] = runJson(folder, "run w.yaml --no-report").suite.rows;
-  expect(row.worst.failureIds).toEqual([expect.stringContaining(rule)]);
+  expect(row?.worst?.failureIds).toEqual([expect.stringContaining(rule)]);
 });
 
 describe("a job that runs each minute", () => {
@@ -58,14 +60,14 @@ describe("a job that runs each minute", () => {
   it("has run once before its first fault, so that a missed turn counts", SLOW, () => {
     const [row] = runJson(createWorker(job, keys), "run w.yaml --no-report").suite.rows;
     // The outage is longer than a minute, so every timing misses a turn.
-    expect(row.length).toBeGreaterThan(60e6);
-    expect(row.cost.metrics.downtime.least).toBeGreaterThan(59e6);
+    expect(row?.length).toBeGreaterThan(60e6);
+    expect(row?.cost?.metrics["downtime"]?.least).toBeGreaterThan(59e6);
   });
 
   it("meets its fault a turn sooner, unless an earlier revision has accepted the row", SLOW, () => {
     const folder = createWorker(`${job}\nrun();`, keys);
     const findStart = () =>
-      runJson(folder, "run w.yaml --no-report --seed incident.bank-is-unreachable.2").faults[0].startedAt;
+      runJson(folder, "run w.yaml --no-report --seed incident.bank-is-unreachable.2").faults[0]?.startedAt;
     folder.run("run w.yaml --update --no-report");
     expect(findStart()).toBeLessThan(60e6);
     folder.edit("w.accepted", "revision: 2", "revision: 1");
