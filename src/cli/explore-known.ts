@@ -5,7 +5,7 @@ import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
 import { readAccepted } from "../suite/accepted-file.ts";
-import { listLengths } from "../suite/suite-jobs.ts";
+import { listLengths } from "../suite/plan-suite.ts";
 import type { SweepOptions } from "../search/sweep/sweep.ts";
 import { eachFile } from "./scenario-files.ts";
 

@@ -25,7 +25,7 @@ export async function run(flags: FlagsOf<typeof LIST>): Promise<number> {
     const { name, about, incidents } = loaded.scenario;
     rows.push({ name, about, path });
     if (incidents === undefined) continue;
-    const { planSuite } = await import("../suite/suite-jobs.ts");
+    const { planSuite } = await import("../suite/plan-suite.ts");
     for (const row of (await planSuite(loaded, { hasIncidents: true })).rows)
       rows.push({ name: nameTest(name, row.name), about: row.obstacle ?? row.title, path, incident: row.name });
   }

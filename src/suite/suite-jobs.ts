@@ -1,62 +1,30 @@
 // The simulations of a suite. A worker does each as one job, from plain data to plain data, and keeps nothing but its caches.
 import type { FinishedRun } from "../lab/run/run-once.ts";
-import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
-import { isStartOrder } from "../lab/scenario/start-order.ts";
+import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
+import { findFailureKey, identifyFailures, type IdentifiedFailure } from "../runner/failures/failure-ids.ts";
+import { findReason } from "../runner/failures/failure.ts";
+import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
-import { forgetRequests } from "../service/runs/following.ts";
-import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { runAlone, runExclusively } from "../runner/run-alone.ts";
-import { runWritten, surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
+import { runWritten } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
+import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { nearest } from "../trace/nearest.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { WorkCount } from "../trace/work-counts.ts";
-import { findFailureKey, identifyFailures, type IdentifiedFailure } from "../runner/failures/failure-ids.ts";
-import { findReason } from "../runner/failures/failure.ts";
-import { findFirstFailure } from "./first-failure.ts";
-import { checkIncidentNames, chooseIncidents, type Lengths } from "./incidents/choose-incidents.ts";
-import { findIncidentBase, isSurveyedAsWritten, withIncidentSurvey } from "./incidents/incident-base.ts";
+import { chooseIncidents } from "./incidents/choose-incidents.ts";
+import { findIncidentBase } from "./incidents/incident-base.ts";
 import { playTiming, playWritten } from "./incidents/incident-run.ts";
-import { formatLength, type Incident } from "./incidents/incident.ts";
+import type { Incident } from "./incidents/incident.ts";
 import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
-import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
-import { measureFailover } from "../runner/faults/failover.ts";
-import { readAccepted } from "./accepted-file.ts";
-import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
-import { applyRenames, findRenames } from "./renames.ts";
-import { waitsWholeTurn } from "./revisions.ts";
-import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
-import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
-import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
 import { chooseRemedy } from "./incidents/remedy.ts";
-import { describeCommandServices } from "../lab/scenario/services.ts";
-import { listHeavyReads } from "../lab/run/asides.ts";
-
-const NO_INCIDENTS =
-  "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
-
-export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
-  readonly rows: readonly PlannedRow[];
-  readonly renames: readonly (readonly [string, string])[];
-  readonly margins: Margins;
-  readonly notes: readonly string[];
-  /** With incidents: the run without faults, and what it has shown. */
-  readonly faultless?: RunResult;
-  readonly survey?: Survey;
-  /** If the run without faults has been ended at its first failure: the scenario of that run. The plan then has no survey. */
-  readonly failedStart?: ScenarioInput;
-}
-
-export interface PlanJob {
-  readonly hasIncidents: boolean;
-  readonly isUpdate?: boolean;
-  /** The caller needs no rows of a scenario that fails without faults. */
-  readonly endsAtFailure?: boolean;
-}
+import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
+import { planSuite } from "./plan-suite.ts";
+import type { PlannedRow, TimingOutcome } from "./suite.ts";
+import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
 
 export interface TimingJob {
   readonly row: PlannedRow;
@@ -124,101 +92,6 @@ export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): Do
     const answer = await SUITE_JOBS[type](loaded, job as never, watch);
     return signal.aborted ? undefined : (answer as never);
   };
-}
-
-/** Random faults change with the code, so their costs cannot be compared. */
-function hasWrittenRow({ input: { faults = [], plan, found } }: LoadedScenario): boolean {
-  return (plan ?? found) === undefined && !faults.every(isStartOrder);
-}
-
-export function listLengths(accepted: Accepted = new Map()): Lengths {
-  return new Map([...accepted].map(([name, { length }]) => [name, length]));
-}
-
-export async function planSuite(
-  loaded: LoadedScenario,
-  { hasIncidents, isUpdate = false, endsAtFailure = false }: PlanJob,
-  watch?: JobWatch,
-): Promise<SuitePlan> {
-  const { scenario, input } = loaded;
-  const { timings = DEFAULT_TIMINGS } = readIncidentChoice(scenario);
-  const hasCommandService = scenario.nodes.some(({ service }) => service === true);
-  const settings = { ...describeSettings(loaded), ...(hasCommandService && { hasCommandService }) };
-  const conditions = { ...settings, load: describeLoad(scenario), faults: describeFaults(input.faults ?? []) };
-  const written = hasWrittenRow(loaded)
-    ? [{ name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...conditions }]
-    : [];
-  if (!hasIncidents) return { rows: written, renames: [], margins: findMargins(scenario), notes: [] };
-
-  checkIncidentNames(loaded);
-  const failure =
-    endsAtFailure && isSurveyedAsWritten(loaded)
-      ? await runExclusively(() => findFirstFailure(loaded, watch?.signal))
-      : undefined;
-  if (failure !== undefined || watch?.signal.aborted === true) {
-    const failed = failure && { faultless: failure.result, failedStart: failure.written };
-    return { rows: [], renames: [], margins: findMargins(scenario), notes: [], ...failed };
-  }
-  const surveyed = await runExclusively(() => surveyScenario(loaded));
-  const measured = await runExclusively(() => measureFailover(loaded, surveyed.survey));
-  const survey = await runExclusively(() => withIncidentSurvey(loaded, measured));
-  const base = findIncidentBase(loaded, survey);
-  // Under the key `explore`, the first survey has kept the written faults.
-  const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
-  forgetRequests(scenario);
-  const incidents = chooseIncidents(base);
-  const accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map<string, never>();
-  const renames = findRenames(
-    accepted,
-    incidents,
-    scenario.nodeList.groups.map(({ label }) => label),
-  );
-  const renamed = applyRenames(accepted, renames);
-  const lengths = listLengths(renamed);
-  const rows = chooseIncidents(base, lengths).map(
-    ({ name, target, length, describe, obstacle, isUnused, own, timingsMax = timings }): PlannedRow => {
-      const amount = own ? { faults: describeFaults(own.faults) } : length > 0 && { length };
-      const count = obstacle === undefined ? (isUnused === true ? 1 : Math.min(timings, timingsMax)) : 0;
-      const load = describeLoad(base.template.scenario);
-      const old = isUpdate ? undefined : renamed.get(name);
-      return {
-        name,
-        title: describe(formatLength(length)),
-        target,
-        timings: count,
-        obstacle,
-        isUnused,
-        load,
-        ...amount,
-        ...settings,
-        ...(old !== undefined && waitsWholeTurn(old) && { waitsWholeTurn: true }),
-      };
-    },
-  );
-  const notes = [
-    ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
-    ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
-    ...listHeavyReads(faultless),
-    ...listShortRows(incidents, lengths),
-  ];
-  return {
-    rows: [...rows, ...written],
-    renames: [...renames],
-    margins: findMargins(base.template.scenario),
-    notes,
-    faultless,
-    survey,
-    startUpShare: surveyed.startUpShare,
-  };
-}
-
-function listShortRows(incidents: readonly Incident[], lengths: Lengths): string[] {
-  const [short, ...others] = incidents.filter(({ name, length }) => (lengths.get(name) ?? length) < length);
-  if (short === undefined) return [];
-  const rows = `"${short.name}"${others.length === 0 ? "" : ` and ${others.length} more`}`;
-  return [
-    `The fault of ${rows} lasts as long as when it was accepted, but a lock or a timer is now longer. For a fault that outlasts it again, delete the row's "length" from the accepted results, and run --update.`,
-  ];
 }
 
 async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {

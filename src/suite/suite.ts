@@ -2,7 +2,7 @@
 //
 // An example. `shop.yaml` has `incidents: all`, and `shop.accepted` says that "redis is down" costs about 60 requests:
 //
-// 1. `suite-jobs.ts` surveys the shop and lists its rows, with the accepted lengths. `renames.ts` recognises a renamed node.
+// 1. `plan-suite.ts` surveys the shop and lists its rows, with the accepted lengths. `renames.ts` recognises a renamed node.
 // 2. `run-rows.ts` has workers run the timings of each row. A new failure ends its row at once.
 // 3. `judge-row.ts` sums them up as a *cost*: the failures, and the range of each metric for each kind of work.
 //    Now it is about 140 requests.

@@ -14,7 +14,7 @@ import type { Blame, Regression } from "../../trace/regression.ts";
 import { listWords, plural, withoutPeriod } from "../../trace/words.ts";
 import { countNeededTimings, judgeRow } from "../judge-row.ts";
 import type { RowRun } from "../run-rows.ts";
-import type { SuitePlan } from "../suite-jobs.ts";
+import type { SuitePlan } from "../plan-suite.ts";
 import type { RowResult, TimingOutcome } from "../suite.ts";
 import { readMove } from "../worst-timing.ts";
 import { bisect, type Answer } from "./bisect.ts";

@@ -2,7 +2,8 @@
 import { hasPassed } from "../../runner/faults/variations.ts";
 import { quoteFailure } from "../incidents/incident-base.ts";
 import { WRITTEN_ROW } from "../../lab/scenario/suite-schema.ts";
-import type { AnswerOf, DoJob, JobOf, PlayedTiming, SuitePlan, TimingJob } from "../suite-jobs.ts";
+import type { SuitePlan } from "../plan-suite.ts";
+import type { AnswerOf, DoJob, JobOf, PlayedTiming, TimingJob } from "../suite-jobs.ts";
 import type { TimingOutcome } from "../suite.ts";
 import { BrokenVersion } from "./versions.ts";
 

@@ -1,0 +1,147 @@
+// The first job of a suite: it runs the scenario without faults, and lists the rows that fit what that run has shown.
+import { listHeavyReads } from "../lab/run/asides.ts";
+import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import { describeCommandServices } from "../lab/scenario/services.ts";
+import { isStartOrder } from "../lab/scenario/start-order.ts";
+import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
+import { measureFailover } from "../runner/faults/failover.ts";
+import { runExclusively } from "../runner/run-alone.ts";
+import { surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
+import type { Survey } from "../runner/survey/survey.ts";
+import { forgetRequests } from "../service/runs/following.ts";
+import type { RunResult } from "../trace/result.ts";
+import { readAccepted } from "./accepted-file.ts";
+import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
+import { findFirstFailure } from "./first-failure.ts";
+import { checkIncidentNames, chooseIncidents, type Lengths } from "./incidents/choose-incidents.ts";
+import {
+  findIncidentBase,
+  isSurveyedAsWritten,
+  withIncidentSurvey,
+  type IncidentBase,
+} from "./incidents/incident-base.ts";
+import { formatLength, type Incident } from "./incidents/incident.ts";
+import { applyRenames, findRenames } from "./renames.ts";
+import { waitsWholeTurn } from "./revisions.ts";
+import type { Accepted, Cost, Margins, PlannedRow } from "./suite.ts";
+
+const NO_INCIDENTS =
+  "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
+
+export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
+  readonly rows: readonly PlannedRow[];
+  readonly renames: readonly (readonly [string, string])[];
+  readonly margins: Margins;
+  readonly notes: readonly string[];
+  /** With incidents: the run without faults, and what it has shown. */
+  readonly faultless?: RunResult;
+  readonly survey?: Survey;
+  /** If the run without faults has been ended at its first failure: the scenario of that run. The plan then has no survey. */
+  readonly failedStart?: ScenarioInput;
+}
+
+export interface PlanJob {
+  readonly hasIncidents: boolean;
+  readonly isUpdate?: boolean;
+  /** The caller needs no rows of a scenario that fails without faults. */
+  readonly endsAtFailure?: boolean;
+}
+
+export async function planSuite(
+  loaded: LoadedScenario,
+  { hasIncidents, isUpdate = false, endsAtFailure = false }: PlanJob,
+  { signal }: { readonly signal?: AbortSignal } = {},
+): Promise<SuitePlan> {
+  const withoutRows = { rows: [], renames: [], margins: findMargins(loaded.scenario), notes: [] };
+  if (!hasIncidents) return { ...withoutRows, rows: planWrittenRow(loaded) };
+
+  checkIncidentNames(loaded);
+  if (endsAtFailure && isSurveyedAsWritten(loaded)) {
+    const failure = await runExclusively(() => findFirstFailure(loaded, signal));
+    if (failure !== undefined) return { ...withoutRows, faultless: failure.result, failedStart: failure.written };
+    if (signal?.aborted === true) return withoutRows;
+  }
+  const plan = await planIncidents(loaded, { isUpdate });
+  return { ...plan, rows: [...plan.rows, ...planWrittenRow(loaded)] };
+}
+
+/** Random faults change with the code, so their costs cannot be compared, and they get no row. */
+function planWrittenRow(loaded: LoadedScenario): PlannedRow[] {
+  const { faults = [], plan, found } = loaded.input;
+  if ((plan ?? found) !== undefined || faults.every(isStartOrder)) return [];
+  const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
+  const conditions = { load: describeLoad(loaded.scenario), faults: describeFaults(faults) };
+  return [{ name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...listSettings(loaded), ...conditions }];
+}
+
+async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly isUpdate: boolean }): Promise<SuitePlan> {
+  const { scenario } = loaded;
+  const surveyed = await runExclusively(() => surveyScenario(loaded));
+  const measured = await runExclusively(() => measureFailover(loaded, surveyed.survey));
+  const survey = await runExclusively(() => withIncidentSurvey(loaded, measured));
+  const base = findIncidentBase(loaded, survey);
+  // Under the key `explore`, the first survey has kept the written faults.
+  const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
+  forgetRequests(scenario);
+
+  const incidents = chooseIncidents(base);
+  const stored: Accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map();
+  const labels = scenario.nodeList.groups.map(({ label }) => label);
+  const renames = findRenames(stored, incidents, labels);
+  const accepted = applyRenames(stored, renames);
+  const lengths = listLengths(accepted);
+  return {
+    rows: chooseIncidents(base, lengths).map((incident) =>
+      planRow(incident, base, isUpdate ? undefined : accepted.get(incident.name)),
+    ),
+    renames: [...renames],
+    margins: findMargins(base.template.scenario),
+    notes: [
+      ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
+      ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
+      ...listHeavyReads(faultless),
+      ...listShortRows(incidents, lengths),
+    ],
+    faultless,
+    survey,
+    startUpShare: surveyed.startUpShare,
+  };
+}
+
+/** @param accepted  The result that the row will be compared with. */
+function planRow(incident: Incident, { loaded, template }: IncidentBase, accepted: Cost | undefined): PlannedRow {
+  const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
+  const { name, target, length, describe, obstacle, isUnused, own, timingsMax = timings } = incident;
+  const count = isUnused === true ? 1 : Math.min(timings, timingsMax);
+  return {
+    name,
+    title: describe(formatLength(length)),
+    target,
+    timings: obstacle === undefined ? count : 0,
+    obstacle,
+    isUnused,
+    load: describeLoad(template.scenario),
+    ...(own ? { faults: describeFaults(own.faults) } : length > 0 && { length }),
+    ...listSettings(loaded),
+    ...(accepted !== undefined && waitsWholeTurn(accepted) && { waitsWholeTurn: true }),
+  };
+}
+
+function listSettings(loaded: LoadedScenario): Pick<PlannedRow, "checks" | "margin" | "nodes" | "hasCommandService"> {
+  const hasCommandService = loaded.scenario.nodes.some(({ service }) => service === true);
+  return { ...describeSettings(loaded), ...(hasCommandService && { hasCommandService }) };
+}
+
+export function listLengths(accepted: Accepted = new Map()): Lengths {
+  return new Map([...accepted].map(([name, { length }]) => [name, length]));
+}
+
+function listShortRows(incidents: readonly Incident[], lengths: Lengths): string[] {
+  const [short, ...others] = incidents.filter(({ name, length }) => (lengths.get(name) ?? length) < length);
+  if (short === undefined) return [];
+  const rows = `"${short.name}"${others.length === 0 ? "" : ` and ${others.length} more`}`;
+  return [
+    `The fault of ${rows} lasts as long as when it was accepted, but a lock or a timer is now longer. For a fault that outlasts it again, delete the row's "length" from the accepted results, and run --update.`,
+  ];
+}
