@@ -132,7 +132,9 @@ describe("frames of WebSocket", () => {
       // Damage can leave the decompressor of ws inside a block, which garbles later messages. Ours may read those as they were sent.
       const isRecovered = (i: number) =>
         i > 0 && got[i] === intact[i] && got.slice(0, i).join() !== intact.slice(0, i).join();
-      expect(got).toEqual(expected.map((one, i) => (isRecovered(i) ? intact[i] : one)));
+      // Damage can also mark a block as final. ws drops the rest of that message, although RFC 7692 §7.2.1 lets it go on.
+      const isCutShort = (i: number) => got[i] === intact[i] && intact[i]?.startsWith(expected[i]!) === true;
+      expect(got).toEqual(expected.map((one, i) => (isRecovered(i) || isCutShort(i) ? intact[i] : one)));
     });
     await fc.assert(property);
   });
