@@ -1,4 +1,5 @@
 // A small service with one bug for each rule about any program. BUG names it, and it acts from the wall time STORY_AT until ENDS_AT.
+const { existsSync, writeFileSync } = require("node:fs");
 const { createServer } = require("node:http");
 const { json } = require("node:stream/consumers");
 const { setTimeout: sleep } = require("node:timers/promises");
@@ -8,7 +9,9 @@ const isInStory = () => Date.now() >= Number(STORY_AT);
 const has = (bug) => BUG === bug && isInStory() && Date.now() < Number(ENDS_AT);
 const untilTheEnd = () => (Number.isFinite(Number(ENDS_AT)) ? sleep(ENDS_AT - Date.now()) : new Promise(() => {}));
 const every = (ms, work) => setInterval(work, ms * SCALE);
-const startsBroken = has("broken-after-restart");
+// A control run may start this service late, and that first start must not count as a restart.
+const startsBroken = has("broken-after-restart") && existsSync("/tmp/started");
+if (BUG === "broken-after-restart") writeFileSync("/tmp/started", "", { flush: true });
 const history = [];
 let reads = 0;
 
