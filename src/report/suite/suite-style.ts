@@ -65,6 +65,7 @@ h2>.dim{font-weight:400;margin-left:6px}.incidents{overflow-x:auto}.incidents ta
 .growth i{min-width:2px;border-radius:3px;background:var(--wire)}.growth .now{background:var(--bad)}.change ul.others{font-size:13px}
 .outage{width:160px;height:24px;border-bottom:1px solid var(--edge);fill:currentColor}.served{color:color-mix(in srgb,var(--ok) 65%,var(--bg));fill:currentColor}.lost{color:var(--bad);fill:currentColor}.span{color:var(--fault);fill:currentColor;opacity:.28}.cap{fill:var(--fault)}
 h2>.legend{margin-left:auto;font-size:11px}.legend i{display:inline-block;width:8px;height:8px;margin:0 4px 0 12px;background:currentColor}
+.remarks a{color:var(--ink);text-decoration:underline;text-underline-offset:3px}
 .remark{color:var(--ink2);margin-top:6px}pre.cmd{margin:6px 0;padding:8px 10px;white-space:pre-wrap}
 .change{display:flex;flex-wrap:wrap;align-items:center;gap:12px 32px;padding:14px 16px}.change>div{flex:1 1 480px;min-width:0;display:grid;grid-template-columns:minmax(0,1fr);gap:9px}
 .change ul{margin:0;padding-left:24px;list-style:none;font-size:14px;color:var(--ink2)}.change.failed li b{color:var(--bad)}.change .outage{width:300px;max-width:100%;height:72px}

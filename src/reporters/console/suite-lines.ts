@@ -73,7 +73,7 @@ function formatLegend({ result, table }: EndedSuite): string[] {
   const cells = table.rows.flatMap(({ metrics }) => Object.entries(metrics));
   const hasDowntime = cells.some(([metric]) => metric === "downtime");
   const lines = [
-    "A timing is one run, in which the fault begins at another moment of the work.",
+    "A timing is one run of an incident. Each timing starts the fault at a different moment.",
     hasDowntime ? "downtime is how long the work stood still, and recovery is the part of that after the fault." : [],
     cells.some(([, text]) => text.startsWith("≥"))
       ? "≥ marks an outage that had not ended when Faultline stopped waiting."
