@@ -75,7 +75,7 @@ describe("the pages", () => {
 
   it("show a valid config file", () => {
     const { text = "" } = snippets.find(({ file }) => file === CONFIG_FILE) ?? {};
-    expect(configSchema.parse(parse(text))).toMatchObject({ strict: true });
+    expect(configSchema.parse(parse(text))).toEqual({ scenarios: ["scenarios"], seeds: "1..200" });
   });
 
   it("show the program that init writes as it is", () => {
