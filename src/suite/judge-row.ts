@@ -78,7 +78,8 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
 
   // The build is red whatever further timings show. A failure that any row has accepted is judged by its number of timings.
   const hasNewFailure = refusals.length > 0 || failures.fresh.some(({ known }) => known.length === 0);
-  const endsEarly = hasNewFailure && outcomes.length < row.timings && !isUpdate && !isExcused;
+  const mayEnd = hasNewFailure && outcomes.length < row.timings && !isUpdate && !isExcused;
+  const endsEarly = mayEnd && !hasGrownCost(row, outcomes, context);
   const worst = findWorst(outcomes, { verdict: judged.verdict, fresh: failures.fresh, regressions, margins });
   return {
     ...row,
@@ -102,7 +103,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
 }
 
 /**
- * The number of timings that a row needs. A new failure ends the row. If its planned timings make it worse only by narrow costs, it
+ * The number of timings that a row needs. A new failure may end the row. If its planned timings make it worse only by narrow costs, it
  * gets as many again, and the costs of all decide. Fewer than three timings have no typical value that further ones could refine.
  */
 export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): number {
@@ -112,6 +113,17 @@ export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOut
   const { exitCode, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
   const isNarrow = regressions.length > 0 && regressions.every((move) => move.isNarrow) && worseFailures === undefined;
   return exitCode === FAILED && isNarrow ? 2 * timings : timings;
+}
+
+/**
+ * True if the timings so far cost more than was accepted. Only all timings can say by how much, so such a row goes on after a failure.
+ * An outage without an end has no amount that further timings could refine.
+ */
+function hasGrownCost(row: PlannedRow, outcomes: readonly TimingOutcome[], { accepted, margins }: RowContext): boolean {
+  const old = accepted?.get(row.name);
+  if (old === undefined) return false;
+  const { regressions } = compareCosts(old, measureCost(row, outcomes.filter(isDecided)), margins);
+  return regressions.some(({ after }) => after.isOpen !== true);
 }
 
 /** True if each timing with the row's verdict had a milder verdict in this revision. */

@@ -306,6 +306,19 @@ describe("a failure before the last timing", () => {
     expect(judge(outcomes, healthy)).toMatchObject({ failedAt: 3, change: "worse", exitCode: 1 });
   });
 
+  it("ends the row at an outage without an end", () => {
+    expect(countNeededTimings(ROW, [stalled([])], context(healthy))).toBe(1);
+  });
+
+  it("does not end a row whose cost has grown too, so that the build says by how much", () => {
+    const failed = { ...stalled([]), metrics: usage(20).metrics };
+    expect(countNeededTimings(ROW, [failed], context(healthy))).toBe(8);
+    expect(judge(eight(usage(20), [failed]), healthy).differences).toEqual([
+      `new failure: ${STALL}`,
+      "downtime 3 s → 20 s (+567%) for POST /usage to billing",
+    ]);
+  });
+
   it("does not end the row under --update", () => {
     expect(countNeededTimings(ROW, [stalled([])], context(healthy, { isUpdate: true }))).toBe(8);
   });
