@@ -17,6 +17,9 @@ const judges = [
   ...tested.map(({ promise, ...mutant }) => ({ about: `Against "${promise}"`, ...mutant })),
 ];
 
+/** All mutants share one process, so a cached statement would hide the next mutant of the code that reads it. */
+const WITHOUT_SQL_CACHE = { file: "packs/stores/sql/memoize.ts", find: "known.set(text, result);", replace: "" };
+
 /** @returns {Promise<boolean>} True if the tests caught every mutant. */
 export async function main(args) {
   const isControl = args.includes("--control");
@@ -26,7 +29,7 @@ export async function main(args) {
     throw new Error(`Unknown mutant "${unknown}"; expected an id of judges.json or promises/tested.mjs.`);
   const mutants = judges.filter(({ id }) => ids.length === 0 || ids.includes(id));
   const changes = mutants.map((mutant) => toSwitch(isControl ? { ...mutant, replace: mutant.find } : mutant));
-  const { directory, remove } = await buildWithBug({ id: "judges", changes });
+  const { directory, remove } = await buildWithBug({ id: "judges", changes: [...changes, WITHOUT_SQL_CACHE] });
   const wanted = isControl ? "survived" : "caught";
   try {
     const results = await runTests(directory, mutants);
