@@ -311,7 +311,7 @@ describe("a failure before the last timing", () => {
   });
 
   it("does not end a row whose cost has grown too, so that the build says by how much", () => {
-    const failed = { ...stalled([]), metrics: usage(20).metrics };
+    const failed = { ...usage(20), verdict: "failed" as const, failures: stalled([]).failures };
     expect(countNeededTimings(ROW, [failed], context(healthy))).toBe(8);
     expect(judge(eight(usage(20), [failed]), healthy).differences).toEqual([
       `new failure: ${STALL}`,
