@@ -3,7 +3,7 @@
 // Then the same call with a window of 60 s, at 2,000 calls a second. It fails if that costs more than twice the call without a window.
 import { circuitBreaker, ConsecutiveBreaker, handleAll, timeout, TimeoutStrategy, wrap } from "cockatiel";
 import Opossum from "opossum";
-import { ChannelObserver, CircuitBreaker } from "../dist/system/components/circuit-breaker/index.js";
+import { ChannelObserver, CircuitBreaker } from "../dist/components/circuit-breaker/index.js";
 import { SystemClock, SystemTimers } from "../dist/system/live/index.js";
 
 const ROUNDS = Number(process.env.BENCH_RUNS ?? 15);

@@ -5,8 +5,8 @@ import { IncomingMessage, ServerResponse } from "node:http";
 import express from "express";
 import fastify from "fastify";
 import { Hono } from "hono";
-import { createSplitBrainGuard, silentObserver } from "../dist/system/components/guard/index.js";
-import { SplitBrainCoordinator } from "../dist/system/components/split-brain/index.js";
+import { createSplitBrainGuard, silentObserver } from "../dist/components/guard/index.js";
+import { SplitBrainCoordinator } from "../dist/components/split-brain/index.js";
 import { expressGuard, fastifyGuard, honoGuard, SystemClock, SystemTimers } from "../dist/system/live/index.js";
 
 const ROUNDS = Number(process.env.BENCH_RUNS ?? 25);

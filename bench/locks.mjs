@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 import { Mutex } from "redis-semaphore";
-import { EpochBook, RedisLock } from "../dist/system/components/lock/index.js";
+import { EpochBook, RedisLock } from "../dist/components/lock/index.js";
 import { reservePort } from "../test/ports.mjs";
 
 const ROUNDS = Number(process.env.BENCH_RUNS ?? 7);

@@ -21,7 +21,7 @@ const ENTRIES = {
   ...Object.fromEntries(
     ["circuit-breaker", "failure-detector", "hlc", "lock", "raft", "split-brain"].map((name) => [
       name,
-      `system/components/${name}/index`,
+      `components/${name}/index`,
     ]),
   ),
   defaults: "system/defaults/index",

@@ -335,7 +335,7 @@ function settingRows(config) {
 if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
   const { findScenarioSchema } = await import("../dist/lab/scenario/model.js");
   const { createCatalog, UNLISTED_RULES } = await import("../dist/lab/catalog/catalog.js");
-  const { exampleConnectivity } = await import("../dist/sim/faults/connectivity.js");
+  const { exampleConnectivity } = await import("../dist/sim/faults/network/connectivity.js");
   const { names, faultKinds, checkers } = createCatalog();
   const pages = referencePages({
     known: names,

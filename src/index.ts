@@ -28,10 +28,10 @@ export * from "./packs/faults.ts";
 // Kinds of faults of your own.
 export { defineFault } from "./lab/catalog/define-fault.ts";
 export type { FaultContext, FaultDefinition } from "./sim/faults/fault.ts";
-export { affectDisks } from "./sim/faults/disks.ts";
-export { affectLinks } from "./sim/faults/links.ts";
-export { orderNodes } from "./sim/faults/services.ts";
-export { takeNodesDown } from "./sim/faults/outage.ts";
+export { affectDisks } from "./sim/faults/disk/disks.ts";
+export { affectLinks } from "./sim/faults/network/links.ts";
+export { orderNodes } from "./sim/faults/service/services.ts";
+export { takeNodesDown } from "./sim/faults/process/outage.ts";
 export { durationSchema, shareSchema } from "./sim/faults/units.ts";
 export type { ScenarioDefinition } from "./lab/catalog/define-scenario.ts";
 export type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "./lab/scenario/model.ts";
@@ -115,11 +115,11 @@ export { runScenario } from "./runner/run-scenario.ts";
 export type { FinishedRun } from "./lab/run/run-once.ts";
 export type { LiveOptions, RunOptions } from "./runner/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
-export type { Measurement, MetricDefinition, MetricDefinitions, Metrics } from "./trace/metrics.ts";
-export type { WorkCount } from "./trace/work-counts.ts";
-export type { RunResult } from "./trace/result.ts";
+export type { Measurement, MetricDefinition, MetricDefinitions, Metrics } from "./results/metrics.ts";
+export type { WorkCount } from "./results/work-counts.ts";
+export type { RunResult } from "./results/result.ts";
 export { Trace } from "./trace/trace.ts";
-export type { Warning, WarningKind } from "./trace/warning-kinds.ts";
+export type { Warning, WarningKind } from "./results/warning-kinds.ts";
 export type {
   DisturbanceKind,
   DisturbanceSpan,
@@ -127,8 +127,8 @@ export type {
   Verdict,
   Violation,
   ViolationStep,
-} from "./trace/verdict.ts";
-export { formatDuration, formatSeconds, parseDuration } from "./trace/units.ts";
+} from "./results/verdict.ts";
+export { formatDuration, formatSeconds, parseDuration } from "./text/units.ts";
 
 // Many runs: seeds, plans of faults, smaller failures, and whether two runs are one.
 export { sweep, sweepScenario, SweepCutError } from "./search/sweep/sweep.ts";

@@ -10,7 +10,11 @@ export interface Folder {
 
 const PORTS = "system/ports";
 const DEFAULTS = "system/defaults";
-const TRACE = "trace";
+const DATA = "data";
+const TEXT = "text";
+/** The records, and the utilities below them. */
+const TRACE = [DATA, TEXT, "trace"];
+const RESULTS = "results";
 
 /** A component may know those to its left, so that each can be read, tested and used without those to its right. */
 const COMPONENTS_LEFT_TO_RIGHT = [
@@ -19,18 +23,19 @@ const COMPONENTS_LEFT_TO_RIGHT = [
   "failure-detector",
   "lock",
   "raft",
+  "write-fence",
   "split-brain",
   "failover",
   "replication",
   "receipts",
   "proxy",
   "guard",
-].map((name) => `system/components/${name}`);
+].map((name) => `components/${name}`);
 
 /** Of Node's own modules the ports use this one: a checksum is the same everywhere. */
 const PURE = ["node:zlib"];
 
-const SETTINGS = "system/components/settings";
+const SETTINGS = "components/settings";
 const COMPONENTS = [...COMPONENTS_LEFT_TO_RIGHT, SETTINGS];
 const KERNEL = "sim/kernel";
 const PATCHES = "sim/node/patches";
@@ -47,7 +52,7 @@ const HISTORY = "history";
 const CACHE = "cache";
 const TOPOLOGY = "topology";
 const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/catalog", "lab/secrets", "lab/stack"];
-const LAB = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
+const LAB = [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
 /** The model of a service and its rules, which only read records. */
 const SERVICE = "service";
 const SERVICE_EXTENSION = "service/analyse-service.ts";
@@ -79,27 +84,27 @@ const LIVE_HOST = "hosts/live";
 const LIVE_AGENT = "hosts/live/agent";
 
 /** The rules of the components of a replicated database. `group` has the views that they share, and `ha` lists them. */
-const GROUP = "components/group";
-const RAFT = "components/raft";
-const GROUP_RULES = ["failure-detector", "raft", "split-brain", "failover", "replication", "proxy"].map(
-  (name) => `components/${name}`,
+const GROUP = "component-rules/group";
+const RAFT = "component-rules/raft";
+const GROUP_RULES = ["failure-detector", "raft", "write-fence", "split-brain", "failover", "replication", "proxy"].map(
+  (name) => `component-rules/${name}`,
 );
-const BREAKER = "components/circuit-breaker";
-const LOCK = "components/lock";
-const EFFECTS = "components/effects";
+const BREAKER = "component-rules/circuit-breaker";
+const LOCK = "component-rules/lock";
+const EFFECTS = "component-rules/effects";
 const SQL = "stores/sql";
 
 /** Each folder of `packs`, and the folders on whose records or clients it depends. */
 const PACKS: Readonly<Record<string, readonly string[]>> = {
   [EFFECTS]: [],
   [BREAKER]: [EFFECTS],
-  "components/hlc": [],
-  "components/lease-source.ts": [],
-  [LOCK]: [EFFECTS, "components/lease-source.ts"],
+  "component-rules/hlc": [],
+  "component-rules/lease-source.ts": [],
+  [LOCK]: [EFFECTS, "component-rules/lease-source.ts"],
   [GROUP]: [LOCK],
   ...Object.fromEntries(GROUP_RULES.map((name) => [name, [GROUP, RAFT, BREAKER, LOCK]])),
-  "components/ha": [GROUP, ...GROUP_RULES, BREAKER, LOCK],
-  "components/receipts": [GROUP, "components/ha", "components/hlc", BREAKER, LOCK],
+  "component-rules/ha": [GROUP, ...GROUP_RULES, BREAKER, LOCK],
+  "component-rules/receipts": [GROUP, "component-rules/ha", "component-rules/hlc", BREAKER, LOCK],
 
   "stores/mongodb": [],
   "stores/mysql": [SQL],
@@ -117,7 +122,8 @@ const PACKS: Readonly<Record<string, readonly string[]>> = {
 const PACK_FOLDERS = Object.keys(PACKS).map((name) => `packs/${name}`);
 const PACK_NEEDS = [
   ...SYSTEM,
-  TRACE,
+  ...TRACE,
+  RESULTS,
   TOPOLOGY,
   HISTORY,
   "sim",
@@ -133,14 +139,17 @@ const PACK_NEEDS = [
 export const FOLDERS: readonly Folder[] = [
   // The lowest folders, on which all others build.
   { path: PORTS, mayImport: [], packages: PURE },
-  { path: TRACE, mayImport: [HISTORY], packages: ["node:crypto", "node:fs", "node:path", "node:zlib"] },
+  { path: DATA, mayImport: [], packages: ["node:crypto", "node:fs"] },
+  { path: TEXT, mayImport: [DATA], packages: ["node:path"] },
+  { path: "trace", mayImport: [DATA, TEXT], packages: ["node:path", "node:url", "node:zlib"] },
+  { path: RESULTS, mayImport: [...TRACE, HISTORY], packages: [] },
   { path: CACHE, mayImport: [] },
-  { path: TOPOLOGY, mayImport: [TRACE, HISTORY], packages: [] },
+  { path: TOPOLOGY, mayImport: [...TRACE, RESULTS, HISTORY], packages: [] },
 
   // The system: production code, which no simulator is known to.
   { path: DEFAULTS, mayImport: [PORTS] },
   // This entry point also exports the lock of a Raft group.
-  { path: "system/components/lock/index.ts", mayImport: [PORTS, DEFAULTS, ...COMPONENTS], packages: [] },
+  { path: "components/lock/index.ts", mayImport: [PORTS, DEFAULTS, ...COMPONENTS], packages: [] },
   ...COMPONENTS_LEFT_TO_RIGHT.map((folder, place) => ({
     path: folder,
     mayImport: [PORTS, DEFAULTS, ...COMPONENTS_LEFT_TO_RIGHT.slice(0, place)],
@@ -148,8 +157,8 @@ export const FOLDERS: readonly Folder[] = [
   })),
   { path: SETTINGS, mayImport: [PORTS], packages: ["zod"] },
   {
-    path: "system/components/index.ts",
-    mayImport: [PORTS, ...COMPONENTS, "system/components/lock/index.ts"],
+    path: "components/index.ts",
+    mayImport: [PORTS, ...COMPONENTS, "components/lock/index.ts"],
     packages: [],
   },
   { path: LUA, mayImport: [], packages: ["node:fs"] },
@@ -166,28 +175,29 @@ export const FOLDERS: readonly Folder[] = [
 
   // The sim: a world for it to live in.
   { path: PATCHES, mayImport: [] },
-  { path: KERNEL, mayImport: [PATCHES, TRACE], packages: ["seedrandom"] },
+  { path: KERNEL, mayImport: [PATCHES, ...TRACE], packages: ["seedrandom"] },
   { path: TCP, mayImport: [PORTS], packages: [] },
-  { path: DISK, mayImport: [KERNEL, TRACE, PORTS, "sim"] },
-  { path: "sim", mayImport: [KERNEL, PATCHES, TCP, DISK, TRACE, TOPOLOGY, PORTS] },
-  { path: "sim/faults", mayImport: [...SIM, TRACE, PORTS] },
+  { path: DISK, mayImport: [KERNEL, ...TRACE, PORTS, "sim"] },
+  { path: "sim", mayImport: [KERNEL, PATCHES, TCP, DISK, ...TRACE, TOPOLOGY, PORTS] },
+  { path: "sim/faults", mayImport: [...SIM, ...TRACE, RESULTS, PORTS] },
   // Programs that are files of plain Node.js.
   { path: NODE_API, mayImport: [PORTS, TCP, DISK, PATCHES] },
-  { path: LOADER, mayImport: [CACHE, PORTS, NODE_API, PATCHES, KERNEL, TRACE, "sim"] },
+  { path: LOADER, mayImport: [CACHE, PORTS, NODE_API, PATCHES, KERNEL, ...TRACE, "sim"] },
 
   // The lab: breaks that world and judges what happens.
   { path: HISTORY, mayImport: [], packages: [] },
-  { path: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY], packages: [] },
-  { path: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
-  { path: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, TOPOLOGY, HISTORY] },
+  { path: "lab/checkers", mayImport: [...TRACE, RESULTS, TOPOLOGY, HISTORY], packages: [] },
+  { path: "lab/secrets", mayImport: [...TRACE, RESULTS, "lab/catalog", "lab/scenario"] },
+  { path: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, ...TRACE, RESULTS, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types.
-  { path: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
+  { path: "lab/pack", mayImport: [PORTS, ...TRACE, RESULTS, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
   // The only folder of the engine that reads the list of packs.
   {
     path: "lab/catalog",
     mayImport: [
       PORTS,
-      TRACE,
+      ...TRACE,
+      RESULTS,
       "sim/faults",
       LOADER,
       "lab/scenario",
@@ -201,18 +211,18 @@ export const FOLDERS: readonly Folder[] = [
   },
   {
     path: "lab/stack",
-    mayImport: [PORTS, TRACE, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers"],
+    mayImport: [PORTS, ...TRACE, RESULTS, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers"],
   },
   {
     path: "lab/run",
-    mayImport: [CACHE, PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN],
+    mayImport: [CACHE, PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN],
   },
 
   // One folder for each question above a run. Each may import those before it.
   { path: "races", mayImport: LAB },
   {
     path: SERVICE,
-    mayImport: [TOPOLOGY, TRACE, "sim/faults", "lab/checkers", "lab/scenario", "lab/stack", "lab/run"],
+    mayImport: [TOPOLOGY, ...TRACE, RESULTS, "sim/faults", "lab/checkers", "lab/scenario", "lab/stack", "lab/run"],
     packages: [],
   },
   { path: ORIGINS, mayImport: [...LAB, SERVICE] },
@@ -221,11 +231,22 @@ export const FOLDERS: readonly Folder[] = [
   // An explanation is made of records and origins, so it also works on a stored run.
   {
     path: "explain",
-    mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog", SERVICE],
+    mayImport: [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog", SERVICE],
   },
   {
     path: "report",
-    mayImport: [SERVICE, TRACE, TOPOLOGY, HISTORY, "lab/checkers", "lab/secrets", "lab/pack", "lab/catalog", "explain"],
+    mayImport: [
+      SERVICE,
+      ...TRACE,
+      RESULTS,
+      TOPOLOGY,
+      HISTORY,
+      "lab/checkers",
+      "lab/secrets",
+      "lab/pack",
+      "lab/catalog",
+      "explain",
+    ],
   },
   { path: SURVEY, mayImport: ENGINE },
   { path: PLANS, mayImport: [...ENGINE, SURVEY] },
@@ -251,7 +272,7 @@ export const FOLDERS: readonly Folder[] = [
     ],
   },
   {
-    path: "reporters",
+    path: "output",
     mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...SUITE, ...SEARCH_LEFT_TO_RIGHT, "adopt"],
   },
 
@@ -298,13 +319,13 @@ export const FOLDERS: readonly Folder[] = [
       "runner/script",
       ...SUITE,
       ...SEARCH_LEFT_TO_RIGHT,
-      "reporters",
+      "output",
     ],
   },
   { path: "cli", mayImport: ["*"] },
   { path: "index.ts", mayImport: ["*"] },
   // `faultline/pack`, and the internal entry point of the built-in packs.
-  { path: "pack", mayImport: ["*"] },
+  { path: "pack-api", mayImport: ["*"] },
 ];
 
 /** The wire protocols of the programs, which clients must know. These files count as one folder, wherever they are. */

@@ -42,7 +42,7 @@ describe("architecture of src/", () => {
 
 describe("the engine", () => {
   const isEngine = (file: string): boolean =>
-    /^(trace|topology|history|sim|lab|service|races|explain|report|runner|suite|search)\//.test(file);
+    /^(data|text|trace|results|topology|history|sim|lab|service|races|explain|report|runner|suite|search)\//.test(file);
   const parts = PACKS.flatMap(({ programs = [], workloads = [], checkers = [], faults = [] }) => [
     ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
     ...faults.map(({ kind }) => kind),
@@ -140,10 +140,10 @@ describe("the lab and the folders above it", () => {
     ["lab/run/x.ts", "../../suite/y.ts"],
     ["runner/x.ts", "../suite/y.ts"],
     ["suite/x.ts", "../search/sweep/y.ts"],
-    ["suite/x.ts", "../reporters/y.ts"],
+    ["suite/x.ts", "../output/y.ts"],
     ["suite/incidents/x.ts", "../y.ts"],
-    ["search/sweep/x.ts", "../../reporters/y.ts"],
-    ["reporters/x.ts", "../cli/y.ts"],
+    ["search/sweep/x.ts", "../../output/y.ts"],
+    ["output/x.ts", "../cli/y.ts"],
     ["integrations/tests/x.ts", "../../cli/y.ts"],
     ["search/findings/x.ts", "../strategies/y.ts"],
     ["search/strategies/x.ts", "../sweep/y.ts"],
@@ -155,16 +155,14 @@ describe("the lab and the folders above it", () => {
   });
 
   it("keeps adopt from importing the command line", () => {
-    expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../reporters/console/output.ts";' }))).toHaveLength(
-      1,
-    );
+    expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../output/console/output.ts";' }))).toHaveLength(1);
   });
 });
 
 describe("JUnit, GitHub and the page of many runs", () => {
   it("read test results, and not the result of a run, a suite or a sweep", () => {
-    const formats = [...sources()].filter(([file]) => /^reporters\/(junit|github[\w-]*|html)\.ts$/.test(file));
-    const isOfCommand = /\/(trace\/result|sweep\/result|suite\/suite|suite\/tests|reporter|sweep-report)\.ts$/;
+    const formats = [...sources()].filter(([file]) => /^output\/(junit|github[\w-]*|html)\.ts$/.test(file));
+    const isOfCommand = /\/(results\/result|sweep\/result|suite\/suite|suite\/tests|reporter|sweep-report)\.ts$/;
     expect(formats.length).toBeGreaterThanOrEqual(3);
     expect(formats.flatMap(([, text]) => importsOf(text)).filter((path) => isOfCommand.test(path))).toEqual([]);
   });
@@ -176,7 +174,7 @@ describe("the rules and stories of the components", () => {
   const readsProgram = /\.program\b|[{,] program\b|\bprogram ===/;
   const findNaming = (files: ReadonlyMap<string, string>) =>
     [...files]
-      .filter(([file]) => file.startsWith("packs/components/"))
+      .filter(([file]) => file.startsWith("packs/component-rules/"))
       .filter(([file]) => !/\/(programs|workloads|faults)\/|\/(workload|incidents|pack)\.ts$/.test(file))
       .filter(([, text]) => textsOf(text, true).some((one) => namesProgram.test(one)) || readsProgram.test(text))
       .map(([file]) => file);
@@ -187,35 +185,35 @@ describe("the rules and stories of the components", () => {
 
   it.each(['const name = "ha-node";', 'node.program === "redis"', "nodes.filter(({ program }) => has(program))"])(
     "would be caught at %s",
-    (code) => expect(findNaming(plant({ "packs/components/lock/rules/x.ts": code }))).toHaveLength(1),
+    (code) => expect(findNaming(plant({ "packs/component-rules/lock/rules/x.ts": code }))).toHaveLength(1),
   );
 });
 
 describe("the built-in packs", () => {
   const files = sources();
 
-  it("import nothing of the engine but what `faultline`, `faultline/pack` and pack/internal.ts list", () => {
-    const exported = ["index.ts", "pack/index.ts", "pack/internal.ts"].flatMap((file) =>
+  it("import nothing of the engine but what `faultline`, `faultline/pack` and pack-api/internal.ts list", () => {
+    const exported = ["index.ts", "pack-api/index.ts", "pack-api/internal.ts"].flatMap((file) =>
       namesFrom(file, files.get(file)!),
     );
     const hidden = [...files]
       .filter(([file]) => /^packs\/[^/]+\//.test(file))
       .flatMap(([file, text]) => namesFrom(file, text))
-      .filter(({ from }) => /^(lab|service|sim|trace|history|report|system\/ports)\//.test(from))
+      .filter(({ from }) => /^(lab|service|sim|data|text|trace|results|history|report|system\/ports)\//.test(from))
       .filter(
         ({ name, from }) => !exported.some((one) => one.name === name || (one.name === "*" && one.from === from)),
       );
     expect([...new Set(hidden.map(({ name, from }) => `${name} of ${from}`))]).toEqual([]);
   });
 
-  it("need each name of pack/internal.ts, and none of those is public", () => {
+  it("need each name of pack-api/internal.ts, and none of those is public", () => {
     const listNames = (paths: readonly string[]): Set<string> =>
       new Set(paths.flatMap((file) => namesFrom(file, files.get(file)!).map(({ name }) => name)));
     const imported = listNames([...files.keys()].filter((file) => file.startsWith("packs/")));
-    const exported = listNames(["index.ts", "pack/index.ts"]);
-    expect([...listNames(["pack/internal.ts"])].filter((name) => !imported.has(name) || exported.has(name))).toEqual(
-      [],
-    );
+    const exported = listNames(["index.ts", "pack-api/index.ts"]);
+    expect(
+      [...listNames(["pack-api/internal.ts"])].filter((name) => !imported.has(name) || exported.has(name)),
+    ).toEqual([]);
   });
 });
 
@@ -223,26 +221,18 @@ describe("the architecture test itself", () => {
   it.each([
     [
       "a component that knows the simulator",
-      "system/components/raft/raft.ts",
-      `import { Kernel } from "../../../sim/kernel/kernel.ts";`,
+      "components/raft/raft.ts",
+      `import { Kernel } from "../../sim/kernel/kernel.ts";`,
     ],
-    [
-      "a component that writes records",
-      "system/components/hlc/hlc.ts",
-      `import type { Trace } from "../../../trace/trace.ts";`,
-    ],
-    [
-      "a component that knows one to its right",
-      "system/components/lock/lock.ts",
-      `import { Raft } from "../raft/raft.ts";`,
-    ],
-    ["a component that reads files", "system/components/raft/log.ts", `import { readFile } from "node:fs/promises";`],
+    ["a component that writes records", "components/hlc/hlc.ts", `import type { Trace } from "../../trace/trace.ts";`],
+    ["a component that knows one to its right", "components/lock/lock.ts", `import { Raft } from "../raft/raft.ts";`],
+    ["a component that reads files", "components/raft/log.ts", `import { readFile } from "node:fs/promises";`],
     [
       "a checker that looks into a component",
       "lab/checkers/x.ts",
-      `import { Raft } from "../../system/components/raft/raft.ts";`,
+      `import { Raft } from "../../components/raft/raft.ts";`,
     ],
-    ["an engine that knows a pack", "lab/run/story.ts", `import { ha } from "../../packs/components/ha/pack.ts";`],
+    ["an engine that knows a pack", "lab/run/story.ts", `import { ha } from "../../packs/component-rules/ha/pack.ts";`],
     ["a station that reaches back", "lab/scenario/load.ts", `const run = await import("../run/run.ts");`],
     [
       "a live port in the simulator",
@@ -256,7 +246,7 @@ describe("the architecture test itself", () => {
 
   it("lets a component know those to its left", () => {
     const files = plant({
-      "system/components/raft/raft.ts": `import { x } from "../lock/lock.ts"; import type { Clock } from "../../ports/clock.ts";`,
+      "components/raft/raft.ts": `import { x } from "../lock/lock.ts"; import type { Clock } from "../../system/ports/clock.ts";`,
     });
     expect(forbiddenImports(files)).toEqual([]);
   });

@@ -12,13 +12,13 @@ const listFolders = (path: string): string[] =>
 
 /** The map names the entry file of each top folder, and of each pack that has no `pack.ts`. */
 const named = [...readText("docs/internals/architecture.md").matchAll(/\]\(\.\.\/\.\.\/(src\/[^)]+)\) \|/g)];
-const GROUPS = ["src/packs", "src/packs/components", "src/packs/stores"];
+const GROUPS = ["src/packs", "src/packs/component-rules", "src/packs/stores"];
 /** The pack `ha` lists these folders of rules, and introduces them. */
 const isPartOfHa = (path: string): boolean =>
-  path.startsWith("src/packs/components/") && !existsSync(`${path}/pack.ts`);
+  path.startsWith("src/packs/component-rules/") && !existsSync(`${path}/pack.ts`);
 const folders = ["src", ...GROUPS]
   .flatMap(listFolders)
-  .filter((path) => path !== "src/pack" && !GROUPS.includes(path) && !isPartOfHa(path));
+  .filter((path) => path !== "src/pack-api" && !GROUPS.includes(path) && !isPartOfHa(path));
 const entries = folders.map((folder) => {
   const pack = `${folder}/pack.ts`;
   const file = existsSync(pack) ? pack : named.find(([, path]) => path!.startsWith(`${folder}/`))?.[1];

@@ -40,7 +40,7 @@ export function writeTypes(root) {
       .filter((group) => group.entries.includes(findFamily(entry)))
       .map(({ file }) => `/// <reference path="${posix.relative(posix.dirname(entry), file)}" />\n`);
     // Since TypeScript 6, a project gets the types of Node.js only if it asks for them. The components need none.
-    if (!entry.startsWith("system/")) references.unshift('/// <reference types="node" />\n');
+    if (!/^(components|system)\//.test(entry)) references.unshift('/// <reference types="node" />\n');
     const text = `${references.join("")}export * from "${nameOf(entry)}";\n`;
     for (const extension of ["d.ts", "d.cts"]) write(join(dist, `${entry}.${extension}`), text);
   }
@@ -66,7 +66,7 @@ function groupByEntries(entries, read) {
 
 /** The components count as one entry point, except for `settings`, whose types need zod. */
 function findFamily(entry) {
-  return /^system\/components\/(?!settings\/)[^/]+\/index$/.test(entry) ? "components" : entry;
+  return /^components\/(?!settings\/)[^/]+\/index$/.test(entry) ? "components" : entry;
 }
 
 /** The declarations that some sources reach, as the ambient modules of one file. */

@@ -30,7 +30,7 @@ const LISTED = {
 
 /** The sections of the page. @throws {Error} if an option has no comment. */
 export function formatComponentOptions(root) {
-  const fileOf = (entry) => join(root, "src/system/components", entry, "index.ts");
+  const fileOf = (entry) => join(root, "src/components", entry, "index.ts");
   const { options } = ts.parseJsonConfigFileContent(
     ts.readConfigFile(join(root, "tsconfig.json"), ts.sys.readFile).config,
     { ...ts.sys, readDirectory: () => [] },

@@ -2,7 +2,7 @@
 // argument. It prints the folder for reports, and then `configured` if the project has chosen its reporters.
 import { DEFAULTS } from "./config/defaults.ts";
 import { settingsOf } from "./config/settings.ts";
-import { onceWritten, stdout } from "../reporters/console/output.ts";
+import { onceWritten, stdout } from "../output/console/output.ts";
 
 const { reports, reporters } = await settingsOf({
   cwd: process.cwd(),

@@ -18,14 +18,14 @@ import {
 } from "../report/history-words.ts";
 import { historyPage } from "../report/page/history-page.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { formatCount, plural, sentence } from "../trace/words.ts";
-import { anomalyLines } from "../reporters/console/anomaly-lines.ts";
+import { formatCount, plural, sentence } from "../text/words.ts";
+import { anomalyLines } from "../output/console/anomaly-lines.ts";
 import { settingsFor } from "./config/settings.ts";
 import { CHECK, type FlagsOf } from "./flags.ts";
-import { forPeople, pc, stdout } from "../reporters/console/output.ts";
-import { makeFolder, writing } from "../reporters/reports-folder.ts";
+import { forPeople, pc, stdout } from "../output/console/output.ts";
+import { makeFolder, writing } from "../output/reports-folder.ts";
 import { UsageError } from "./usage.ts";
-import { join } from "../trace/paths.ts";
+import { join } from "../text/paths.ts";
 
 type Flags = FlagsOf<typeof CHECK>;
 

@@ -1,6 +1,6 @@
 import { describeShortage } from "../sim/node/machine-errors.ts";
 import { withOpening } from "./open-page.ts";
-import { isStdoutTaken, keepStdout, stderr } from "../reporters/console/output.ts";
+import { isStdoutTaken, keepStdout, stderr } from "../output/console/output.ts";
 import { parsePlainCommand } from "./plain-command.ts";
 
 /**

@@ -7,16 +7,16 @@ import { writeRun } from "../report/write-run.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { explainRun } from "../runner/explain-run.ts";
 import { confirmFinding, type Answer, type Confirmation } from "../search/confirm/confirm.ts";
-import { commandLine, shellWord } from "../trace/replay-line.ts";
-import { maskTexts } from "../trace/secrets/secrets.ts";
+import { commandLine, shellWord } from "../results/replay-line.ts";
+import { maskTexts } from "../text/secrets/secrets.ts";
 import { settingsFor } from "./config/settings.ts";
-import { ConfirmProgress, formatConfirmation, toSummary, type Pages } from "../reporters/console/confirm-report.ts";
+import { ConfirmProgress, formatConfirmation, toSummary, type Pages } from "../output/console/confirm-report.ts";
 import { onSignals } from "./ending.ts";
 import type { CONFIRM, FlagsOf } from "./flags.ts";
-import { forPeople, pc, stderr, stdout } from "../reporters/console/output.ts";
-import { ignoreRecordedData, makeFolder, writing } from "../reporters/reports-folder.ts";
+import { forPeople, pc, stderr, stdout } from "../output/console/output.ts";
+import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
 import { loadStoredRun } from "./stored-run.ts";
-import { join } from "../trace/paths.ts";
+import { join } from "../text/paths.ts";
 
 const EXIT_CODES: Readonly<Record<Answer, number>> = {
   confirmed: 0,

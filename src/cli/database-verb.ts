@@ -1,6 +1,6 @@
 import type { SettingsSource } from "../system/database-node/read-settings.ts";
 import { FaultlineError, LiteFSConfigError } from "../system/ports/errors.ts";
-import { stderr, stdout } from "../reporters/console/output.ts";
+import { stderr, stdout } from "../output/console/output.ts";
 
 /** The settings of this machine's node: a file if there is one, and the environment. */
 export function settingsOf(file: string | undefined): { readonly settings: readonly SettingsSource[] } {

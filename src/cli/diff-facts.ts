@@ -1,10 +1,10 @@
-import { canonicalJson } from "../trace/plain.ts";
+import { canonicalJson } from "../data/plain.ts";
 import { ABSENT, type DiffFact } from "../report/diff/diff-model.ts";
-import type { Plain } from "../trace/plain.ts";
-import type { RunResult } from "../trace/result.ts";
+import type { Plain } from "../data/plain.ts";
+import type { RunResult } from "../results/result.ts";
 import { hashWholeScenario } from "../lab/secrets/mask-result.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
-import { formatMeasurement } from "../trace/metrics.ts";
+import { formatMeasurement } from "../results/metrics.ts";
 
 /** Limit on the differences of two scenarios that are listed. */
 const PLACES_MAX = 12;

@@ -12,11 +12,11 @@ import { CHANGE_EXIT_CODES } from "../suite/judge-row.ts";
 import { describeMove } from "../suite/suite-table.ts";
 import { nameTest, SUITE_VERSION, type Accepted, type Cost, type Margins, type SuiteResult } from "../suite/suite.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
-import type { Measurement } from "../trace/metrics.ts";
-import { join } from "../trace/paths.ts";
-import { plural } from "../trace/words.ts";
-import { MARKS } from "../reporters/console/incident-lines.ts";
-import { forPeople, pc, stdout } from "../reporters/console/output.ts";
+import type { Measurement } from "../results/metrics.ts";
+import { join } from "../text/paths.ts";
+import { plural } from "../text/words.ts";
+import { MARKS } from "../output/console/incident-lines.ts";
+import { forPeople, pc, stdout } from "../output/console/output.ts";
 
 interface CostTable {
   readonly rows: Accepted;

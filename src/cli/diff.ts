@@ -3,19 +3,19 @@ import "../lab/catalog/all-packs.ts";
 import { compareRuns } from "../runner/replay.ts";
 import type { DiffFact } from "../report/diff/diff-model.ts";
 import { writeDiff } from "../report/diff/html-diff.ts";
-import { canonicalJson } from "../trace/plain.ts";
-import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
+import { canonicalJson } from "../data/plain.ts";
+import { RESULT_VERSION, type RunResult } from "../results/result.ts";
 import { createMask } from "../lab/secrets/find-secrets.ts";
-import { maskTexts } from "../trace/secrets/secrets.ts";
+import { maskTexts } from "../text/secrets/secrets.ts";
 import { hashWholeScenario } from "../lab/secrets/mask-result.ts";
 import { settingsFor } from "./config/settings.ts";
 import { diffFacts, listChangedCode } from "./diff-facts.ts";
 import { diffTables } from "./diff-tables.ts";
 import type { FlagsOf, DIFF } from "./flags.ts";
-import { forPeople, pc, stdout } from "../reporters/console/output.ts";
-import { makeFolder, writing } from "../reporters/reports-folder.ts";
+import { forPeople, pc, stdout } from "../output/console/output.ts";
+import { makeFolder, writing } from "../output/reports-folder.ts";
 import { readStored, refuseLiveResult } from "./stored-run.ts";
-import { join } from "../trace/paths.ts";
+import { join } from "../text/paths.ts";
 
 /**
  * Says where two stored runs part, and in what they ended differently, and draws both beside each other. Exits with 0

@@ -1,9 +1,9 @@
-import { pc } from "../reporters/console/output.ts";
+import { pc } from "../output/console/output.ts";
 import { adviceFor, DIVERGENCE_ADVICE } from "../runner/doctor-advice.ts";
 import { isClean, type Check, type Examination, type DivergenceReport } from "../runner/doctor.ts";
 import type { Leak } from "../runner/checkup.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { formatSeconds } from "../trace/units.ts";
+import { formatSeconds } from "../text/units.ts";
 import type { Runtimes } from "./node-runtimes.ts";
 import type { LiveSupport } from "../hosts/live/probe.ts";
 

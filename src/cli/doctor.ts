@@ -13,7 +13,7 @@ import {
 } from "./doctor-report.ts";
 import { findRuntimes, type Runtimes } from "./node-runtimes.ts";
 import type { FlagsOf, DOCTOR } from "./flags.ts";
-import { forPeople, stdout } from "../reporters/console/output.ts";
+import { forPeople, stdout } from "../output/console/output.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { probeLiveSupport } from "../hosts/live/probe.ts";

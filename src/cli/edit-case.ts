@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { writing } from "../reporters/reports-folder.ts";
+import { writing } from "../output/reports-folder.ts";
 
 type Value = string | readonly string[];
 

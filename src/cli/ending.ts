@@ -1,4 +1,4 @@
-import { onceWritten, stderr } from "../reporters/console/output.ts";
+import { onceWritten, stderr } from "../output/console/output.ts";
 import { watchSignals } from "./signal-watch.ts";
 
 /** Time in which what a command leaves behind may end by itself, real ms. */

@@ -4,7 +4,7 @@ import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import { runRows } from "../suite/run-rows.ts";
 import { openSuite } from "../suite/suite-run.ts";
 import { nameTest } from "../suite/suite.ts";
-import { StatusLine } from "../reporters/console/progress.ts";
+import { StatusLine } from "../output/console/progress.ts";
 import { matchNames } from "../suite/match-names.ts";
 
 /** The seed of the first timing that breaks a rule, in the rows of a suite that a pattern matches. */

@@ -7,7 +7,7 @@ import { ISOLATION_LEVELS } from "../history/isolation-levels.ts";
 import { MODEL_NAMES } from "../history/models/list.ts";
 import { DEFAULTS } from "./config/defaults.ts";
 import { OPENINGS } from "./open-page.ts";
-import { REPORTER_NAMES, SWEEP_REPORTERS } from "../reporters/names.ts";
+import { REPORTER_NAMES, SWEEP_REPORTERS } from "../output/names.ts";
 import { oneSeed, parseRealTime, wholeNumber } from "./usage.ts";
 
 /** An option of yargs, with what our own help needs. */

@@ -3,9 +3,9 @@ import type { FleetExecutor } from "../integrations/bullmq/fleet-executor.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import type { Progress } from "../reporters/console/progress.ts";
-import { writing } from "../reporters/reports-folder.ts";
-import { join } from "../trace/paths.ts";
+import type { Progress } from "../output/console/progress.ts";
+import { writing } from "../output/reports-folder.ts";
+import { join } from "../text/paths.ts";
 
 interface FleetArguments {
   readonly queue: string;

@@ -1,9 +1,9 @@
 // Kept cases among other scenarios. They have seeds of their own, and an open one is expected to fail.
 import { dirname, normalize, resolve, sep } from "node:path";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { commandLine } from "../trace/replay-line.ts";
-import { plural } from "../trace/words.ts";
-import { stderr } from "../reporters/console/output.ts";
+import { commandLine } from "../results/replay-line.ts";
+import { plural } from "../text/words.ts";
+import { stderr } from "../output/console/output.ts";
 
 /**
  * True for a finding in a folder `corpus`.

@@ -1,7 +1,7 @@
 import "../lab/catalog/all-packs.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, LIST } from "./flags.ts";
-import { pc, stderr, stdout } from "../reporters/console/output.ts";
+import { pc, stderr, stdout } from "../output/console/output.ts";
 import { eachFile } from "./scenario-files.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { nameTest } from "../suite/suite.ts";

@@ -3,14 +3,14 @@
 //
 // An example. For `faultline run cut.yaml --seed 7`, `command-line.ts` finds the *verb* `run` in `verbs.ts`, and reads its *flags* by
 // their table in `flags.ts`. It then loads `run.ts`, whose function `run` loads the scenario, runs it, and returns the exit code. Each
-// *reporter* in `../reporters` formats the result, for people or for CI.
+// *reporter* in `../output` formats the result, for people or for CI.
 //
 // Every verb has such a file, and loads only when it is called. All text goes through their `output.ts`, so that a terminal never obeys
 // what a user's program printed.
-import { callCommand } from "../trace/replay-line.ts";
+import { callCommand } from "../results/replay-line.ts";
 import { runCommandLine } from "./command-line.ts";
 import { endSoon, refuseEarlyEnds } from "./ending.ts";
-import { outliveReaders } from "../reporters/console/output.ts";
+import { outliveReaders } from "../output/console/output.ts";
 
 outliveReaders();
 // With npx, the shell usually knows this command only by way of npm.

@@ -1,9 +1,9 @@
 // The last step of `shrink --keep`: how reliably the case fails.
 import { estimateChance, type Recurrence } from "../search/findings/recurrence.ts";
 import { findReliableCase, type ReliableCase, type ReliableCaseOptions } from "../search/findings/reliable-case.ts";
-import { plural } from "../trace/words.ts";
-import { pc } from "../reporters/console/output.ts";
-import { StatusLine } from "../reporters/console/progress.ts";
+import { plural } from "../text/words.ts";
+import { pc } from "../output/console/output.ts";
+import { StatusLine } from "../output/console/progress.ts";
 import { loadFile } from "./scenario-files.ts";
 
 /** Below this chance of noticing a bug's return, the user is warned. */

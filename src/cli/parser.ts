@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import yargs, { type Argv, type PositionalOptions } from "yargs";
 import { formatHelp, formatVerbHelp } from "./help.ts";
-import { stdout } from "../reporters/console/output.ts";
+import { stdout } from "../output/console/output.ts";
 import { checkFlags, UsageError, usageWords, type KnownOptions } from "./usage.ts";
 import { isArgument, nameOf, VERBS, type Command, type Verb } from "./verbs.ts";
 

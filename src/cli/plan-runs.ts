@@ -6,13 +6,13 @@ import { pathsOf, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedRuns } from "./last-failed.ts";
-import { pc, stderr } from "../reporters/console/output.ts";
-import { folderNames } from "../reporters/reports-folder.ts";
+import { pc, stderr } from "../output/console/output.ts";
+import { folderNames } from "../output/reports-folder.ts";
 import { loadScenarios, withVariants } from "./scenario-files.ts";
 import { matchNames } from "../suite/match-names.ts";
 import { withStrict } from "../runner/files/load-file.ts";
 import type { PlannedTest } from "../suite/tests.ts";
-import { commandLine } from "../trace/replay-line.ts";
+import { commandLine } from "../results/replay-line.ts";
 
 type Flags = FlagsOf<typeof RUN>;
 

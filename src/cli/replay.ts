@@ -6,25 +6,25 @@ import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { asNonDeterministic, type Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
-import { joinSoftware, type RealMachine, type RunResult } from "../trace/result.ts";
+import { joinSoftware, type RealMachine, type RunResult } from "../results/result.ts";
 import { createMask, maskRun } from "../lab/secrets/find-secrets.ts";
-import { maskTexts } from "../trace/secrets/secrets.ts";
+import { maskTexts } from "../text/secrets/secrets.ts";
 import { settingsFor } from "./config/settings.ts";
-import { consoleReport } from "../reporters/console/console-report.ts";
+import { consoleReport } from "../output/console/console-report.ts";
 import type { FlagsOf, REPLAY } from "./flags.ts";
-import { forPeople, pc, stdout } from "../reporters/console/output.ts";
+import { forPeople, pc, stdout } from "../output/console/output.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
-import { ignoreRecordedData, makeFolder, writing } from "../reporters/reports-folder.ts";
+import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
 import { loadStoredRun, type StoredRun } from "./stored-run.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
-import { LinePrinter } from "../reporters/console/printed-lines.ts";
-import { StatusLine } from "../reporters/console/progress.ts";
+import { LinePrinter } from "../output/console/printed-lines.ts";
+import { StatusLine } from "../output/console/progress.ts";
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import { withWarnings } from "../lab/run/warnings.ts";
-import { hasFailedScript } from "../trace/findings.ts";
-import type { Warning } from "../trace/warning-kinds.ts";
-import { listWarnings } from "../trace/warnings.ts";
-import { join } from "../trace/paths.ts";
+import { hasFailedScript } from "../results/findings.ts";
+import type { Warning } from "../results/warning-kinds.ts";
+import { listWarnings } from "../results/warnings.ts";
+import { join } from "../text/paths.ts";
 
 /** Repeats a run and compares it with the stored one, or with a run in another process. */
 export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {

@@ -6,18 +6,18 @@ import { ednHistories } from "../report/exports/edn-history.ts";
 import type { ExportSlice } from "../report/exports/export-format.ts";
 import { EXPORT_FORMATS } from "../report/exports/formats.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { nearest } from "../trace/nearest.ts";
+import { nearest } from "../text/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
+import { RESULT_VERSION, type RunResult } from "../results/result.ts";
 import type { Trace } from "../trace/trace.ts";
-import { parseDuration } from "../trace/units.ts";
+import { parseDuration } from "../text/units.ts";
 import { settingsFor } from "./config/settings.ts";
-import { consoleReport } from "../reporters/console/console-report.ts";
+import { consoleReport } from "../output/console/console-report.ts";
 import type { FlagsOf, REPORT_OF_RUN } from "./flags.ts";
-import { forPeople, stdout } from "../reporters/console/output.ts";
-import { makeFolder, writing } from "../reporters/reports-folder.ts";
+import { forPeople, stdout } from "../output/console/output.ts";
+import { makeFolder, writing } from "../output/reports-folder.ts";
 import { readStored } from "./stored-run.ts";
-import { join } from "../trace/paths.ts";
+import { join } from "../text/paths.ts";
 
 /** The timeline as a page with its picture; every other format is an export. */
 const PAGE = "html";

@@ -3,7 +3,7 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError, type Problem } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findFiles } from "../runner/files/find-files.ts";
-import { stderr } from "../reporters/console/output.ts";
+import { stderr } from "../output/console/output.ts";
 import { loadWithPackage } from "../runner/files/load-file.ts";
 import { loadPacks } from "../lab/catalog/built-in-packs.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";

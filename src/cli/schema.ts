@@ -4,7 +4,7 @@ import "../lab/catalog/all-packs.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, SCHEMA } from "./flags.ts";
-import { stdout } from "../reporters/console/output.ts";
+import { stdout } from "../output/console/output.ts";
 import { runUsedFiles } from "../runner/files/load-file.ts";
 import { scenarioJsonSchema } from "../lab/catalog/json-schema.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";

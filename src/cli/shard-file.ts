@@ -5,13 +5,13 @@ import { basename, dirname } from "node:path";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import type { ReportedRun, ReportedTest } from "../reporters/reporter.ts";
-import { writing } from "../reporters/reports-folder.ts";
-import { maskTest } from "../reporters/run-reporters.ts";
+import type { ReportedRun, ReportedTest } from "../output/reporter.ts";
+import { writing } from "../output/reports-folder.ts";
+import { maskTest } from "../output/run-reporters.ts";
 import type { TestsEnd } from "../suite/run-tests.ts";
 import { nameShard, parseShard, type Split } from "../suite/shard.ts";
 import type { EndedSuite } from "../suite/tests.ts";
-import { join, relative } from "../trace/paths.ts";
+import { join, relative } from "../text/paths.ts";
 
 const FILE_NAME = /^shard-\d+-of-\d+\.json$/;
 /** The exit code of a signal is 128 plus its number. */

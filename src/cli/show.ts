@@ -4,11 +4,11 @@ import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { findServerIds } from "../lab/run/clusters.ts";
 import { applyPlans } from "../search/strategies/strategies.ts";
-import { describeConnectivity } from "../sim/faults/connectivity.ts";
+import { describeConnectivity } from "../sim/faults/network/connectivity.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
-import { forPeople, pc, stdout } from "../reporters/console/output.ts";
+import { forPeople, pc, stdout } from "../output/console/output.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 

@@ -2,8 +2,8 @@
 import { readCpuByNode } from "../sim/real-processes.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { TraceRecord } from "../trace/record.ts";
-import type { RunResult } from "../trace/result.ts";
-import { formatCount, listWords, shortSeconds } from "../trace/words.ts";
+import type { RunResult } from "../results/result.ts";
+import { formatCount, listWords, shortSeconds } from "../text/words.ts";
 
 /** A search makes 100 runs, which then take half an hour of one processor. */
 const SLOW_MS = 20_000;

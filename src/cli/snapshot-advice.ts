@@ -3,7 +3,7 @@ import { isRecorded } from "../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { Surveyed } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
-import { listWords } from "../trace/words.ts";
+import { listWords } from "../text/words.ts";
 
 export function adviseOnSnapshot(loaded: LoadedScenario, { startUpShare }: Pick<Surveyed, "startUpShare">): string[] {
   if (startUpShare === undefined || !maySave(loaded)) return [];

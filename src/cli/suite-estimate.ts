@@ -1,7 +1,7 @@
 // Estimates how long the rows of a command will take, and how many CI jobs they need, from the real time of their timings so far.
 import type { RowRun } from "../suite/run-rows.ts";
 import { assignShards } from "../suite/shard.ts";
-import { plural } from "../trace/words.ts";
+import { plural } from "../text/words.ts";
 
 /** The time within which a pull request should have its answer. */
 const JOB_MS = 180_000;

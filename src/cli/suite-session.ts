@@ -1,15 +1,15 @@
 // What `faultline run` gives to its suites while their rows run: workers, a status line, and the handling of signals.
 import { availableParallelism } from "node:os";
 import "../lab/catalog/all-packs.ts";
-import { formatRowNews } from "../reporters/console/incident-lines.ts";
-import { StatusLine } from "../reporters/console/progress.ts";
+import { formatRowNews } from "../output/console/incident-lines.ts";
+import { StatusLine } from "../output/console/progress.ts";
 import { describeBusyLoad } from "../suite/conditions.ts";
 import { weighRow } from "../suite/row-weight.ts";
 import type { RowRun } from "../suite/run-rows.ts";
 import type { SuiteSession } from "../suite/run-suites.ts";
 import { nameTest } from "../suite/suite.ts";
 import type { SuiteTest } from "../suite/tests.ts";
-import { formatCount, shortSeconds } from "../trace/words.ts";
+import { formatCount, shortSeconds } from "../text/words.ts";
 import { onSignals } from "./ending.ts";
 import { adviseOnSetUp, adviseOnSnapshot } from "./snapshot-advice.ts";
 import { adviseOnShards, describeEstimate, estimateTimeLeft, formatWait, type Table } from "./suite-estimate.ts";

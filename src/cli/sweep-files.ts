@@ -10,15 +10,15 @@ import { placeOfRun, writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
-import { sweepHtml } from "../reporters/sweep-reporters.ts";
-import { folderNames, writing } from "../reporters/reports-folder.ts";
-import type { ReportedSweep, Rerun, WarnedRun } from "../reporters/console/sweep-report.ts";
-import { join } from "../trace/paths.ts";
-import { commandLine, shellWord } from "../trace/replay-line.ts";
+import { sweepHtml } from "../output/sweep-reporters.ts";
+import { folderNames, writing } from "../output/reports-folder.ts";
+import type { ReportedSweep, Rerun, WarnedRun } from "../output/console/sweep-report.ts";
+import { join } from "../text/paths.ts";
+import { commandLine, shellWord } from "../results/replay-line.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
-import { StatusLine } from "../reporters/console/progress.ts";
-import { formatCsv } from "../reporters/csv.ts";
+import { StatusLine } from "../output/console/progress.ts";
+import { formatCsv } from "../output/csv.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 20;

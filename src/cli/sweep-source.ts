@@ -8,7 +8,7 @@ import { loadFile } from "./scenario-files.ts";
 import { runUsedFiles, withStrict } from "../runner/files/load-file.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 import { findByName } from "../runner/plans/matrix-variants.ts";
-import { getOrAdd } from "../trace/maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 
 /**
  * Loads what a plan names, in the process that is to run it: from its files, or, where the plan carries them, without any.

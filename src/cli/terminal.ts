@@ -1,8 +1,8 @@
 import type { Terminal } from "../adopt/terminal.ts";
 import { onSignals } from "./ending.ts";
-import { pc, stdout } from "../reporters/console/output.ts";
-import { StatusLine } from "../reporters/console/progress.ts";
-import { writing } from "../reporters/reports-folder.ts";
+import { pc, stdout } from "../output/console/output.ts";
+import { StatusLine } from "../output/console/progress.ts";
+import { writing } from "../output/reports-folder.ts";
 
 /** The terminal of this process, for `init` and `record`. */
 export const TERMINAL: Terminal = {

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { nearest } from "../trace/nearest.ts";
+import { nearest } from "../text/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { SEED_PATTERN } from "../sim/kernel/rng.ts";
-import { parseDuration } from "../trace/units.ts";
-import { shellWord } from "../trace/replay-line.ts";
+import { parseDuration } from "../text/units.ts";
+import { shellWord } from "../results/replay-line.ts";
 
 /** A command line that cannot be understood: exit 2. */
 export class UsageError extends Error {

@@ -4,7 +4,7 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, VALIDATE } from "./flags.ts";
-import { forPeople, pc, stderr, stdout } from "../reporters/console/output.ts";
+import { forPeople, pc, stderr, stdout } from "../output/console/output.ts";
 import { loadScenarios } from "./scenario-files.ts";
 
 /** Checks scenarios without running them. All problems are reported together. */

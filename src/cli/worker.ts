@@ -10,7 +10,7 @@ import { toolVersion } from "../lab/run/tool-version.ts";
 import { settingsFor } from "./config/settings.ts";
 import type { FlagsOf, WORKER } from "./flags.ts";
 import { endNow, onSignals } from "./ending.ts";
-import { stderr } from "../reporters/console/output.ts";
+import { stderr } from "../output/console/output.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
 import { parseRealTime, UsageError } from "./usage.ts";
 

@@ -8,9 +8,9 @@ import { asWritten, withRunFor } from "../lab/scenario/run-files.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { nameBaseFile } from "../search/findings/shrunk-file.ts";
 import { formatScenarioYaml, writeScenario } from "../search/shrink/write-finding.ts";
-import { relative } from "../trace/paths.ts";
-import { canonicalJson } from "../trace/plain.ts";
-import { writing } from "../reporters/reports-folder.ts";
+import { relative } from "../text/paths.ts";
+import { canonicalJson } from "../data/plain.ts";
+import { writing } from "../output/reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 
 /** @returns `undefined` unless that scenario is a file of data which the project commits. */

@@ -4,7 +4,7 @@ import type { Call } from "../trace/calls/call.ts";
 import type { RecordId } from "../trace/record.ts";
 import type { CallStep, LoggedRequest } from "./request-log.ts";
 import { findEffect, listCalls, readWhole } from "./requests.ts";
-import { getOrAdd, groupBy } from "../trace/maps.ts";
+import { getOrAdd, groupBy } from "../data/maps.ts";
 
 type Values = Readonly<Record<string, readonly string[]>>;
 

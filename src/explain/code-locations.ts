@@ -1,6 +1,6 @@
 // A step has a stack, and a reader wants two lines of it: the one that makes the call, and the one in the handler that led there.
 import { basename, dirname } from "node:path";
-import { getOrAdd } from "../trace/maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import { isDependencyLine, type Origins, type SourceLine } from "../trace/origins.ts";
 
 type Stack = readonly SourceLine[];

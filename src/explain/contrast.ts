@@ -1,5 +1,5 @@
 import { truncate } from "../trace/decoder.ts";
-import type { Contrast, Explanation } from "../trace/explanation.ts";
+import type { Contrast, Explanation } from "../results/explanation.ts";
 import { findMainLine, formatLine } from "./code-locations.ts";
 import type { CallStep, LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeAnswer } from "./step-text.ts";

@@ -1,7 +1,7 @@
 // The start of every explanation: the data, the request or the error that a violation is about.
-import { CRASH_RULES, findError, listOwnVerdicts } from "../trace/findings.ts";
-import type { ErrorOutcome, RunResult } from "../trace/result.ts";
-import type { Verdict, Violation } from "../trace/verdict.ts";
+import { CRASH_RULES, findError, listOwnVerdicts } from "../results/findings.ts";
+import type { ErrorOutcome, RunResult } from "../results/result.ts";
+import type { Verdict, Violation } from "../results/verdict.ts";
 import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
 import { addPoints, findBest, findIdsIn, hasFailed, listCalls, listIds } from "./requests.ts";
 import { listAccesses, type DataAccess } from "./accesses.ts";

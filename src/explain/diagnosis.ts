@@ -1,9 +1,9 @@
 // A diagnosis is one account of how the damage came about. Each file in `patterns` proposes one, and only from what the records prove.
 import type { PatternName } from "../trace/calls/call.ts";
-import type { Row } from "../trace/explanation.ts";
+import type { Row } from "../results/explanation.ts";
 import type { Origins, SourceLine } from "../trace/origins.ts";
 import type { Micros } from "../trace/record.ts";
-import type { Violation } from "../trace/verdict.ts";
+import type { Violation } from "../results/verdict.ts";
 import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
 import type { ObservedDamage } from "./damage.ts";
 import type { Relevance, RelevanceRatings } from "./relevance.ts";

@@ -1,6 +1,6 @@
-import type { Excerpt, Row } from "../trace/explanation.ts";
+import type { Excerpt, Row } from "../results/explanation.ts";
 import { isDependencyLine, preferProject, type Origins } from "../trace/origins.ts";
-import { maskSource } from "../trace/secrets/masks.ts";
+import { maskSource } from "../text/secrets/masks.ts";
 
 import { findMainLine } from "./code-locations.ts";
 

@@ -17,13 +17,13 @@
  *
  * A diagnosis claims only what the records prove. If none fits, the explanation shows the relevant steps and names no cause.
  */
-import type { Column, Explanation } from "../trace/explanation.ts";
+import type { Column, Explanation } from "../results/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
-import type { ErrorOutcome, RunResult } from "../trace/result.ts";
-import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
-import { listNeededFaults } from "../trace/findings.ts";
-import type { Verdict, Violation } from "../trace/verdict.ts";
-import { CONTEXT_HEADING } from "../trace/words.ts";
+import type { ErrorOutcome, RunResult } from "../results/result.ts";
+import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
+import { listNeededFaults } from "../results/findings.ts";
+import type { Verdict, Violation } from "../results/verdict.ts";
+import { CONTEXT_HEADING } from "../text/words.ts";
 import type { LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeBody, describeCall } from "./step-text.ts";
 import { findDamage, findFirstViolated, isMember, type ObservedDamage } from "./damage.ts";
@@ -45,7 +45,7 @@ import type { RunEvidence, MarkedStep, Diagnosis } from "./diagnosis.ts";
 import { findRemedy, TWO_LEADERS_REMEDY } from "./remedies.ts";
 import { createTitle, findRepeatedId } from "./title.ts";
 import { tookEffect, AccessIndex } from "./accesses.ts";
-import { findOverlap, formatMeasurement } from "../trace/metrics.ts";
+import { findOverlap, formatMeasurement } from "../results/metrics.ts";
 
 export interface ExplainedLog {
   readonly result: RunResult;

@@ -1,7 +1,7 @@
 // The faults of a run, and the calls and requests that they hit.
 import type { FaultOrigin, Origins } from "../trace/origins.ts";
 import type { Micros, RecordId, StateRecord } from "../trace/record.ts";
-import type { FaultOutcome, RunResult } from "../trace/result.ts";
+import type { FaultOutcome, RunResult } from "../results/result.ts";
 import type { CallStep, LoggedRequest, RequestLog } from "./request-log.ts";
 import { findEnd } from "./requests.ts";
 

@@ -2,9 +2,9 @@
 import type { Leases } from "../service/leases.ts";
 import { maskIds, type Call } from "../trace/calls/call.ts";
 import { truncate } from "../trace/decoder.ts";
-import type { Row } from "../trace/explanation.ts";
-import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
-import { formatSeconds } from "../trace/units.ts";
+import type { Row } from "../results/explanation.ts";
+import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
+import { formatSeconds } from "../text/units.ts";
 import { findMainLine, formatLine } from "./code-locations.ts";
 import { formatLength } from "./diagnosis.ts";
 import type { LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";

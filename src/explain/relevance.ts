@@ -1,5 +1,5 @@
 // Rates how much a step or a request has to do with the damage.
-import { getOrAdd } from "../trace/maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import type { ObservedDamage } from "./damage.ts";
 import type { LoggedRequest, RequestStep } from "./request-log.ts";
 import { findIdsIn, listIds } from "./requests.ts";

@@ -9,10 +9,10 @@ import type { Trace } from "../trace/trace.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { Leases } from "../service/leases.ts";
 import { CodeLocator, type CodeLocation } from "./code-locations.ts";
-import type { RunResult } from "../trace/result.ts";
-import { groupBy } from "../trace/maps.ts";
-import { FaultEffects } from "../trace/why/fault-effects.ts";
-import { WorldLog } from "../trace/why/world-log.ts";
+import type { RunResult } from "../results/result.ts";
+import { groupBy } from "../data/maps.ts";
+import { FaultEffects } from "../results/why/fault-effects.ts";
+import { WorldLog } from "../results/why/world-log.ts";
 
 interface StepBase extends CodeLocation {
   readonly time: Micros;

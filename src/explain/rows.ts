@@ -1,7 +1,7 @@
 // The steps of the diagnosed requests in one order: the order in which their servers acted.
 import { nameConnection, type CallEvent } from "../trace/calls/call.ts";
-import type { Row } from "../trace/explanation.ts";
-import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
+import type { Row } from "../results/explanation.ts";
+import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
 import type { CodeLocation } from "./code-locations.ts";
 import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "./step-text.ts";

@@ -2,7 +2,7 @@ import type { Call, CallDetails } from "../trace/calls/call.ts";
 import { truncate } from "../trace/decoder.ts";
 import { fitLine } from "../trace/log-lines.ts";
 import type { PointRecord } from "../trace/record.ts";
-import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
+import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
 
 /** The part of a printed line that a row has room for. */
 const QUOTE_MAX = 60;

@@ -1,11 +1,11 @@
 // The headline of an explanation: the pattern with its route, and the damage in the terms of the user's data.
 import type { PatternName } from "../trace/calls/call.ts";
-import type { OutcomeComparison } from "../trace/comparison.ts";
+import type { OutcomeComparison } from "../results/comparison.ts";
 import { truncateWords } from "../trace/decoder.ts";
-import { describeViolation } from "../trace/headline.ts";
-import type { RunResult } from "../trace/result.ts";
-import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
-import type { Verdict, Violation } from "../trace/verdict.ts";
+import { describeViolation } from "../results/headline.ts";
+import type { RunResult } from "../results/result.ts";
+import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
+import type { Verdict, Violation } from "../results/verdict.ts";
 import type { LoggedRequest } from "./request-log.ts";
 import { describePoint } from "./step-text.ts";
 import type { ObservedDamage } from "./damage.ts";

@@ -1,6 +1,6 @@
 import { truncate, truncateWords } from "../trace/decoder.ts";
 import { maskIds } from "../trace/calls/call.ts";
-import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
+import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
 import { formatLine, type CodeLocation, type CodeLocator } from "./code-locations.ts";
 import type { LoggedRequest, RequestStep } from "./request-log.ts";
 import { describeCall, describePoint } from "./step-text.ts";

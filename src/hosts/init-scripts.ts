@@ -6,7 +6,7 @@ import type { LoadContext } from "../lab/pack/program.ts";
 import { decodeText } from "../lab/scenario/decode-text.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { nameErrorCode } from "./setup-error.ts";
-import { hashSource } from "../trace/source-hash.ts";
+import { hashSource } from "../data/source-hash.ts";
 
 /** The half of a migration that undoes it. */
 const DOWN = /(^|[._-])(down|undo)\.\w+$/i;

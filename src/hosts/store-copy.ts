@@ -4,7 +4,7 @@ import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
-import type { Plain } from "../trace/plain.ts";
+import type { Plain } from "../data/plain.ts";
 
 export type StoreKind = "postgres" | "mysql" | "mongodb" | "redis";
 

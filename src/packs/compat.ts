@@ -4,18 +4,18 @@ import { defineChecker as defineEngineChecker, type Checker as EngineChecker } f
 import type { Deadlines } from "../lab/checkers/views/deadlines.ts";
 import { NODES } from "../lab/checkers/views/node-world.ts";
 import type { Views } from "../lab/checkers/views/views.ts";
-import { BREAKER_RECORDS, BREAKERS } from "./components/circuit-breaker/breaker-view.ts";
-import { toChecker, type ClusterContext, type ClusterRuleOptions } from "./components/group/rule.ts";
-import * as ha from "./components/group/views/views.ts";
-import { HLC } from "./components/hlc/hlc-view.ts";
-import { LOCKS } from "./components/lock/lock-view.ts";
+import { BREAKER_RECORDS, BREAKERS } from "./component-rules/circuit-breaker/breaker-view.ts";
+import { toChecker, type ClusterContext, type ClusterRuleOptions } from "./component-rules/group/rule.ts";
+import * as ha from "./component-rules/group/views/views.ts";
+import { HLC } from "./component-rules/hlc/hlc-view.ts";
+import { LOCKS } from "./component-rules/lock/lock-view.ts";
 import type { receivedFields } from "./http/stub/final-received.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
 import type { TopologyName } from "./maelstrom/names.ts";
 import type { Fields as ClientFields } from "./workloads/fields.ts";
 import type { finalSqlFields } from "./stores/queries/pack.ts";
 import type * as faults from "./faults.ts";
-import { RECEIPT_RECORDS, RECEIPTS } from "./components/receipts/views/receipt-view.ts";
+import { RECEIPT_RECORDS, RECEIPTS } from "./component-rules/receipts/views/receipt-view.ts";
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
 declare module "../lab/scenario/client-schema.ts" {

@@ -1,8 +1,8 @@
 // The public functions for the kinds of faults that belong to a pack.
-export { ofdDuplicateDelivery } from "./components/receipts/faults/ofd-duplicate-delivery.ts";
-export { ofdFails } from "./components/receipts/faults/ofd-fails.ts";
-export { ofdSlow } from "./components/receipts/faults/ofd-slow.ts";
-export { ofdTimeoutAfterAccept } from "./components/receipts/faults/ofd-timeout-after-accept.ts";
+export { ofdDuplicateDelivery } from "./component-rules/receipts/faults/ofd-duplicate-delivery.ts";
+export { ofdFails } from "./component-rules/receipts/faults/ofd-fails.ts";
+export { ofdSlow } from "./component-rules/receipts/faults/ofd-slow.ts";
+export { ofdTimeoutAfterAccept } from "./component-rules/receipts/faults/ofd-timeout-after-accept.ts";
 export { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
 export { mongodbStalls, mongodbStepDown } from "./stores/mongodb/faults.ts";
 export {

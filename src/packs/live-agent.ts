@@ -11,9 +11,9 @@ const PROGRAMS: Readonly<Record<string, () => Promise<Program<never>>>> = {
   "ryw-proxy": async () => (await import("../system/programs/ryw-proxy/ryw-proxy.ts")).rywProxy,
   "isolation-device": async () =>
     (await import("../system/programs/isolation-device/isolation-device.ts")).isolationDevice,
-  "kv-client": async () => (await import("./components/ha/workloads/kv.ts")).kvClient,
-  "sessions-client": async () => (await import("./components/ha/workloads/sessions.ts")).sessionsClient,
-  "receipts-client": async () => (await import("./components/receipts/workload.ts")).receiptsClient,
+  "kv-client": async () => (await import("./component-rules/ha/workloads/kv.ts")).kvClient,
+  "sessions-client": async () => (await import("./component-rules/ha/workloads/sessions.ts")).sessionsClient,
+  "receipts-client": async () => (await import("./component-rules/receipts/workload.ts")).receiptsClient,
 };
 
 runAgent(async (task, agent) => {

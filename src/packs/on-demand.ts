@@ -1,10 +1,10 @@
 // The packs that a scenario needs. For the simulated programs, this file knows them. Any other program can speak every protocol
 // and use every component, so it needs all packs.
 import type { Pack } from "../lab/pack/pack.ts";
-import { breakers } from "./components/circuit-breaker/pack.ts";
-import { ha } from "./components/ha/pack.ts";
-import { hybridClocks } from "./components/hlc/pack.ts";
-import { locks } from "./components/lock/pack.ts";
+import { breakers } from "./component-rules/circuit-breaker/pack.ts";
+import { ha } from "./component-rules/ha/pack.ts";
+import { hybridClocks } from "./component-rules/hlc/pack.ts";
+import { locks } from "./component-rules/lock/pack.ts";
 
 const RECEIPTS = ["pos-adapter", "ofd", "redis", "receipts"];
 const DATABASE_CLIENTS = ["kv", "sessions"];
@@ -51,7 +51,7 @@ export async function loadPacksOf(names: ReadonlySet<string>): Promise<Pack[]> {
   if (RECEIPTS.some((name) => names.has(name)))
     packs.unshift(
       (await import("./stores/redis/pack.ts")).redis,
-      (await import("./components/receipts/pack.ts")).receipts,
+      (await import("./component-rules/receipts/pack.ts")).receipts,
     );
   if (DATABASE_CLIENTS.some((name) => names.has(name))) packs.push((await import("./workloads/pack.ts")).workloads);
   return packs;

@@ -1,6 +1,6 @@
 // An experiment sends some steps of a list, and then one or two requests in a way of its own. Its observation is what they leave.
 import type { Step } from "../trace/calls/step.ts";
-import type { Plain } from "../trace/plain.ts";
+import type { Plain } from "../data/plain.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import type { ListAnswer, ListStep } from "../lab/pack/request-list.ts";
 import type { Store } from "../lab/pack/store.ts";

@@ -1,7 +1,7 @@
 // Writes values so that equal observations get equal texts. A value is masked only if its location differed between two equal
 // runs, or if it is an id that a store has just given out. Its appearance alone never hides it.
-import { readDigits } from "../trace/exact-json.ts";
-import type { Plain } from "../trace/plain.ts";
+import { readDigits } from "../data/exact-json.ts";
+import type { Plain } from "../data/plain.ts";
 import type { ValueContext } from "./experiment.ts";
 import { hasColumns, parseValue } from "./stores.ts";
 

@@ -1,6 +1,6 @@
 // The run of a scenario with an `overlap` or an `interrupt`, judged by further runs of the same steps.
-import type { RunResult } from "../trace/result.ts";
-import type { Verdict } from "../trace/verdict.ts";
+import type { RunResult } from "../results/result.ts";
+import type { Verdict } from "../results/verdict.ts";
 import { createNodeNames } from "../lab/scenario/check-calls.ts";
 import { findListRules, findListWorkload } from "../lab/scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../lab/scenario/list-rules.ts";
@@ -21,7 +21,7 @@ import type { FinishedRun } from "../lab/run/run-once.ts";
 import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
 import { followScript, loadList, OneExperiment, readWrittenExperiment } from "./scripted-client.ts";
 import { withWarnings } from "../lab/run/warnings.ts";
-import type { Warning } from "../trace/warning-kinds.ts";
+import type { Warning } from "../results/warning-kinds.ts";
 
 export interface FreshOptions extends Pick<ReliableRunOptions, "seed" | "signal" | "timeoutFactor"> {
   readonly use: "reference" | "screened";

@@ -1,7 +1,7 @@
 // The stores of a run, through their packs: their data at one moment, its changes, and the way back.
 import type { SimWorld } from "../sim/world.ts";
-import { readDigits } from "../trace/exact-json.ts";
-import type { Plain } from "../trace/plain.ts";
+import { readDigits } from "../data/exact-json.ts";
+import type { Plain } from "../data/plain.ts";
 import { findDefinition } from "../lab/catalog/lookups.ts";
 import type { ProgramDefinition } from "../lab/pack/program.ts";
 import type { Store, StoreDump, StoredItem } from "../lab/pack/store.ts";

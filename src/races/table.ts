@@ -1,7 +1,7 @@
 // The values in which an observation differs from others, as the rows of a table.
-import type { ComparedRow } from "../trace/comparison.ts";
+import type { ComparedRow } from "../results/comparison.ts";
 import { truncate } from "../trace/decoder.ts";
-import type { Plain } from "../trace/plain.ts";
+import type { Plain } from "../data/plain.ts";
 import {
   compareData,
   createWriter,

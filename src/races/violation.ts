@@ -1,6 +1,6 @@
 // A judgement as a violation: one sentence, and a table of the values that differ.
-import type { ComparedRow, OutcomeComparison } from "../trace/comparison.ts";
-import type { Violation } from "../trace/verdict.ts";
+import type { ComparedRow, OutcomeComparison } from "../results/comparison.ts";
+import type { Violation } from "../results/verdict.ts";
 import type { ListRuleName } from "../lab/scenario/list-rules.ts";
 import { compareData, isViolation } from "./compare.ts";
 import type { Observation } from "./experiment.ts";

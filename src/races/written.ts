@@ -1,6 +1,6 @@
 // An experiment as the steps of a scenario: those before it, one `overlap` or `interrupt`, and the reads after it.
-import type { Plain } from "../trace/plain.ts";
-import { formatDuration, parseDuration } from "../trace/units.ts";
+import type { Plain } from "../data/plain.ts";
+import { formatDuration, parseDuration } from "../text/units.ts";
 import type { ListStep } from "../lab/pack/request-list.ts";
 import { LIST_DEFAULTS, findComparedStep } from "../lab/scenario/list-rules.ts";
 import type { Experiment, Breakpoint } from "./experiment.ts";

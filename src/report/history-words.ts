@@ -5,8 +5,8 @@ import { isSteps, type Datum } from "../history/client-operation.ts";
 import { hasResult, findModel } from "../history/models/list.ts";
 import type { FileFormat } from "../history/files/events.ts";
 import { clientOf, show } from "../history/phrases.ts";
-import { formatSeconds } from "../trace/units.ts";
-import { formatCount, listWords, plural } from "../trace/words.ts";
+import { formatSeconds } from "../text/units.ts";
+import { formatCount, listWords, plural } from "../text/words.ts";
 
 /** The result of `faultline check`. */
 export interface CheckedHistory extends HistoryResult {

@@ -1,9 +1,9 @@
-import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
-import type { Plain } from "../trace/plain.ts";
-import { describeRunsWithout } from "../trace/findings.ts";
-import { groupBy } from "../trace/maps.ts";
-import { formatSeconds } from "../trace/units.ts";
-import { formatCount, listWords, plural, shorten } from "../trace/words.ts";
+import type { ClusterExplanation } from "../results/cluster-explanation.ts";
+import type { Plain } from "../data/plain.ts";
+import { describeRunsWithout } from "../results/findings.ts";
+import { groupBy } from "../data/maps.ts";
+import { formatSeconds } from "../text/units.ts";
+import { formatCount, listWords, plural, shorten } from "../text/words.ts";
 import type { MessageTone, MessageType } from "./model/model.ts";
 
 /** `checked once`, `checked 90 times in 8 runs`. */

@@ -11,15 +11,15 @@
 // A page loads nothing, and its script knows only the model. `diff` compares two runs, `exports` writes the formats of other tools,
 // and `write-run.ts` writes the whole folder of a run.
 import { mkdir } from "node:fs/promises";
-import type { RunResult } from "../trace/result.ts";
+import type { RunResult } from "../results/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { buildPageContent } from "./model/page-content.ts";
 import { renderHtml } from "./page/html.ts";
 import { renderNarrowOverview, renderOverview } from "./picture/svg-overview.ts";
 import { loadSvgRenderer } from "./picture/svg-renderer.ts";
-import type { Disclosure } from "../trace/secrets/masks.ts";
+import type { Disclosure } from "../text/secrets/masks.ts";
 import { writeWhole } from "./write-whole.ts";
-import { join } from "../trace/paths.ts";
+import { join } from "../text/paths.ts";
 
 /**
  * Writes `timeline.html` and `overview.svg` into a directory, each whole or not at all.

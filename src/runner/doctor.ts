@@ -1,6 +1,6 @@
 import { createMask } from "../lab/secrets/find-secrets.ts";
 import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
-import { maskTexts } from "../trace/secrets/secrets.ts";
+import { maskTexts } from "../text/secrets/secrets.ts";
 import { checkUp, formatEvent, WriterOf, type Leak } from "./checkup.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { runScenario } from "./run-scenario.ts";

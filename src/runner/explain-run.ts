@@ -1,10 +1,10 @@
 // Makes the further runs that an explanation needs. A fault is shown as a cause only if a record links it to the violation, or if the
 // failure vanishes without it. The shrinker may have shown that already. For any other fault in doubt, this file makes one run without it.
-import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
-import type { Explanation } from "../trace/explanation.ts";
-import { CRASH_RULES, listNeededFaults, SCRIPT_RULE } from "../trace/findings.ts";
-import { findEarliestViolated } from "../trace/headline.ts";
-import type { RunResult } from "../trace/result.ts";
+import type { ClusterExplanation } from "../results/cluster-explanation.ts";
+import type { Explanation } from "../results/explanation.ts";
+import { CRASH_RULES, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
+import { findEarliestViolated } from "../results/headline.ts";
+import type { RunResult } from "../results/result.ts";
 import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
 import type { Trace } from "../trace/trace.ts";
 

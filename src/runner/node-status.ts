@@ -5,11 +5,11 @@ import { listFirstIds } from "../lab/scenario/nodes.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { formatCommand, runOnNode, type ExecResult } from "../sim/process/exec.ts";
 import type { Word } from "../system/ports/exec.ts";
-import { groupBy } from "../trace/maps.ts";
-import { compareStatus, type GroupStatus, type MemberOutput } from "../trace/node-status.ts";
+import { groupBy } from "../data/maps.ts";
+import { compareStatus, type GroupStatus, type MemberOutput } from "../results/node-status.ts";
 import type { Micros } from "../trace/record.ts";
-import type { RunResult } from "../trace/result.ts";
-import { listWords } from "../trace/words.ts";
+import type { RunResult } from "../results/result.ts";
+import { listWords } from "../text/words.ts";
 import { runExclusively } from "./run-alone.ts";
 import { generatePlan, runRepeated } from "./run-scenario.ts";
 

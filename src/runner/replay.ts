@@ -1,4 +1,4 @@
-import type { RunResult } from "../trace/result.ts";
+import type { RunResult } from "../results/result.ts";
 import { computeDigest, type Trace } from "../trace/trace.ts";
 import { runScenario } from "./run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
@@ -6,7 +6,7 @@ import { firstDivergence, type Divergence } from "./verify.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { NOT_REPEATABLE } from "../trace/live-words.ts";
+import { NOT_REPEATABLE } from "../results/live-words.ts";
 
 /** The result of a run, and its records if they were kept. */
 export interface RecordedRun {

@@ -11,7 +11,7 @@
 //
 // The other files repeat a run. `replay.ts` compares it with a stored run, and `verify.ts` with a second run of the same seed.
 // `doctor.ts` looks for the cause of a difference, and `explain-run.ts` notes the line of code behind each step of a failure.
-import type { RunResult } from "../trace/result.ts";
+import type { RunResult } from "../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";

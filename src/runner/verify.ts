@@ -1,4 +1,4 @@
-import type { RunResult } from "../trace/result.ts";
+import type { RunResult } from "../results/result.ts";
 import { RECORD_WIDTH, Column } from "../trace/column.ts";
 import type { Trace } from "../trace/trace.ts";
 import { recordText } from "../report/text-trace.ts";

@@ -13,7 +13,7 @@
 // depends on its seed and the survey alone, so shards add up to the whole.
 //
 // The folders import each other in one direction: `sweep` → `shrink` → `strategies` → `findings`. The incidents come from `../suite`.
-import { hashText } from "../trace/hash.ts";
+import { hashText } from "../data/hash.ts";
 import type { Budget } from "../runner/plans/budget.ts";
 import { toLoadedScenario, surveyScenario } from "../runner/run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";

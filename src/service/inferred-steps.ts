@@ -3,7 +3,7 @@
 // these steps, unless the run cannot be followed.
 import type { Call, CallPhase } from "../trace/calls/call.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd } from "../trace/maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import type { DeliveredRecord, Micros, RecordId, SentRecord, TraceRecord } from "../trace/record.ts";
 import { STEP_EVENTS, type TaskStep, type TaskSteps } from "../trace/tasks/steps.ts";
 import { callsView } from "../lab/checkers/views/calls-view.ts";

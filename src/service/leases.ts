@@ -5,7 +5,7 @@
 import { maskIds, type Call, type CallEvent } from "../trace/calls/call.ts";
 import type { CallTracker } from "../trace/calls/tracker.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd } from "../trace/maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import type { TraceRecord } from "../trace/record.ts";
 import type { HeldLease, LeaseDenial, LeaseEvent, LeaseKind, LeaseSource, LeaseStep } from "../trace/tasks/lease.ts";
 import { callsView } from "../lab/checkers/views/calls-view.ts";

@@ -1,6 +1,6 @@
 // Learns from a run without faults which leases protect the writes of each site. As in the Eraser race detector (Savage et al. 1997),
 // whatever a place in the code always does under a lock is protected by that lock.
-import { groupBy } from "../trace/maps.ts";
+import { groupBy } from "../data/maps.ts";
 import type { Micros } from "../trace/record.ts";
 import type { HeldLease } from "../trace/tasks/lease.ts";
 import { findProgram } from "../lab/checkers/views/calls-view.ts";

@@ -1,6 +1,6 @@
 // Sites: the places in the code that make calls. A greeting at start-up and a job may both send `POST /mail`, and only their stacks
 // tell them apart. One line may send `POST /users/ann/mail` and `POST /users/bob/mail`, and only its stack shows that they are alike.
-import { getOrAdd, groupBy } from "../trace/maps.ts";
+import { getOrAdd, groupBy } from "../data/maps.ts";
 import type { SourceLine } from "../trace/origins.ts";
 import { findGroup, findProgram } from "../lab/checkers/views/calls-view.ts";
 import type { RunFacts } from "../lab/checkers/facts.ts";

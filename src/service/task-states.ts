@@ -1,6 +1,6 @@
 // Passes locks along the steps of tasks, so that each step knows what its task held, had released and was refused.
 import type { Call, CallEvent } from "../trace/calls/call.ts";
-import { getOrAdd } from "../trace/maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import type { HeldLease, LeaseDenial } from "../trace/tasks/lease.ts";
 import { foldSteps, walkBack, type TaskStep, type TaskSteps } from "../trace/tasks/steps.ts";
 

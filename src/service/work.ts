@@ -12,7 +12,7 @@
 // pack asks for the followed tasks, and the run is repeated. `service/runs/following.ts` saves that repetition where it expects the question.
 import type { Call, CallEvent } from "../trace/calls/call.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd, groupBy } from "../trace/maps.ts";
+import { getOrAdd, groupBy } from "../data/maps.ts";
 import type { HeldLease } from "../trace/tasks/lease.ts";
 import type { FollowedTasks, TaskStep } from "../trace/tasks/steps.ts";
 import { defineView, type Views } from "../lab/checkers/views/views.ts";

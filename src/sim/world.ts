@@ -32,7 +32,7 @@ import { StateTable } from "../trace/state-table.ts";
 import { HostNames } from "./network/host-names.ts";
 import { Hosts } from "./tcp/hosts.ts";
 import { FaultActivity } from "../trace/fault-activity.ts";
-import { EPOCH_MS } from "../trace/units.ts";
+import { EPOCH_MS } from "../text/units.ts";
 import type { Aside } from "../system/ports/machine.ts";
 
 export interface SimWorldOptions {

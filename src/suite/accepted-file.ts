@@ -6,7 +6,7 @@ import { decodeText } from "../lab/scenario/decode-text.ts";
 import { explainIssues } from "../lab/scenario/explain.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
 import { ScenarioError, valueAt, type Problem } from "../lab/scenario/problems.ts";
-import { commandLine } from "../trace/replay-line.ts";
+import { commandLine } from "../results/replay-line.ts";
 import { layOutVersion2, readVersion1, readVersion2, version1Schema, version2Schema } from "./accepted-layout.ts";
 import type { Accepted } from "./suite.ts";
 

@@ -16,10 +16,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { durationSchema } from "../sim/faults/units.ts";
-import { groupBy } from "../trace/maps.ts";
-import { listMetricUnits } from "../trace/metrics.ts";
-import { byCodeUnit } from "../trace/plain.ts";
-import { formatDuration, parseDuration } from "../trace/units.ts";
+import { groupBy } from "../data/maps.ts";
+import { listMetricUnits } from "../results/metrics.ts";
+import { byCodeUnit } from "../data/plain.ts";
+import { formatDuration, parseDuration } from "../text/units.ts";
 import { createRange } from "./ranges.ts";
 import type { Accepted, Cost, Range, Settings, WorkCost } from "./suite.ts";
 

@@ -1,9 +1,9 @@
 // Groups the rows that have got worse by their cause, and puts each cause into words.
 //
 // A lock that is never released raises `handover` in fourteen rows. Those rows are one cause, which the worst of them stands for.
-import { METRIC_UNITS, nameWork, OUTAGE_TITLES, type MetricDefinition } from "../trace/metrics.ts";
-import type { GrownCost, Regression } from "../trace/regression.ts";
-import { plural } from "../trace/words.ts";
+import { METRIC_UNITS, nameWork, OUTAGE_TITLES, type MetricDefinition } from "../results/metrics.ts";
+import type { GrownCost, Regression } from "../results/regression.ts";
+import { plural } from "../text/words.ts";
 import { describeMove, findShownValues, weighMove } from "./compare.ts";
 import { formatAmount } from "./incidents/row-words.ts";
 import { nameTest, type Move, type RowResult, type TimingOutcome } from "./suite.ts";

@@ -1,6 +1,6 @@
 // Compares the cost of a row with its accepted cost: its failures, the metrics of each kind of work, and those of the components.
-import { METRIC_UNITS, nameWork } from "../trace/metrics.ts";
-import { listWords } from "../trace/words.ts";
+import { METRIC_UNITS, nameWork } from "../results/metrics.ts";
+import { listWords } from "../text/words.ts";
 import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
 import { formatAmount } from "./incidents/row-words.ts";
@@ -8,7 +8,7 @@ import { exceeds, findFloor, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { listRedefinedMetrics } from "./revisions.ts";
 import type { Change, Cost, Margins, Move, Range, WorkCost } from "./suite.ts";
-import { WORK_METRICS } from "../trace/work-counts.ts";
+import { WORK_METRICS } from "../results/work-counts.ts";
 
 /** Gaps that differ by less are those of the same work. */
 const GAP_TOLERANCE = 0.05;

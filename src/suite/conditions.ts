@@ -2,7 +2,7 @@
 // secret, and a renamed route or node leaves them as they are.
 import { createHash } from "node:crypto";
 import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
-import { plural } from "../trace/words.ts";
+import { plural } from "../text/words.ts";
 import type { Margins, Settings } from "./suite.ts";
 
 type Entry = Readonly<Record<string, unknown>>;

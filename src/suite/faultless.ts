@@ -1,6 +1,6 @@
 // Says whether the run without faults has changed too. Such a change needs no incident, so it is the first thing to look at.
-import { selectAddedCosts, type Measurement } from "../trace/metrics.ts";
-import type { RunResult } from "../trace/result.ts";
+import { selectAddedCosts, type Measurement } from "../results/metrics.ts";
+import type { RunResult } from "../results/result.ts";
 import { describeWithComponent, type CauseContext } from "./causes.ts";
 import { formatAmount } from "./incidents/row-words.ts";
 import { createRange, exceeds } from "./ranges.ts";

@@ -6,10 +6,10 @@ import { endAtViolation } from "../runner/failures/early-end.ts";
 import { withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../runner/plans/generate-plan.ts";
 import { runWritten, surveyWatched } from "../runner/run-scenario.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
-import { findEarliestViolated } from "../trace/headline.ts";
+import { findEarliestViolated } from "../results/headline.ts";
 import type { Micros } from "../trace/record.ts";
-import type { RunResult } from "../trace/result.ts";
-import { formatDuration, parseDuration } from "../trace/units.ts";
+import type { RunResult } from "../results/result.ts";
+import { formatDuration, parseDuration } from "../text/units.ts";
 
 const SECOND: Micros = 1_000_000;
 

@@ -2,7 +2,7 @@
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
-import { groupBy } from "../trace/maps.ts";
+import { groupBy } from "../data/maps.ts";
 import { compareCosts, type Comparison } from "./compare.ts";
 import { isRevisedSince, REVISION, type Revision } from "./revisions.ts";
 import { measureCost } from "./row-cost.ts";

@@ -2,8 +2,8 @@
 import { adviseOnIdleRule } from "../lab/run/listed-rules.ts";
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
-import type { Blame } from "../trace/regression.ts";
-import { plural } from "../trace/words.ts";
+import type { Blame } from "../results/regression.ts";
+import { plural } from "../text/words.ts";
 import { groupByCause } from "./causes.ts";
 import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
 import { linkTimelines } from "./timelines.ts";

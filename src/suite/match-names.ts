@@ -1,5 +1,5 @@
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { nearest } from "../trace/nearest.ts";
+import { nearest } from "../text/nearest.ts";
 
 const MATCHES_SHOWN = 12;
 

@@ -10,7 +10,7 @@ import { runExclusively } from "../runner/run-alone.ts";
 import { surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { forgetRequests } from "../service/runs/following.ts";
-import type { RunResult } from "../trace/result.ts";
+import type { RunResult } from "../results/result.ts";
 import { readAccepted } from "./accepted-file.ts";
 import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
 import { findFirstFailure } from "./first-failure.ts";

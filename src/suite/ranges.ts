@@ -1,8 +1,8 @@
 // The values of one metric over the timings of a row, and the rule that says whether they have grown.
 import { parseMargin } from "../lab/scenario/suite-schema.ts";
-import type { MetricUnit } from "../trace/metrics.ts";
+import type { MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
-import { WORK_METRICS } from "../trace/work-counts.ts";
+import { WORK_METRICS } from "../results/work-counts.ts";
 import type { Accepted, Margins, Range } from "./suite.ts";
 
 /** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. */

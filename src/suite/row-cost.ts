@@ -1,7 +1,7 @@
 // Sums up the timings of a row as its cost, and says how `--update` stores that cost.
 import { toolVersion } from "../lab/run/tool-version.ts";
-import { groupBy } from "../trace/maps.ts";
-import type { Measurement, MetricUnit, WorkMeasurement } from "../trace/metrics.ts";
+import { groupBy } from "../data/maps.ts";
+import type { Measurement, MetricUnit, WorkMeasurement } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import { createRange } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";

@@ -5,7 +5,7 @@ import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, JobProgress, PlayedTiming } from "./suite-jobs.ts";
 import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
 import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
-import type { Blame, Regression } from "../trace/regression.ts";
+import type { Blame, Regression } from "../results/regression.ts";
 import { listGrownCounts } from "./causes.ts";
 import { judgeSample, listSampledTimings } from "./sample-row.ts";
 

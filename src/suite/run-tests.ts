@@ -4,7 +4,7 @@
 // 2. `run-suites.ts` runs the rows of all suites, on all workers.
 // 3. The tests are finished one after another, first the suites that do not pass. `--bail` or a signal ends that early.
 import { worstExitCode } from "../lab/run/outcome.ts";
-import type { RunResult } from "../trace/result.ts";
+import type { RunResult } from "../results/result.ts";
 import { chooseTests, type TestChoice } from "./choose-tests.ts";
 import type { OpenSession, PreparedTests } from "./run-suites.ts";
 import type { Split } from "./shard.ts";

@@ -4,7 +4,7 @@ import { isJudgedBySearch, listRequiredRules } from "../lab/run/listed-rules.ts"
 import { findAcceptedPath, listOrphans } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { formatWarning, listWarnings } from "../trace/warnings.ts";
+import { formatWarning, listWarnings } from "../results/warnings.ts";
 import { hasPassed } from "../runner/faults/variations.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
 import { listNeverSeen } from "./ranges.ts";
@@ -19,8 +19,8 @@ import { findFirstAlike, listExplainedRows } from "./timelines.ts";
 import { recheck, withoutPlan } from "../runner/plans/generate-plan.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
-import type { Regression } from "../trace/regression.ts";
-import { commandLine, shellWord } from "../trace/replay-line.ts";
+import type { Regression } from "../results/regression.ts";
+import { commandLine, shellWord } from "../results/replay-line.ts";
 import { describeCause, describeRegression, groupByCause, type CauseContext } from "./causes.ts";
 import { describeFaultless, measureFaultless, updateFaultless } from "./faultless.ts";
 

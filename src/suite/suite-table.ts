@@ -1,7 +1,7 @@
 // The table of incidents, in the words that the console, the page and the summary of a CI job share. `run` and `explore` both use it.
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import type { IncidentTable, RowChange, SuiteIncident, RunLink } from "../report/suite/suite-model.ts";
-import { runLine } from "../trace/replay-line.ts";
+import { runLine } from "../results/replay-line.ts";
 import {
   adviseOnUnused,
   adviseOnWork,
@@ -14,7 +14,7 @@ import {
   listMeasuredWork,
 } from "./incidents/row-words.ts";
 import { isUnfinished, nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
-import { omitUsualDelay, type Measurement } from "../trace/metrics.ts";
+import { omitUsualDelay, type Measurement } from "../results/metrics.ts";
 import { findShownValues, weighMove } from "./compare.ts";
 import { createRange } from "./ranges.ts";
 

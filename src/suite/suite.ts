@@ -14,12 +14,12 @@
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
 //
 // This file has the data of those steps. All of it is plain, and has no wall time.
-import type { MetricUnit } from "../trace/metrics.ts";
+import type { MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
-import type { JudgingFlags } from "../trace/replay-line.ts";
-import type { Blame } from "../trace/regression.ts";
+import type { JudgingFlags } from "../results/replay-line.ts";
+import type { Blame } from "../results/regression.ts";
 
 /** Version of `suite.json`. */
 export const SUITE_VERSION = 1;

@@ -1,7 +1,7 @@
 // The tests of a command whose work is fixed before it starts, such as `run` or `corpus`. `run-tests.ts` runs them.
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { IncidentTable } from "../report/suite/suite-model.ts";
-import type { RunResult } from "../trace/result.ts";
+import type { RunResult } from "../results/result.ts";
 import type { SuiteParts } from "./judge-suite.ts";
 import type { SuiteResult } from "./suite.ts";
 

@@ -8,9 +8,9 @@ import { explainRun } from "../runner/explain-run.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import { runAlone } from "../runner/run-alone.ts";
 import type { Micros } from "../trace/record.ts";
-import type { Regression, RunSketch } from "../trace/regression.ts";
-import type { RunResult } from "../trace/result.ts";
-import { maskTexts } from "../trace/secrets/secrets.ts";
+import type { Regression, RunSketch } from "../results/regression.ts";
+import type { RunResult } from "../results/result.ts";
+import { maskTexts } from "../text/secrets/secrets.ts";
 import type { Trace } from "../trace/trace.ts";
 
 /** The options with which the runs of a job are interrupted and watched. */

@@ -1,6 +1,6 @@
 // Chooses the timing that a row shows.
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
-import { omitUsualDelay, selectOutageMetrics, type Measurement, type Metrics } from "../trace/metrics.ts";
+import { omitUsualDelay, selectOutageMetrics, type Measurement, type Metrics } from "../results/metrics.ts";
 import { findFloor } from "./ranges.ts";
 import type { Margins, Move, RowResult, TimingOutcome } from "./suite.ts";
 

@@ -5,7 +5,7 @@
 //   messages          one node stays the centre of all messages while no fault acts, although the clients ask the others too
 //
 // The result is one line of succession. Only roles can show two leaders at once.
-import type { Moment, Period } from "../trace/cluster-explanation.ts";
+import type { Moment, Period } from "../results/cluster-explanation.ts";
 import { isProcessRecord } from "../trace/process-ends.ts";
 import type { CompleteRecord, InvokeRecord, Micros, RecordId, TraceRecord } from "../trace/record.ts";
 import { isWrite, LeaderWatch, readServer, RECENT, type LeaderEvidence } from "./leadership.ts";

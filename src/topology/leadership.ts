@@ -7,7 +7,7 @@
 //   messages          one node takes part in clearly more messages between members than any other
 import { findRole } from "../history/models/list.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import type { Plain } from "../trace/plain.ts";
+import type { Plain } from "../data/plain.ts";
 import type {
   CompleteRecord,
   InvokeRecord,

@@ -12,7 +12,7 @@
 //
 // `leadership.ts` finds the leader among peers, and names its evidence. No decision here rests on the spelling of a node's name.
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd } from "../trace/maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import type { TraceRecord } from "../trace/record.ts";
 import { findClusterName, type ClusterNode } from "./clusters.ts";
 

@@ -1,7 +1,7 @@
 // Finds the assertion, panic or exception with which a process ended, and its stack, among the last lines that it printed.
 import { findRootError, isFatalError, stripLogPrefix } from "./log-lines.ts";
 import type { Micros } from "./record.ts";
-import { shorten } from "./words.ts";
+import { shorten } from "../text/words.ts";
 
 export interface Crash {
   /** One line, without the logger's prefix. */

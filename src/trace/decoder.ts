@@ -1,6 +1,6 @@
 import type { CallReader, Protocol } from "./calls/call.ts";
 import { describeMessage, formatName, type MessageReader, type StreamMessage, type Upgrade } from "./calls/message.ts";
-import type { Plain } from "./plain.ts";
+import type { Plain } from "../data/plain.ts";
 import type { TraceRecord } from "./record.ts";
 import type { Trace } from "./trace.ts";
 

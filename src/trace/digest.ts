@@ -1,6 +1,6 @@
-import { hashText } from "./hash.ts";
-import { PlainHash } from "./plain-hash.ts";
-import type { Plain } from "./plain.ts";
+import { hashText } from "../data/hash.ts";
+import { PlainHash } from "../data/plain-hash.ts";
+import type { Plain } from "../data/plain.ts";
 
 const K1 = 0x9e3779b1;
 const K2 = 0x85ebca77;

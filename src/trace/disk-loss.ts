@@ -1,4 +1,4 @@
-import type { Fields } from "./plain.ts";
+import type { Fields } from "../data/plain.ts";
 
 const VERBS: Readonly<Record<string, string>> = { create: "created", rename: "renamed", remove: "removed" };
 

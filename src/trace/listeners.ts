@@ -1,5 +1,5 @@
 import { Column, KIND_MASK } from "./column.ts";
-import { getOrAdd } from "./maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import { RECORD_KINDS, type RecordKind } from "./record.ts";
 import { Route, type TraceTarget } from "./route.ts";
 import { RunNames, type Members } from "./rows.ts";

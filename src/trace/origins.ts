@@ -13,11 +13,6 @@ export interface SourceLine {
   readonly line: number;
 }
 
-/** In a project that links to a checkout of Faultline, the files of the components count as its own. */
-export function isComponentLine({ file }: SourceLine): boolean {
-  return /(^|[\\/])(src|dist)[\\/]system[\\/](components|defaults|ports)[\\/]/.test(file);
-}
-
 export function isDependencyLine({ file }: SourceLine): boolean {
   return /(^|[\\/])node_modules[\\/]/.test(file);
 }

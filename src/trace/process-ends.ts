@@ -2,7 +2,7 @@
 import { CRASH_WINDOW_US, findCrash, type Crash, type TimedLine } from "./crash.ts";
 import type { TraceListener } from "./listeners.ts";
 import { fitLine } from "./log-lines.ts";
-import { getOrAdd } from "./maps.ts";
+import { getOrAdd } from "../data/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "./record.ts";
 
 /** Reasons of an end that the process caused itself. */

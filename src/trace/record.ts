@@ -12,11 +12,11 @@
 // A *record* is one such line, and its *cause* is the record whose handling produced it. A *state* is a named value of a node that
 // changes over time, and a *point* is an event that a program reports. `trace-writer.ts` passes each record to the *listeners*, such as
 // rules, and adds it to the *digest*, a hash of the whole run. A *trace* keeps all records, which only a run with a report needs.
-// `verdict.ts` and `result.ts` have what remains of a run without them.
-import type { Fields, Message, Outcome, Plain } from "./plain.ts";
+// `results/verdict.ts` and `results/result.ts` have what remains of a run without them.
+import type { Micros } from "../text/units.ts";
+import type { Fields, Message, Outcome, Plain } from "../data/plain.ts";
 
-/** Simulated time: integer microseconds since the start of the run. */
-export type Micros = number & { readonly __unit?: "us" };
+export type { Micros };
 
 /** Index of a record in its run, from 0; counts every record, kept or not. −1 means none. */
 export type RecordId = number;

@@ -1,4 +1,4 @@
-import type { Message } from "./plain.ts";
+import type { Message } from "../data/plain.ts";
 import type { Micros, RecordId, RecordKind, TraceRecord } from "./record.ts";
 import type { RowLayout, RowReader, RunNames } from "./rows.ts";
 import { fieldsOf, buildRecord, type Body, type NameId } from "./trace.ts";

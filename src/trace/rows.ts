@@ -1,4 +1,4 @@
-import type { Plain } from "./plain.ts";
+import type { Plain } from "../data/plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { NameId } from "./trace.ts";
 

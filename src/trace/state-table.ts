@@ -1,5 +1,5 @@
 import type { TraceListener } from "./listeners.ts";
-import type { Fields } from "./plain.ts";
+import type { Fields } from "../data/plain.ts";
 import type { Micros, Origin, RecordId, StateRecord, TraceRecord } from "./record.ts";
 import { isCleanExit, isProcessRecord, isStart } from "./process-ends.ts";
 

@@ -8,7 +8,7 @@ import { Kind, KIND_MASK, WORLD_BIT } from "./column.ts";
 import { Digest } from "./digest.ts";
 import { Listeners, type TraceListener } from "./listeners.ts";
 import { Interner } from "./interner.ts";
-import type { Fields, Message, Plain } from "./plain.ts";
+import type { Fields, Message, Plain } from "../data/plain.ts";
 import { RecordBatch } from "./record-batch.ts";
 import { RECORD_KINDS, type DropReason, type Micros, type RecordId } from "./record.ts";
 import { Trace, type Body, type NameId } from "./trace.ts";

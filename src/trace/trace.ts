@@ -1,7 +1,7 @@
 import type { Origins } from "./origins.ts";
 import { Digest } from "./digest.ts";
 import { Column, KIND_MASK, RECORD_WIDTH } from "./column.ts";
-import type { Fields, Message, Plain } from "./plain.ts";
+import type { Fields, Message, Plain } from "../data/plain.ts";
 import {
   RECORD_KINDS,
   type DropReason,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { listSearchedRules } from "../../src/reporters/console/checked.ts";
+import { listSearchedRules } from "../../src/output/console/checked.ts";
 
 const checkers = { "no-failed-exit": { judged: 9 }, "work-resumes": { judged: 9 }, recovers: { judged: 0 } };
 const leftOpen = (runs: number) => ({

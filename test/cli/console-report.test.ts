@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { consoleReport } from "../../src/reporters/console/console-report.ts";
-import { nameFailedRules } from "../../src/reporters/console/fingerprint-words.ts";
-import type { RunResult } from "../../src/trace/result.ts";
-import type { Verdict } from "../../src/trace/verdict.ts";
+import { consoleReport } from "../../src/output/console/console-report.ts";
+import { nameFailedRules } from "../../src/output/console/fingerprint-words.ts";
+import type { RunResult } from "../../src/results/result.ts";
+import type { Verdict } from "../../src/results/verdict.ts";
 import { syntheticRun } from "../report/synthetic.ts";
 
 const { result, trace } = syntheticRun({ isFailing: true, seconds: 15 });

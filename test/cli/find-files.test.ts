@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { findFiles } from "../../src/runner/files/find-files.ts";
 import { loadScenarios } from "../../src/cli/scenario-files.ts";
-import { withSlashes } from "../../src/trace/paths.ts";
+import { withSlashes } from "../../src/text/paths.ts";
 
 const root = mkdtempSync(join(tmpdir(), "faultline-find-"));
 afterAll(() => {
@@ -96,10 +96,7 @@ import * as programs from "faultline/programs";
 const about = [typeof receiptId, Object.keys(programs).length > 0].join();
 export default defineScenario({ name: "far", about, nodes: [{ program: "ha-node" }], duration: "1s" });`;
     // The test runner makes its first copy of them for each process, which may take long.
-    await Promise.all([
-      import("../../src/system/components/receipts/index.ts"),
-      import("../../src/system/programs/index.ts"),
-    ]);
+    await Promise.all([import("../../src/components/receipts/index.ts"), import("../../src/system/programs/index.ts")]);
     const [loaded] = await loadScenarios([join(folderOf({ "far.ts": text }), "far.ts")]);
     expect(loaded?.scenario.about).toMatch(/^\w+,true$/);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { openingOf, openPage, pageToOpen, withOpening } from "../../src/cli/open-page.ts";
-import { reportLink } from "../../src/reporters/console/failure-block.ts";
+import { reportLink } from "../../src/output/console/failure-block.ts";
 import { placeOf } from "../../src/report/viewer/link.ts";
 
 describe("--open", () => {

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { inert } from "../../src/reporters/console/output.ts";
-import { escapeXml } from "../../src/reporters/junit.ts";
+import { inert } from "../../src/output/console/output.ts";
+import { escapeXml } from "../../src/output/junit.ts";
 import { escapeHtml } from "../../src/report/page/escape.ts";
 
 describe("text of users in the output", () => {
@@ -45,6 +45,6 @@ describe("text of users in the output", () => {
       const text = readFileSync(join("src", name), "utf8");
       return /process\.(stdout|stderr)\.write|console\.|from "picocolors"/.test(text);
     });
-    expect(others.toSorted()).toEqual(["cli/start.ts", "reporters/console/output.ts"]);
+    expect(others.toSorted()).toEqual(["cli/start.ts", "output/console/output.ts"]);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { announceFailure, StatusLine } from "../../src/reporters/console/progress.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import { announceFailure, StatusLine } from "../../src/output/console/progress.ts";
+import type { RunResult } from "../../src/results/result.ts";
 
 function announce(verdicts: readonly object[], { isTTY }: { readonly isTTY: boolean }) {
   vi.useFakeTimers({ toFake: ["Date"] }).stubEnv("CI", undefined);

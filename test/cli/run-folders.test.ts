@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { folderNames } from "../../src/reporters/reports-folder.ts";
+import { folderNames } from "../../src/output/reports-folder.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 
 const loaded = (name: string, path?: string) =>

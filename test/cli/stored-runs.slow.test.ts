@@ -9,7 +9,7 @@ import * as show from "../../src/cli/show.ts";
 import * as validate from "../../src/cli/validate.ts";
 import { writeRun } from "../../src/report/write-run.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { createStrategy } from "../../src/search/strategies/strategies.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";

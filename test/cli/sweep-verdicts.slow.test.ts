@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sweepHtml, sweepJsonl, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepHtml, sweepJsonl, sweepText } from "../../src/output/sweep-reporters.ts";
 import { sweepJunit } from "./reporters/formats.ts";
 import { searchPlans, sweep, type SweepResult } from "../../src/index.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { consoleReport } from "../../src/reporters/console/console-report.ts";
+import { consoleReport } from "../../src/output/console/console-report.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { bullies } from "../trace/why/planted-programs.ts";
 

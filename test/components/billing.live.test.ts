@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createClient, createCluster } from "redis";
 import { transformSync } from "rolldown/utils";
 import { assert, expect, it, onTestFinished, vi } from "vitest";
-import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
+import { RedisLock } from "../../src/components/lock/redis-lock.ts";
 import { RedisServer } from "../contract/redis-server.ts";
 import { install, packComponents } from "../e2e/npm.ts";
 import { reserveAddresses } from "../ports.mjs";

@@ -1,7 +1,7 @@
 // Where a rule cannot check a user's service, its verdict says so.
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, runScenario } from "../../src/index.ts";
-import { RedisLock } from "../../src/system/components/index.ts";
+import { RedisLock } from "../../src/components/index.ts";
 import { redisOf } from "../../src/system/programs/redis/client.ts";
 import { createService } from "./services.ts";
 

@@ -1,7 +1,7 @@
 // Locks of one name in several clusters.
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, every, runScenario } from "../../src/index.ts";
-import { RedisLock } from "../../src/system/components/index.ts";
+import { RedisLock } from "../../src/components/index.ts";
 import { redisOf } from "../../src/system/programs/index.ts";
 
 interface Worker {

@@ -1,7 +1,7 @@
 // The metrics of the components. Each expected value follows from the settings of its scenario.
 import { describe, expect, it } from "vitest";
 import { defineChecker, defineScenario, runScenario, type CheckerContext } from "../../src/index.ts";
-import { consoleReport } from "../../src/reporters/console/console-report.ts";
+import { consoleReport } from "../../src/output/console/console-report.ts";
 import type { StateRecord } from "../../src/trace/record.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 

@@ -13,9 +13,9 @@ import {
   RedisLock,
   SplitBrainDetector,
   WriteFence,
-} from "../../src/system/components/index.ts";
+} from "../../src/components/index.ts";
 import { redisOf } from "../../src/system/programs/redis/client.ts";
-import type { Verdict } from "../../src/trace/verdict.ts";
+import type { Verdict } from "../../src/results/verdict.ts";
 import { storedConfig } from "../lab/checkers/run-facts.ts";
 
 interface Api {

@@ -5,7 +5,7 @@ import { runScenario, simulate, type ScenarioInput, type SimScenario } from "../
 import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { createBaselineInput } from "../../src/service/runs/related-scenarios.ts";
-import { formatSeconds } from "../../src/trace/units.ts";
+import { formatSeconds } from "../../src/text/units.ts";
 
 const ROUTES = { "POST /rows": { status: 204, takes: "100ms" }, "POST /audit": { status: 204 } };
 const CUT = { kind: "partition", shape: "split", groups: [["w"], ["redis"]], at: "1s", for: "2500ms" };

@@ -1,7 +1,7 @@
 // `hlc-causal` and a node that never passes the stamps in its messages to its clock.
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, every, rpc, runScenario } from "../../src/index.ts";
-import { encodeStamp, HlcClock } from "../../src/system/components/index.ts";
+import { encodeStamp, HlcClock } from "../../src/components/index.ts";
 
 interface Api {
   put(stamp: string): Promise<null>;

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, vi } from "vitest";
-import type { SqlStatement } from "../../src/system/components/replication/sqlite-state-machine.ts";
+import type { SqlStatement } from "../../src/components/replication/sqlite-state-machine.ts";
 import { runLive, type RunLiveOptions } from "../../src/system/live/run-live.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import { restoreNode } from "../../src/system/database-node/restore.ts";

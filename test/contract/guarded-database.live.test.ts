@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { GuardedDatabase } from "../../src/system/components/guard/guarded-database.ts";
+import { GuardedDatabase } from "../../src/components/guard/guarded-database.ts";
 import { NotPrimaryError, SplitBrainError, type DatabaseError } from "../../src/system/ports/database-errors.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
 import { engineKinds } from "./sqlite-engines.ts";

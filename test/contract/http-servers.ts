@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { connect, createServer as createTcpServer, type AddressInfo, type Socket } from "node:net";
 import { afterEach } from "vitest";
-import type { ProxyConfig } from "../../src/system/components/proxy/proxy-config.ts";
+import type { ProxyConfig } from "../../src/components/proxy/proxy-config.ts";
 import { startHttpProxy, type HttpProxy, type HttpProxyOptions } from "../../src/system/live/http-proxy.ts";
 import { StagedNode } from "./staged-node.ts";
 

@@ -1,7 +1,7 @@
 import { Cluster, Redis } from "ioredis";
 import { spawnSync } from "node:child_process";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { RedisLeaseNotes } from "../../src/system/components/replication/lease-notes.ts";
+import { RedisLeaseNotes } from "../../src/components/replication/lease-notes.ts";
 import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
 import { RedisServer } from "./redis-server.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Leaser } from "../../src/system/components/replication/leaser.ts";
+import type { Leaser } from "../../src/components/replication/leaser.ts";
 import { NotPrimaryError } from "../../src/system/ports/database-errors.ts";
 
 /** A leaser on the node that is going to be primary, one on a node that is not, and a way to let time pass. */

@@ -1,10 +1,10 @@
 import { Redis } from "ioredis";
 import { spawnSync } from "node:child_process";
 import { describe, it } from "vitest";
-import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
-import { RedisLeaseNotes } from "../../src/system/components/replication/lease-notes.ts";
-import { LockLeaser } from "../../src/system/components/replication/lock-leaser.ts";
-import { START } from "../../src/system/components/replication/position.ts";
+import { RedisLock } from "../../src/components/lock/redis-lock.ts";
+import { RedisLeaseNotes } from "../../src/components/replication/lease-notes.ts";
+import { LockLeaser } from "../../src/components/replication/lock-leaser.ts";
+import { START } from "../../src/components/replication/position.ts";
 import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
 import { nodeId } from "../../src/system/ports/node.ts";
 import { describeLeaser, type WithLeasers } from "./leaser.contract.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { RaftNode } from "../../src/system/components/raft/raft-node.ts";
-import { RaftLeaser } from "../../src/system/components/replication/raft-leaser.ts";
-import { StaticLeaser } from "../../src/system/components/replication/leaser.ts";
+import { RaftNode } from "../../src/components/raft/raft-node.ts";
+import { RaftLeaser } from "../../src/components/replication/raft-leaser.ts";
+import { StaticLeaser } from "../../src/components/replication/leaser.ts";
 import { FaultlineError } from "../../src/system/ports/errors.ts";
 import { nodeId, type NodeEnv, type NodeId } from "../../src/system/ports/node.ts";
 import { TestWorld } from "../sim/world.ts";

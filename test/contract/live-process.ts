@@ -14,10 +14,9 @@ const ROOT = join(import.meta.dirname, "..", "..");
  * @returns The path of the compiled file of a source.
  */
 export function compileSystem(out: string, extra: readonly string[] = []): (source: string) => string {
-  const system = join(ROOT, "src", "system");
-  const entries = readdirSync(system, { recursive: true, withFileTypes: true }).filter(
-    (entry) => entry.isFile() && entry.name.endsWith(".ts"),
-  );
+  const entries = ["components", "system"]
+    .flatMap((folder) => readdirSync(join(ROOT, "src", folder), { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && entry.name.endsWith(".ts"));
   const files = [
     ...entries.map((entry) => join(entry.parentPath, entry.name)),
     join(ROOT, "test/contract/run-live-process.ts"),

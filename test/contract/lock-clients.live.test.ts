@@ -10,7 +10,7 @@ import type * as IoRedis from "ioredis";
 import type * as NodeRedis from "redis";
 import { build } from "rolldown";
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { LOCK_REDIS_OPTIONS, RedisLock } from "../../src/system/components/lock/index.ts";
+import { LOCK_REDIS_OPTIONS, RedisLock } from "../../src/components/lock/index.ts";
 import { toRedisPort, type RedisClient } from "../../src/system/defaults/redis-clients.ts";
 import { linkPackages } from "../e2e/npm.ts";
 import { RedisServer } from "./redis-server.ts";
@@ -216,7 +216,7 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
     const from = (path: string): string => JSON.stringify(resolve(path));
     writeFileSync(
       input,
-      `import { RedisLock } from ${from("src/system/components/lock/index.ts")};
+      `import { RedisLock } from ${from("src/components/lock/index.ts")};
        import { createClient } from ${from("node_modules/@redis/client/dist/index.js")};
        createClient({ url: process.argv[2] }).connect().then(async (redis) => {
          console.log((await new RedisLock({ redis }).acquire("billing", { waitMs: 5000 })).outcome);

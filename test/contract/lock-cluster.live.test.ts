@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Cluster, type ClusterOptions } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { EpochBook, LOCK_REDIS_OPTIONS, RedisLock } from "../../src/system/components/lock/index.ts";
-import { fenceKey } from "../../src/system/components/lock/lock-keys.ts";
+import { EpochBook, LOCK_REDIS_OPTIONS, RedisLock } from "../../src/components/lock/index.ts";
+import { fenceKey } from "../../src/components/lock/lock-keys.ts";
 import { linkPackages } from "../e2e/npm.ts";
 import { RedisServer } from "./redis-server.ts";
 

@@ -7,8 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EpochBook, FencingGuard, RedisLock, silentObserver } from "../../src/system/components/lock/index.ts";
-import type { Acquisition, HeldLock } from "../../src/system/components/lock/index.ts";
+import { EpochBook, FencingGuard, RedisLock, silentObserver } from "../../src/components/lock/index.ts";
+import type { Acquisition, HeldLock } from "../../src/components/lock/index.ts";
 import { RedisServer } from "./redis-server.ts";
 import { longCount } from "../long-count.ts";
 

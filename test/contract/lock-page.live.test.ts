@@ -2,7 +2,7 @@ import { Redis } from "ioredis";
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
-import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
+import { RedisLock } from "../../src/components/lock/redis-lock.ts";
 import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
 import { SystemClock } from "../../src/system/defaults/system-clock.ts";
 import { SystemRandom } from "../../src/system/defaults/system-random.ts";

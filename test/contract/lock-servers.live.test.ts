@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster, Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { EpochBook, LOCK_REDIS_OPTIONS, LockElection, RedisLock } from "../../src/system/components/lock/index.ts";
-import type { RedisLockOptions } from "../../src/system/components/lock/index.ts";
+import { EpochBook, LOCK_REDIS_OPTIONS, LockElection, RedisLock } from "../../src/components/lock/index.ts";
+import type { RedisLockOptions } from "../../src/components/lock/index.ts";
 import { acquireAsOldClient } from "./lock-of-0.7.ts";
 import { RedisServer } from "./redis-server.ts";
 

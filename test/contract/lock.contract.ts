@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Acquisition, HeldLock, LockPort, TransferableLock } from "../../src/system/components/lock/lock-port.ts";
-import { LockLostError } from "../../src/system/components/lock/lock-port.ts";
+import type { Acquisition, HeldLock, LockPort, TransferableLock } from "../../src/components/lock/lock-port.ts";
+import { LockLostError } from "../../src/components/lock/lock-port.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import { sleep, until } from "./world.ts";
 

@@ -1,8 +1,8 @@
 import { Cluster, Redis } from "ioredis";
 import { spawnSync } from "node:child_process";
 import { afterAll, describe, expect, it } from "vitest";
-import { EpochBook } from "../../src/system/components/lock/epoch-book.ts";
-import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
+import { EpochBook } from "../../src/components/lock/epoch-book.ts";
+import { RedisLock } from "../../src/components/lock/redis-lock.ts";
 import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeLock, type LockSetup, type WithLocks } from "./lock.contract.ts";

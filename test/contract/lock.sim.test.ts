@@ -1,6 +1,6 @@
-import { EpochBook } from "../../src/system/components/lock/epoch-book.ts";
-import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
-import { Redlock } from "../../src/system/components/lock/redlock.ts";
+import { EpochBook } from "../../src/components/lock/epoch-book.ts";
+import { RedisLock } from "../../src/components/lock/redis-lock.ts";
+import { Redlock } from "../../src/components/lock/redlock.ts";
 import { nodeId, type NodeEnv } from "../../src/system/ports/node.ts";
 import type { Transport } from "../../src/system/ports/transport.ts";
 import { SimRedisClient } from "../../src/system/programs/redis/client.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { HlcClock } from "../../src/system/components/hlc/hlc-clock.ts";
-import { encodeStamp } from "../../src/system/components/hlc/stamp.ts";
-import { OFD_SUCCESS, type OfdMode } from "../../src/system/components/receipts/ofd-modes.ts";
+import { HlcClock } from "../../src/components/hlc/hlc-clock.ts";
+import { encodeStamp } from "../../src/components/hlc/stamp.ts";
+import { OFD_SUCCESS, type OfdMode } from "../../src/components/receipts/ofd-modes.ts";
 import { OfdError, type OfdAcceptance, type OfdPort } from "../../src/system/ports/ofd.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import { sleep } from "./world.ts";

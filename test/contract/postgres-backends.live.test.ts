@@ -1,7 +1,7 @@
 // What a PostgresLock leaves on a server that keeps its statements waiting.
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { PostgresLock, type PostgresLockOptions } from "../../src/system/components/lock/index.ts";
+import { PostgresLock, type PostgresLockOptions } from "../../src/components/lock/index.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { hasPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import {

@@ -1,6 +1,6 @@
 // What a standby, and a failover to it, do to a PostgresLock.
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { PostgresLock } from "../../src/system/components/lock/index.ts";
+import { PostgresLock } from "../../src/components/lock/index.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { granted, nameTable, openLink, openPg, refused } from "./postgres-pools.ts";
 

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { LockElection, PostgresLock, type SqlClient } from "../../src/system/components/lock/index.ts";
+import { LockElection, PostgresLock, type SqlClient } from "../../src/components/lock/index.ts";
 import { SystemClock } from "../../src/system/defaults/system-clock.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { exampleOf } from "../docs/component-examples.ts";

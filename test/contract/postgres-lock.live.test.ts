@@ -1,6 +1,6 @@
 // The contract of all locks, for PostgresLock on a real server. That also crashes while the contract has it silent.
 import { afterAll, beforeAll, describe, expect } from "vitest";
-import { PostgresLock, type SqlClient } from "../../src/system/components/lock/index.ts";
+import { PostgresLock, type SqlClient } from "../../src/components/lock/index.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeLock, type WithLocks } from "./lock.contract.ts";

@@ -2,12 +2,7 @@
 import pg from "pg";
 import postgres from "postgres";
 import { expect, onTestFinished, vi } from "vitest";
-import {
-  PostgresLock,
-  type Acquisition,
-  type HeldLock,
-  type SqlClient,
-} from "../../src/system/components/lock/index.ts";
+import { PostgresLock, type Acquisition, type HeldLock, type SqlClient } from "../../src/components/lock/index.ts";
 import { FaultyLink } from "./faulty-link.ts";
 
 export interface PoolSettings {

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach } from "vitest";
-import type { ProxyConfig } from "../../src/system/components/proxy/proxy-config.ts";
+import type { ProxyConfig } from "../../src/components/proxy/proxy-config.ts";
 import { startHttpProxy, type HttpProxy } from "../../src/system/live/http-proxy.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import { nodeId, type NodeEnv, type RunningProgram } from "../../src/system/ports/node.ts";

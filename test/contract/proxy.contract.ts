@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ProxyConfig } from "../../src/system/components/proxy/proxy-config.ts";
+import type { ProxyConfig } from "../../src/components/proxy/proxy-config.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { StagedNode } from "./staged-node.ts";
 import { sleep, until } from "./world.ts";

@@ -6,8 +6,8 @@ import {
   StaleClaimError,
   type ReceiptBuffer,
   type ReceiptBufferSettings,
-} from "../../src/system/components/receipts/receipt-buffer.ts";
-import type { NewReceipt, Receipt } from "../../src/system/components/receipts/receipt.ts";
+} from "../../src/components/receipts/receipt-buffer.ts";
+import type { NewReceipt, Receipt } from "../../src/components/receipts/receipt.ts";
 import { type FaultlineError } from "../../src/system/ports/errors.ts";
 import type { Observer } from "../../src/system/ports/observer.ts";
 import type { Fields } from "../../src/system/ports/transport.ts";

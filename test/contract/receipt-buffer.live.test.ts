@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { JournalReceiptBuffer } from "../../src/system/components/receipts/journal-receipt-buffer.ts";
-import { SqliteReceiptBuffer } from "../../src/system/components/receipts/sqlite-receipt-buffer.ts";
+import { JournalReceiptBuffer } from "../../src/components/receipts/journal-receipt-buffer.ts";
+import { SqliteReceiptBuffer } from "../../src/components/receipts/sqlite-receipt-buffer.ts";
 import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import type { Observer } from "../../src/system/ports/observer.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import type { Settlement } from "../../src/system/components/receipts/receipt-buffer.ts";
-import type { Receipt } from "../../src/system/components/receipts/receipt.ts";
+import type { Settlement } from "../../src/components/receipts/receipt-buffer.ts";
+import type { Receipt } from "../../src/components/receipts/receipt.ts";
 import { receiptOf, type TestedBuffer } from "./receipt-buffer.contract.ts";
 
 /** One call of a program of random calls. */

@@ -7,10 +7,10 @@ import {
   NO_LIFE,
   RELEASE,
   type GrantRequest,
-} from "../../src/system/components/lock/lock-scripts.ts";
-import { fenceKey } from "../../src/system/components/lock/lock-keys.ts";
-import { EpochBook } from "../../src/system/components/lock/epoch-book.ts";
-import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
+} from "../../src/components/lock/lock-scripts.ts";
+import { fenceKey } from "../../src/components/lock/lock-keys.ts";
+import { EpochBook } from "../../src/components/lock/epoch-book.ts";
+import { RedisLock } from "../../src/components/lock/redis-lock.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
 import { RedisError, type RedisPort, type RedisReply } from "../../src/system/ports/redis.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { readTail } from "../../src/system/components/replication/lost-and-found.ts";
+import { readTail } from "../../src/components/replication/lost-and-found.ts";
 import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
 import { installDatabaseNode, ReplicatedCluster } from "./replicated-node.ts";
 

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { settingsSchema } from "../../src/system/components/settings/settings-schema.ts";
+import { settingsSchema } from "../../src/components/settings/settings-schema.ts";
 import type { ClusterNode } from "../../src/system/database-node/cluster-node.ts";
 import { startNode, type StartNodeOptions } from "../../src/system/database-node/start-node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { StoredBound } from "../../src/system/components/hlc/stored-bound.ts";
-import { DiskEpochBook, EpochFolder, HlcClock, WriteFence } from "../../src/system/components/index.ts";
+import { StoredBound } from "../../src/components/hlc/stored-bound.ts";
+import { DiskEpochBook, EpochFolder, HlcClock, WriteFence } from "../../src/components/index.ts";
 import { locate } from "../../src/system/defaults/disk.ts";
 import { updateFile } from "../../src/system/defaults/replace-file.ts";
 
@@ -17,7 +17,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const WORKERS = [0, 1, 2, 3, 4, 5];
 
 function runScript(text: string): string {
-  const components = pathToFileURL(resolve("dist/system/components/index.js")).href;
+  const components = pathToFileURL(resolve("dist/components/index.js")).href;
   const script = `import * as components from ${JSON.stringify(components)};\n${text}`;
   const options = { cwd: folder, encoding: "utf8", timeout: 60_000 } as const;
   const { stdout, stderr, status } = spawnSync(process.execPath, ["--input-type=module", "-e", script], options);

@@ -2,12 +2,7 @@
 import pg from "pg";
 import postgres from "postgres";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import {
-  PostgresLock,
-  SqlEpochBook,
-  SqlFencingGuard,
-  StaleTokenError,
-} from "../../src/system/components/lock/index.ts";
+import { PostgresLock, SqlEpochBook, SqlFencingGuard, StaleTokenError } from "../../src/components/lock/index.ts";
 import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
 import { startServer } from "../differential/postgres-server.ts";
 

@@ -9,7 +9,7 @@ import {
   SqlFencingGuard,
   StaleTokenError,
   type SqlClient,
-} from "../../src/system/components/lock/index.ts";
+} from "../../src/components/lock/index.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { run } from "../e2e/npm.ts";
 import { reservePort } from "../ports.mjs";
@@ -175,7 +175,7 @@ it("has adapters that compile with the types of the libraries", { tags: "release
     extends: resolve("tsconfig.json"),
     compilerOptions: {
       typeRoots: [resolve("node_modules/@types")],
-      paths: { "faultline/components/lock": [resolve("src/system/components/lock/index.ts")] },
+      paths: { "faultline/components/lock": [resolve("src/components/lock/index.ts")] },
     },
     include: ["uses.ts", ...readdirSync(ADAPTERS)],
   };

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
-import type { SqlClient, SqlFencingGuard } from "../../src/system/components/lock/index.ts";
+import type { SqlClient, SqlFencingGuard } from "../../src/components/lock/index.ts";
 import { linkPackages, run } from "../e2e/npm.ts";
 import { javascriptOf } from "./javascript.ts";
 

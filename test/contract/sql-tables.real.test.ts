@@ -1,12 +1,7 @@
 // Which table the lock, the guard and the book of epochs use, in a database with several schemas.
 import type pg from "pg";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import {
-  PostgresLock,
-  SqlEpochBook,
-  SqlFencingGuard,
-  StaleTokenError,
-} from "../../src/system/components/lock/index.ts";
+import { PostgresLock, SqlEpochBook, SqlFencingGuard, StaleTokenError } from "../../src/components/lock/index.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { askOnce, crashServer, granted, nameTable, openPg, refused, watchWarnings } from "./postgres-pools.ts";
 

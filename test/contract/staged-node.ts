@@ -1,5 +1,5 @@
-import type { ProxyNode, Standing } from "../../src/system/components/proxy/proxy-node.ts";
-import type { SessionMark } from "../../src/system/components/proxy/session-mark.ts";
+import type { ProxyNode, Standing } from "../../src/components/proxy/proxy-node.ts";
+import type { SessionMark } from "../../src/components/proxy/session-mark.ts";
 
 /** A node whose database is a list: the epoch of each transaction. What is asked of it is answered by looking at the list. */
 export class StagedNode implements ProxyNode {

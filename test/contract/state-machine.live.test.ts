@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { ReplicatedDatabase } from "../../src/system/components/replication/replicated-database.ts";
+import { ReplicatedDatabase } from "../../src/components/replication/replicated-database.ts";
 import {
   sqlChanges,
   SqliteStateMachine,
   type SqlStatement,
-} from "../../src/system/components/replication/sqlite-state-machine.ts";
-import { makeTransaction } from "../../src/system/components/replication/transaction.ts";
+} from "../../src/components/replication/sqlite-state-machine.ts";
+import { makeTransaction } from "../../src/components/replication/transaction.ts";
 import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
 import { SystemClock } from "../../src/system/defaults/system-clock.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";

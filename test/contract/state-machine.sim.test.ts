@@ -1,4 +1,4 @@
-import { KvStateMachine } from "../../src/system/components/replication/kv-store.ts";
+import { KvStateMachine } from "../../src/components/replication/kv-store.ts";
 import { kv } from "../system/replication/replication-world.ts";
 import { describeStateMachine } from "./state-machine.contract.ts";
 

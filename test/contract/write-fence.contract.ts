@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { WriteFence } from "../../src/system/components/split-brain/write-fence.ts";
+import { WriteFence } from "../../src/components/write-fence/write-fence.ts";
 import type { Disk } from "../../src/system/ports/disk.ts";
 import { FenceFailedError } from "../../src/system/ports/errors.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";

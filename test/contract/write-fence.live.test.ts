@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, truncateSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
-import { WriteFence, type WriteFenceOptions } from "../../src/system/components/split-brain/write-fence.ts";
+import { WriteFence, type WriteFenceOptions } from "../../src/components/write-fence/write-fence.ts";
 import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
 import { nodeId } from "../../src/system/ports/node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";

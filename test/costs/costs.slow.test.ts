@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../src/index.ts";
-import { formatCostLines } from "../../src/reporters/console/cost-lines.ts";
+import { formatCostLines } from "../../src/output/console/cost-lines.ts";
 
 const findProgram = (name: string) => join(import.meta.dirname, "programs", `${name}.mjs`);
 const STORE = { name: "store", run: findProgram("store") };

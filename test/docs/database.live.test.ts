@@ -31,7 +31,7 @@ it.each(programs)("$file prints what the page about the $page says", ({ page, fi
   writeFileSync(
     program,
     javascriptOf(`docs/database/${page}.md`, text)
-      .replaceAll(/"faultline\/components\/([\w-]+)"/g, `"./src/system/components/$1/index.js"`)
+      .replaceAll(/"faultline\/components\/([\w-]+)"/g, `"./src/components/$1/index.js"`)
       .replaceAll(`"faultline/live"`, `"./src/system/live/index.js"`),
   );
   const data = join(folder, `data-${file}`);

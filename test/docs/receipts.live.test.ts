@@ -22,7 +22,7 @@ function run(file: string, ...args: readonly string[]): Ran {
   writeFileSync(
     program,
     javascriptOf(file, text)
-      .replaceAll(/"faultline\/components\/(\w+)"/g, `"./src/system/components/$1/index.js"`)
+      .replaceAll(/"faultline\/components\/(\w+)"/g, `"./src/components/$1/index.js"`)
       .replaceAll(`"faultline/live"`, `"./src/system/live/index.js"`),
   );
   const env = { NO_COLOR: "1" };

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { readText } from "../read-text.mjs";
 
 const SAMPLES = "reports/samples";

@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
-import type { EffectOrder, Verdict } from "../../src/trace/verdict.ts";
+import type { EffectOrder, Verdict } from "../../src/results/verdict.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { syntheticRun } from "../report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { writeReport } from "../../src/report/write-report.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 import { syntheticRun, type SyntheticOptions } from "../report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";

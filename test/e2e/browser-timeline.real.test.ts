@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
-import { visibleText } from "../../src/trace/visible-text.ts";
+import { visibleText } from "../../src/text/visible-text.ts";
 import { syntheticRun } from "../report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";
 import { cursorOf, eventRows, findAxeViolations, rangeOf, selectMatch, usePages } from "./browser-page.ts";

@@ -26,7 +26,7 @@ describe("the bundle", () => {
       own.filter((source) => (source.startsWith("src/") && isShown(source)) !== isShown(path)),
     );
     expect(wrong).toEqual([]);
-    expect(isShown("src/system/components/raft/raft-node.ts")).toBe(true);
+    expect(isShown("src/components/raft/raft-node.ts")).toBe(true);
     expect(isShown("src/runner/run-scenario.ts")).toBe(false);
   });
 

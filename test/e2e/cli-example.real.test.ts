@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { decodeTrace } from "../../src/trace/codec.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { computeDigest } from "../../src/trace/trace.ts";
 import { BULLY, oneProgram } from "./programs.ts";
 import { faultline, faultlineUntil, testFolder } from "./run-cli.ts";

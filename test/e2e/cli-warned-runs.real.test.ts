@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { replayLine } from "../../src/trace/replay-line.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import { replayLine } from "../../src/results/replay-line.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { faultlineWarm } from "./in-process.ts";
 import { testFolder } from "./run-cli.ts";
 

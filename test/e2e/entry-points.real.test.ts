@@ -23,7 +23,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
 };
 
 /** The default ports use the file system. */
-const OURS = /^src\/system\/(components|ports|defaults)\/|^node:(async_hooks|zlib|path|fs|fs\/promises)$/;
+const OURS = /^src\/(components|system\/ports|system\/defaults)\/|^node:(async_hooks|zlib|path|fs|fs\/promises)$/;
 /** The settings' schema is written with it. */
 const ZOD = /^node_modules\/zod\//;
 
@@ -68,8 +68,9 @@ function load(entry: string): Loaded {
 
 describe("the entry points of the components", () => {
   it("are one for each component", () => {
-    const components = readdirSync("src/system/components", { withFileTypes: true }).flatMap((entry) =>
-      entry.isDirectory() ? entry.name : [],
+    // The fence comes with the detector, from `faultline/components/split-brain`.
+    const components = readdirSync("src/components", { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory() && entry.name !== "write-fence" ? entry.name : [],
     );
     const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as { exports: Record<string, unknown> };
     const entries = Object.keys(exports).flatMap((key) => /^\.\/components\/(.+)$/.exec(key)?.[1] ?? []);
@@ -82,7 +83,7 @@ describe("the entry points of the components", () => {
     (entry, name) => {
       const { names, files } = load(`faultline/components/${entry}`);
       expect(names).toContain(name);
-      expect(files.some((file) => file.startsWith(`src/system/components/${entry}/`))).toBe(true);
+      expect(files.some((file) => file.startsWith(`src/components/${entry}/`))).toBe(true);
       const mayLoad = entry === "settings" ? [OURS, ZOD] : [OURS];
       expect(files.filter((file) => !mayLoad.some((one) => one.test(file)))).toEqual([]);
     },

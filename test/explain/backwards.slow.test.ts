@@ -1,9 +1,9 @@
 // A summary starts from the violation: its rule, its node, the message that this node handled, and the lines that it printed last.
 import { expect, it } from "vitest";
-import { formatClusterExplanation } from "../../src/reporters/console/cluster-lines.ts";
+import { formatClusterExplanation } from "../../src/output/console/cluster-lines.ts";
 import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
-import { describeViolation } from "../../src/trace/headline.ts";
-import { whySlice } from "../../src/trace/why/slice.ts";
+import { describeViolation } from "../../src/results/headline.ts";
+import { whySlice } from "../../src/results/why/slice.ts";
 import { runStack, type Ran } from "../packs/http/stack.ts";
 import { listMarks } from "./first-screen.ts";
 

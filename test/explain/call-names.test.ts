@@ -9,14 +9,9 @@ import {
   formatMove,
   MARKER,
   formatRelease,
-} from "../../src/system/components/lock/postgres/lock-statements.ts";
-import { addMarker } from "../../src/system/components/lock/sql/table-markers.ts";
-import {
-  findScope,
-  findTables,
-  hasCommitted,
-  waitForCreator,
-} from "../../src/system/components/lock/sql/table-catalog.ts";
+} from "../../src/components/lock/postgres/lock-statements.ts";
+import { addMarker } from "../../src/components/lock/sql/table-markers.ts";
+import { findScope, findTables, hasCommitted, waitForCreator } from "../../src/components/lock/sql/table-catalog.ts";
 
 const TARGET = { table: "locks", name: "locks", stallMs: 1_500 };
 

@@ -12,7 +12,7 @@ import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import { isInference, type ClusterExplanation } from "../../src/trace/cluster-explanation.ts";
+import { isInference, type ClusterExplanation } from "../../src/results/cluster-explanation.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
 import { listMarks } from "./first-screen.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
-import { consoleReport } from "../../src/reporters/console/console-report.ts";
+import { consoleReport } from "../../src/output/console/console-report.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import type { Transfer } from "../../src/explain/cluster/cluster-run.ts";
 import { findCarriers } from "../../src/explain/cluster/value-search.ts";
@@ -12,8 +12,8 @@ import { renderHtml } from "../../src/report/page/html.ts";
 import { layOutCluster } from "../../src/report/picture/cluster-layout.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import { describeAssertion } from "../../src/trace/assertion.ts";
-import { describeViolation } from "../../src/trace/headline.ts";
+import { describeAssertion } from "../../src/results/assertion.ts";
+import { describeViolation } from "../../src/results/headline.ts";
 import { expectFirstScreen, listMarks } from "./first-screen.ts";
 
 /** n1 acknowledges a write without waiting for n2, and never syncs it. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
-import { consoleReport } from "../../src/reporters/console/console-report.ts";
+import { consoleReport } from "../../src/output/console/console-report.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";

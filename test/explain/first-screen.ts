@@ -1,8 +1,8 @@
 import { expect } from "vitest";
 import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
 import { show } from "../../src/history/phrases.ts";
-import type { ClusterExplanation, Mark } from "../../src/trace/cluster-explanation.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { ClusterExplanation, Mark } from "../../src/results/cluster-explanation.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 
 /** Everything that the first screen of a cluster's failure must show. It may show nothing else of these kinds. */

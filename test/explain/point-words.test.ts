@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { describePointEvent } from "../../src/explain/cluster/point-words.ts";
-import { locks } from "../../src/packs/components/lock/pack.ts";
+import { locks } from "../../src/packs/component-rules/lock/pack.ts";
 
 it("gives an event of a component a sentence", () => {
   expect(

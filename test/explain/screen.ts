@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "vitest";
-import { formatExplanation } from "../../src/reporters/console/explanation-lines.ts";
+import { formatExplanation } from "../../src/output/console/explanation-lines.ts";
 import { toLoadedScenario, runScenario } from "../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";

@@ -9,7 +9,7 @@ import { renderHtml } from "../../src/report/page/html.ts";
 import { renderOverview } from "../../src/report/picture/svg-overview.ts";
 import { loadSvgRenderer } from "../../src/report/picture/svg-renderer.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
-import { whySlice } from "../../src/trace/why/slice.ts";
+import { whySlice } from "../../src/results/why/slice.ts";
 import { createScenario, createScripted } from "../recovery/scenarios.ts";
 
 const ERRORS = { kind: "stub-errors", at: "4500ms", for: "1s" };

@@ -5,7 +5,7 @@ import { assemble, type AssembledRun } from "../../src/lab/run/assemble.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { computeDigest, type Trace } from "../../src/trace/trace.ts";
-import { formatDuration, parseDuration } from "../../src/trace/units.ts";
+import { formatDuration, parseDuration } from "../../src/text/units.ts";
 
 interface Golden {
   readonly name: string;

@@ -28,7 +28,7 @@ function listPairedBugs() {
 export function probeSources(build = PROBED) {
   const bugs = build === PAIRED ? listPairedBugs() : probed;
   const changes = bugs.map(({ id, change: [file, find, replace] }) => ({
-    file: `system/${file}`,
+    file,
     find,
     replace: replace.replaceAll("bug(", `probe("${id}", `),
   }));

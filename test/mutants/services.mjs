@@ -19,7 +19,7 @@ const SCENARIO_FILES = new Map([
 export const mutants = JSON.parse(readFileSync(new URL("services.json", import.meta.url), "utf8"));
 
 export function listSources({ id, file, find, replace }) {
-  return mutateSources({ id, changes: [{ file: `system/${file}`, find, replace }] });
+  return mutateSources({ id, changes: [{ file, find, replace }] });
 }
 
 /** @returns {Promise<string | undefined>} the line that announces the first finding. */
@@ -66,7 +66,7 @@ async function installComponents(folder, sources) {
   const manifest = { name: "faultline", type: "module", exports: { "./*": "./components.js" } };
   writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
   await build({
-    input: join(root, "src/system/components/index.ts"),
+    input: join(root, "src/components/index.ts"),
     platform: "node",
     plugins: [{ name: "mutant", load: (path) => sources.get(path) }],
     output: { file: join(folder, "components.js"), codeSplitting: false },

@@ -30,7 +30,7 @@ export async function problemsOf(expected) {
   const from = withBug(expected.id);
   const { loadScenarios } = await from("cli/scenario-files.js");
   const { runScenario } = await from("index.js");
-  const { whySlice } = await from("trace/why/slice.js");
+  const { whySlice } = await from("results/why/slice.js");
   const { recordText } = await from("report/text-trace.js");
   const [loaded] = await loadScenarios([join(root, scenario)]);
   const seed = loaded.input.found?.seed ?? recorded;

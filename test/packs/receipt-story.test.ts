@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ReceiptStory } from "../../src/packs/components/receipts/story/story.ts";
+import { ReceiptStory } from "../../src/packs/component-rules/receipts/story/story.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 
 const SECOND = 1_000_000;

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { casesOf } from "../../src/reporters/results/run-cases.ts";
-import { consoleReport } from "../../src/reporters/console/console-report.ts";
+import { casesOf } from "../../src/output/results/run-cases.ts";
+import { consoleReport } from "../../src/output/console/console-report.ts";
 import { runScenario, searchPlans } from "../../src/index.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { renderHtml } from "../../src/report/page/html.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { LinePrinter } from "../../src/reporters/console/printed-lines.ts";
+import { LinePrinter } from "../../src/output/console/printed-lines.ts";
 import { runScenario } from "../../src/index.ts";
 import type { Steering } from "../../src/lab/run/extension.ts";
 import { toLoadedScenario } from "../../src/runner/run-scenario.ts";

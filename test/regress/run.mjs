@@ -22,9 +22,9 @@ export async function regress(args) {
   const [{ loadScenarios }, { prepareFiles }, { Reporters }, { RUN_FORMATS }, { worstExitCode }] = await Promise.all(
     [
       "cli/scenario-files.js",
-      "reporters/names.js",
-      "reporters/reporters.js",
-      "reporters/run-reporters.js",
+      "output/names.js",
+      "output/reporters.js",
+      "output/run-reporters.js",
       "lab/run/outcome.js",
     ].map(load),
   );

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "rolldown";
 
-const LOCK_FOLDER = "./src/system/components/lock";
+const LOCK_FOLDER = "./src/components/lock";
 const BUNDLES = {
   "redis-lock.mjs": { RedisLock: "redis-lock.ts" },
   "sql-components.mjs": {
@@ -19,7 +19,7 @@ const BUNDLES = {
 const commit = process.argv[2];
 const folder = mkdtempSync(join(tmpdir(), "faultline-bundle-"));
 try {
-  const archive = execFileSync("git", ["archive", commit, "package.json", "src/system"], { maxBuffer: 2 ** 30 });
+  const archive = execFileSync("git", ["archive", commit, "package.json", "src"], { maxBuffer: 2 ** 30 });
   execFileSync("tar", ["-x"], { cwd: folder, input: archive });
   const { version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   for (const [file, names] of Object.entries(BUNDLES)) {

@@ -9,15 +9,15 @@ import { runScenario } from "../../src/runner/run-scenario.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { loadStoredRun, readStored } from "../../src/cli/stored-run.ts";
 import { writeReport } from "../../src/report/write-report.ts";
-import { HlcClock } from "../../src/system/components/hlc/index.ts";
+import { HlcClock } from "../../src/components/hlc/index.ts";
 import {
   JournalReceiptBuffer,
   nodeId,
   ReceiptDesk,
   silentObserver,
   SqliteReceiptBuffer,
-} from "../../src/system/components/receipts/index.ts";
-import { WriteFence } from "../../src/system/components/split-brain/index.ts";
+} from "../../src/components/receipts/index.ts";
+import { WriteFence } from "../../src/components/split-brain/index.ts";
 import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/system/live/index.ts";
 import { RELEASES, releasesSince } from "./releases.ts";
 

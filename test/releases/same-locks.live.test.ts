@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import fc from "fast-check";
 import { Redis } from "ioredis";
 import { expect, it, vi } from "vitest";
-import type { Acquisition, HeldLock, RedisLock } from "../../src/system/components/lock/index.ts";
+import type { Acquisition, HeldLock, RedisLock } from "../../src/components/lock/index.ts";
 import { RedisServer } from "../contract/redis-server.ts";
 import { CHECKOUT, releasesSince } from "./releases.ts";
 import { longCount } from "../long-count.ts";
@@ -33,7 +33,7 @@ async function loadLock(...path: string[]): Promise<typeof RedisLock> {
 }
 
 const LOCKS = await Promise.all([
-  loadLock(CHECKOUT, "dist/system/components/lock/index.js"),
+  loadLock(CHECKOUT, "dist/components/lock/index.js"),
   ...releasesSince("0.7.0").map((release) => loadLock(import.meta.dirname, release, "redis-lock.mjs")),
 ]);
 

@@ -8,8 +8,8 @@ import fc from "fast-check";
 import pg from "pg";
 import postgres from "postgres";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type * as Components from "../../src/system/components/lock/index.ts";
-import type { HeldLock, SqlClient } from "../../src/system/components/lock/index.ts";
+import type * as Components from "../../src/components/lock/index.ts";
+import type { HeldLock, SqlClient } from "../../src/components/lock/index.ts";
 import { watchWarnings } from "../contract/postgres-pools.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { longCount } from "../long-count.ts";
@@ -75,7 +75,7 @@ async function load(...path: string[]): Promise<Release> {
   return (await import(pathToFileURL(join(...path)).href)) as Release;
 }
 
-const CURRENT = await load(CHECKOUT, "dist/system/components/lock/index.js");
+const CURRENT = await load(CHECKOUT, "dist/components/lock/index.js");
 const RELEASED = await Promise.all(
   releasesSince("0.9.0").map((release) => load(import.meta.dirname, release, "sql-components.mjs")),
 );

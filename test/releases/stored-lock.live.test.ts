@@ -12,7 +12,7 @@ import {
   SqlEpochBook,
   SqlFencingGuard,
   StaleTokenError,
-} from "../../src/system/components/lock/index.ts";
+} from "../../src/components/lock/index.ts";
 import { RedisServer } from "../contract/redis-server.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { releasesSince } from "./releases.ts";

@@ -5,7 +5,7 @@ import { buildModel } from "../../src/report/model/build-model.ts";
 import type { ReportModel } from "../../src/report/model/model.ts";
 import { stateTable } from "../../src/report/model/state-table.ts";
 import { writeGaps, writeOverlaps } from "../../src/lab/pack/write-spans.ts";
-import type { StoryLine } from "../../src/trace/result.ts";
+import type { StoryLine } from "../../src/results/result.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 import { syntheticRun } from "./synthetic.ts";

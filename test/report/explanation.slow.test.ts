@@ -1,12 +1,12 @@
 import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import { formatExplanation } from "../../src/reporters/console/explanation-lines.ts";
+import { formatExplanation } from "../../src/output/console/explanation-lines.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { formatLine, formatLocation, CodeLocator } from "../../src/explain/code-locations.ts";
 import { toLoadedScenario, runScenario } from "../../src/runner/run-scenario.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
-import type { Row } from "../../src/trace/explanation.ts";
+import type { Row } from "../../src/results/explanation.ts";
 import { explainFailure } from "../explain/screen.ts";
 
 /** A service of the search's measurements, with these faults. */

@@ -4,7 +4,7 @@ import type { ReportModel } from "../../src/report/model/model.ts";
 import { effectWords } from "../../src/report/viewer/effects.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
-import type { EffectOrder, Verdict } from "../../src/trace/verdict.ts";
+import type { EffectOrder, Verdict } from "../../src/results/verdict.ts";
 import { syntheticRun } from "./synthetic.ts";
 
 type Call = readonly [client: string, from: number, to: number, outcome: "ok" | "info" | ""];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import { createHeadline } from "../../src/report/model/headline.ts";
-import type { SummaryRow } from "../../src/trace/result.ts";
-import type { Verdict } from "../../src/trace/verdict.ts";
+import type { SummaryRow } from "../../src/results/result.ts";
+import type { Verdict } from "../../src/results/verdict.ts";
 import { syntheticRun } from "./synthetic.ts";
 
 const { result, trace } = syntheticRun();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { RunScale } from "../../src/report/page/axis.ts";
-import { maskSecrets, maskSource } from "../../src/trace/secrets/masks.ts";
+import { maskSecrets, maskSource } from "../../src/text/secrets/masks.ts";
 import { respDecoder } from "../../src/packs/stores/redis/decoder.ts";
 
 describe("masks by name", () => {

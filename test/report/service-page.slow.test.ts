@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { stdout } from "../../src/reporters/console/output.ts";
+import { stdout } from "../../src/output/console/output.ts";
 import { run as report } from "../../src/cli/report.ts";
 import { readStored } from "../../src/cli/stored-run.ts";
 import { writeDiff } from "../../src/report/diff/html-diff.ts";

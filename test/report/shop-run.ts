@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 
 export const SHOP = join(import.meta.dirname, "shop/shop.yaml");

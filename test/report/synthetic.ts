@@ -1,8 +1,8 @@
-import type { Fields, Message } from "../../src/trace/plain.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { Fields, Message } from "../../src/data/plain.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
-import type { Verdict } from "../../src/trace/verdict.ts";
+import type { Verdict } from "../../src/results/verdict.ts";
 
 export interface SyntheticOptions {
   /** Plants a second writer: the old leader keeps its write access until well after the new one has its own. */

@@ -8,7 +8,7 @@ import type { ReportModel } from "../../src/report/model/model.ts";
 import { readBlock } from "../../src/report/packed/read-block.ts";
 import { inflateGzip } from "../../src/report/viewer/inflate.ts";
 import { writeReport } from "../../src/report/write-report.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { all, parse } from "./dom.ts";
 import { syntheticRun, type SyntheticOptions } from "./synthetic.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { asRegressionResult, checkRegressionCase, runRegressionCase } from "../../src/search/findings/corpus.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
-import { casesOf } from "../../src/reporters/results/run-cases.ts";
-import { didFail } from "../../src/reporters/results/test-result.ts";
+import { casesOf } from "../../src/output/results/run-cases.ts";
+import { didFail } from "../../src/output/results/test-result.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 

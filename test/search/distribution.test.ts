@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { formatCsv } from "../../src/reporters/csv.ts";
+import { formatCsv } from "../../src/output/csv.ts";
 import { renderSuite } from "../../src/report/suite/suite-page.ts";
 import { judgeRow } from "../../src/suite/judge-row.ts";
 import { formatAccepted, parseAccepted } from "../../src/suite/accepted-file.ts";

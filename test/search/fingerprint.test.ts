@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { fingerprintOf, isSameSignature } from "../../src/runner/failures/failure.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import type { RunResult } from "../../src/trace/result.ts";
-import type { Verdict, Violation } from "../../src/trace/verdict.ts";
+import type { RunResult } from "../../src/results/result.ts";
+import type { Verdict, Violation } from "../../src/results/verdict.ts";
 import { bullies } from "../trace/why/planted-programs.ts";
 import { Scene } from "../trace/why/scene.ts";
 

@@ -1,12 +1,12 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { describeCluster } from "../../src/reporters/console/cluster-report.ts";
-import type { WrittenFinding } from "../../src/reporters/console/explore-findings.ts";
-import { describeShrinking } from "../../src/reporters/console/explore-report.ts";
-import { Progress } from "../../src/reporters/console/progress.ts";
+import { describeCluster } from "../../src/output/console/cluster-report.ts";
+import type { WrittenFinding } from "../../src/output/console/explore-findings.ts";
+import { describeShrinking } from "../../src/output/console/explore-report.ts";
+import { Progress } from "../../src/output/console/progress.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { describeOmitted } from "../../src/report/words.ts";
-import type { ClusterExplanation } from "../../src/trace/cluster-explanation.ts";
+import type { ClusterExplanation } from "../../src/results/cluster-explanation.ts";
 import type { Failure } from "../../src/runner/failures/failure.ts";
 import { groupFailures } from "../../src/search/findings/groups.ts";
 import { withoutPowerLoss, type Disruption } from "../../src/runner/failures/harshness.ts";

@@ -8,7 +8,7 @@ import { createRerun } from "../../src/runner/failures/trial.ts";
 import { openRunner } from "../../src/search/shrink/candidate-runner.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
 import { judgeSeed, SeenFailures } from "../../src/search/sweep/judge-seed.ts";
-import { describeViolation } from "../../src/trace/headline.ts";
+import { describeViolation } from "../../src/results/headline.ts";
 import { project } from "../lab/stack/project.ts";
 
 const { load, run } = project({

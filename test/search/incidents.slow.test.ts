@@ -1,6 +1,6 @@
 import { queryObjects } from "node:v8";
 import { describe, expect, it } from "vitest";
-import { sweepHtml, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepHtml, sweepText } from "../../src/output/sweep-reporters.ts";
 import { runScenario, surveyScenario } from "../../src/runner/run-scenario.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { IncidentSearch } from "../../src/search/strategies/incidents/incident-search.ts";

@@ -9,7 +9,7 @@ import { writeReport } from "../../src/report/write-report.ts";
 import { scenarioSchema } from "../../src/lab/scenario/model.ts";
 import { ScenarioError } from "../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
-import { exampleConnectivity } from "../../src/sim/faults/connectivity.ts";
+import { exampleConnectivity } from "../../src/sim/faults/network/connectivity.ts";
 import { collecting, gcPauses } from "./own-faults.ts";
 import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
 

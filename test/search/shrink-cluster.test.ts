@@ -8,7 +8,7 @@ import type { Evidence, FaultEvidence } from "../../src/search/shrink/evidence.t
 import { pinFiles, removeFaults } from "../../src/search/shrink/refit.ts";
 import { findTypicalFailover } from "../../src/runner/faults/failover.ts";
 import { listTacticNames } from "../../src/search/strategies/nemesis/tactics.ts";
-import { parseDuration } from "../../src/trace/units.ts";
+import { parseDuration } from "../../src/text/units.ts";
 
 const BASE: ScenarioInput = {
   name: "c",

@@ -7,7 +7,7 @@ import { asFound, nameShrunkScenario } from "../../src/search/findings/shrunk-fi
 import { readYaml } from "../../src/lab/scenario/load-yaml.ts";
 import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
-import { parseDuration } from "../../src/trace/units.ts";
+import { parseDuration } from "../../src/text/units.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import { formatScenarioYaml, writeScenario } from "../../src/search/shrink/write-finding.ts";
 

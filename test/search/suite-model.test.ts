@@ -5,13 +5,13 @@ import { incidentsHtml } from "../../src/report/suite/incidents-html.ts";
 import { sumCounts } from "../../src/report/suite/suite-model.ts";
 import { renderSuite } from "../../src/report/suite/suite-page.ts";
 import { groupLetter } from "../../src/report/words.ts";
-import type { WrittenFinding } from "../../src/reporters/console/explore-findings.ts";
+import type { WrittenFinding } from "../../src/output/console/explore-findings.ts";
 import type { Failure } from "../../src/runner/failures/failure.ts";
 import { countVerdicts, parseSweep, runsIn, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
-import { listFacts } from "../../src/reporters/page-facts.ts";
+import { listFacts } from "../../src/output/page-facts.ts";
 import { buildSweepPage } from "../cli/reporters/formats.ts";
-import { plural } from "../../src/trace/words.ts";
+import { plural } from "../../src/text/words.ts";
 import { brokenResult } from "../cli/reporters/results.ts";
 import { groupFailures } from "../../src/search/findings/groups.ts";
 

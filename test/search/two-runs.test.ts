@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { judgeEveryExit, reconcile } from "../../src/runner/failures/judges.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import type { RunResult } from "../../src/trace/result.ts";
+import type { RunResult } from "../../src/results/result.ts";
 
 describe("two runs of one seed", () => {
   let held: RunResult;

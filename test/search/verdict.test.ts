@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { sweepHtml, sweepJsonl, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepHtml, sweepJsonl, sweepText } from "../../src/output/sweep-reporters.ts";
 import { sweepJunit } from "../cli/reporters/formats.ts";
-import { formatVerdict } from "../../src/reporters/console/verdict-lines.ts";
+import { formatVerdict } from "../../src/output/console/verdict-lines.ts";
 import { listRequiredRules, requireListedRules } from "../../src/lab/run/listed-rules.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";
 import { defineProgram, defineScenario, runScenario, sweep } from "../../src/index.ts";

@@ -1,5 +1,5 @@
-import type { sqlChanges, SqliteStateMachine, START } from "../../src/system/components/replication/index.ts";
-import type { makeTransaction } from "../../src/system/components/replication/transaction.ts";
+import type { sqlChanges, SqliteStateMachine, START } from "../../src/components/replication/index.ts";
+import type { makeTransaction } from "../../src/components/replication/transaction.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
 
 type Open = (path: string) => Promise<SqlEngine>;

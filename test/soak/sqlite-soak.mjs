@@ -7,9 +7,9 @@ const PER_SEED = 1_000;
 
 /** @returns {Promise<number>} how many pairs of engines have copies that differ. */
 export async function soak({ name, statements, ciStatements }, { isCi }) {
-  const load = (path) => import(new URL(`../../dist/system/${path}`, import.meta.url).href);
+  const load = (path) => import(new URL(`../../dist/${path}`, import.meta.url).href);
   const [{ openWasmSqlite: wasm, openNodeSqlite: node }, replication, { makeTransaction }] = await Promise.all(
-    ["live/index.js", "components/replication/index.js", "components/replication/transaction.js"].map(load),
+    ["system/live/index.js", "components/replication/index.js", "components/replication/transaction.js"].map(load),
   );
   const system = { ...replication, makeTransaction };
   const pairs = {

@@ -7,17 +7,20 @@ const STATE =
   /^(?:export )?(?:let (\w+)|const (\w+)(?::[^=]+)? = (?:new (?!Text|RegExp)[\w.]+(?:<.*>)?\(\);|\[\];|\{\};))/gm;
 
 it("production code keeps no process-wide cache", () => {
-  const found = globSync("src/system/**/*.ts", { ignore: "src/system/{lua,programs/redis}/**" }).flatMap((file) =>
-    [...readFileSync(file, "utf8").matchAll(STATE)].map(([, variable, constant]) => `${file} ${variable ?? constant}`),
+  const found = globSync("src/{components,system}/**/*.ts", { ignore: "src/system/{lua,programs/redis}/**" }).flatMap(
+    (file) =>
+      [...readFileSync(file, "utf8").matchAll(STATE)].map(
+        ([, variable, constant]) => `${file} ${variable ?? constant}`,
+      ),
   );
   expect(found.sort()).toEqual([
     // Belong to each pool, and end with it.
-    "src/system/components/lock/postgres/backend-budget.ts budgets",
-    "src/system/components/lock/postgres/pools.ts watchedPools",
+    "src/components/lock/postgres/backend-budget.ts budgets",
+    "src/components/lock/postgres/pools.ts watchedPools",
     // Belongs to each signal, and ends with the last call that follows it.
-    "src/system/components/lock/signals.ts followers",
+    "src/components/lock/signals.ts followers",
     // Belongs to each election, and ends with it.
-    "src/system/components/split-brain/start-watch.ts unfenced",
+    "src/components/split-brain/start-watch.ts unfenced",
     // The folders and files that this process owns.
     "src/system/live/data-dir.ts taken",
     // The source text of another process.

@@ -7,7 +7,7 @@ import {
   PingFailureDetector,
   SplitBrainDetector,
   WriteFence,
-} from "../../src/system/components/index.ts";
+} from "../../src/components/index.ts";
 import { convertOptions, toDelay, toOptional } from "../../src/system/defaults/convert-options.ts";
 
 const window = { kind: "count", size: 10, callsMin: 5, failurePercent: 50 };

@@ -2,7 +2,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeTrace, encodeTrace, TraceFormatError } from "../../src/trace/codec.ts";
-import type { Fields } from "../../src/trace/plain.ts";
+import type { Fields } from "../../src/data/plain.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
-import { describeViolation } from "../../src/trace/headline.ts";
-import type { Verdict } from "../../src/trace/verdict.ts";
+import { describeViolation } from "../../src/results/headline.ts";
+import type { Verdict } from "../../src/results/verdict.ts";
 
 const nodes = [{ id: "c1", program: "client.js", role: "client", config: {} }] as const;
 

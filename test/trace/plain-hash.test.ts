@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { PlainHash } from "../../src/trace/plain-hash.ts";
-import type { Plain } from "../../src/trace/plain.ts";
+import { PlainHash } from "../../src/data/plain-hash.ts";
+import type { Plain } from "../../src/data/plain.ts";
 
 const plain = fc.jsonValue({ maxDepth: 4 }) as fc.Arbitrary<Plain>;
 

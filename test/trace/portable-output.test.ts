@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { placeOf, programFrames } from "../../src/lab/run/stack-frames.ts";
-import { shellWord } from "../../src/trace/replay-line.ts";
-import { hashSource, hasSourceHash } from "../../src/trace/source-hash.ts";
-import { join } from "../../src/trace/paths.ts";
+import { shellWord } from "../../src/results/replay-line.ts";
+import { hashSource, hasSourceHash } from "../../src/data/source-hash.ts";
+import { join } from "../../src/text/paths.ts";
 import { programFiles } from "../sim/node/loader/hosted-world.ts";
 import { pathToFileURL } from "node:url";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runLine, shellWord } from "../../src/trace/replay-line.ts";
+import { runLine, shellWord } from "../../src/results/replay-line.ts";
 
 describe("a command line", () => {
   it.each([

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatDuration, formatSeconds, parseDuration } from "../../src/trace/units.ts";
+import { formatDuration, formatSeconds, parseDuration } from "../../src/text/units.ts";
 
 describe("parseDuration", () => {
   it.each([

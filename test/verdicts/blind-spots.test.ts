@@ -1,8 +1,8 @@
 // Runs that used to pass in silence, although they had seen something wrong or had checked less than it seemed.
 import { describe, expect, it } from "vitest";
-import { exploreReport } from "../../src/reporters/console/explore-report.ts";
+import { exploreReport } from "../../src/output/console/explore-report.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
-import { formatWarning, listWarnings } from "../../src/trace/warnings.ts";
+import { formatWarning, listWarnings } from "../../src/results/warnings.ts";
 import { project } from "../lab/stack/project.ts";
 
 const { run, load } = project({

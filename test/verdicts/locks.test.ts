@@ -8,7 +8,7 @@ import {
   type ScenarioInput,
   type ScenarioDefinition,
 } from "../../src/index.ts";
-import { RedisLock } from "../../src/system/components/index.ts";
+import { RedisLock } from "../../src/components/index.ts";
 import { redisOf } from "../../src/system/programs/index.ts";
 
 /** Asks for the lock once, and keeps it. */

@@ -1,6 +1,6 @@
 // Waits that a fault or the end of the run cuts short, and evidence that a client could overwrite.
 import { describe, expect, it } from "vitest";
-import { formatWarning, listWarnings } from "../../src/trace/warnings.ts";
+import { formatWarning, listWarnings } from "../../src/results/warnings.ts";
 import { project } from "../lab/stack/project.ts";
 
 const { run } = project({

@@ -1,6 +1,6 @@
 // Which ends of a process a fault explains.
 import { describe, expect, it } from "vitest";
-import { formatWarning, listWarnings } from "../../src/trace/warnings.ts";
+import { formatWarning, listWarnings } from "../../src/results/warnings.ts";
 import { project, SERVER } from "../lab/stack/project.ts";
 
 const LOGGER = `

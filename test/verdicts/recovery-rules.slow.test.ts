@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { findRepeatedId } from "../../src/explain/title.ts";
-import type { Violation } from "../../src/trace/verdict.ts";
+import type { Violation } from "../../src/results/verdict.ts";
 import { project } from "../lab/stack/project.ts";
 
-const COMPONENTS = new URL("../../dist/system/components/index.js", import.meta.url).href;
+const COMPONENTS = new URL("../../dist/components/index.js", import.meta.url).href;
 
 const { load, run } = project({
   // Loses its log-ins in a restart. With EMPTY, it has no more jobs after the first seconds.

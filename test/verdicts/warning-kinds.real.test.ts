@@ -4,8 +4,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs"
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { RunResult } from "../../src/trace/result.ts";
-import { WARNING_KINDS } from "../../src/trace/warning-kinds.ts";
+import type { RunResult } from "../../src/results/result.ts";
+import { WARNING_KINDS } from "../../src/results/warning-kinds.ts";
 import { installCopy } from "../docs/installed-copy.ts";
 import { expectEveryKind, FOLDER, TEST_COUNT, TEXTS } from "./warnings/kinds.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { sweepJsonl, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepJsonl, sweepText } from "../../src/output/sweep-reporters.ts";
 import { sweepJunit } from "../cli/reporters/formats.ts";
 import { runScenario, sweepScenario } from "../../src/index.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { writeWhole } from "../../report/write-whole.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { shellWord } from "../../trace/replay-line.ts";
+import { shellWord } from "../../results/replay-line.ts";
 import type { Colors, Terminal } from "../terminal.ts";
 import { bootStack } from "./boot.ts";
 import { isUneditedDraft, markAsDraft } from "./draft-mark.ts";

@@ -1,7 +1,7 @@
 // The end of `init`'s output: the stack, what works, and the one next step.
 import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import { shellWord } from "../../trace/replay-line.ts";
+import { shellWord } from "../../results/replay-line.ts";
 import type { Colors } from "../terminal.ts";
 import type { Boot } from "./boot.ts";
 import { formatPath, readPackage } from "./files.ts";

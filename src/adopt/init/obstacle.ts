@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, parse, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { findPackageFolder, formatPath, isFolder, listAncestors, listDependencies } from "./files.ts";
 import { findBuild, findPreparation } from "./preparation.ts";
 import type { NodeDraft, Obstacle, StackDraft } from "./stack-draft.ts";

@@ -1,7 +1,7 @@
 // The commands that install and build the packages of a stack, and those of them that have yet to run.
 import { join, resolve } from "node:path";
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
-import { shellWord } from "../../trace/replay-line.ts";
+import { shellWord } from "../../results/replay-line.ts";
 import { listWorkspaces } from "./commands/workspaces.ts";
 import { findPackageFolder, formatPath, isFile, isFolder, listAncestors, readPackage } from "./files.ts";
 import { OPEN_FILE, type NodeDraft, type Obstacle } from "./stack-draft.ts";

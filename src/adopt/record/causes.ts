@@ -1,5 +1,5 @@
 // Names the reasons why requests do not replay, each with its next step.
-import { formatCount, shorten } from "../../trace/words.ts";
+import { formatCount, shorten } from "../../text/words.ts";
 import { isLoopback, STORE_MEGABYTES_MAX, type CopyProblem, type Exchange } from "./events.ts";
 import type { Recording, Routed } from "./recording.ts";
 import type { Loss } from "./replay-flows.ts";

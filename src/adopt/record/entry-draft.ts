@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SourceLine } from "../../trace/origins.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 import { formatPath, readText } from "../init/files.ts";
 import { isTestFile, type ServerOrigin } from "./events.ts";
 import { HOME } from "./recording-folder.ts";

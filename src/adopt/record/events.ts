@@ -1,7 +1,7 @@
 // The events of a recording. Each process of the user's command writes them to a file of its own, one JSON text a line.
 import type { StoreLogin } from "../../hosts/store-copy.ts";
 import type { SourceLine } from "../../trace/origins.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 
 /** Names the folder of the recording, in the processes of the command. */
 export const FOLDER_VARIABLE = "FAULTLINE_RECORD";

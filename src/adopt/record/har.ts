@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { decodeText } from "../../lab/scenario/decode-text.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { shellWord } from "../../trace/replay-line.ts";
+import { shellWord } from "../../results/replay-line.ts";
 import { isFile } from "../init/files.ts";
 import { BODY_MAX, isLoopback, type Exchange } from "./events.ts";
 import { isLatin1 } from "./parse-request.ts";

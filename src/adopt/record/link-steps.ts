@@ -1,7 +1,7 @@
 // Turns the requests of a flow into steps, whose ids, tokens and cookies come from earlier answers.
 import { unescape } from "node:querystring";
-import { readDigits } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { readDigits } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Exchange } from "./events.ts";
 import { KnownValues, SMALL, type Offer, type Source } from "./known-values.ts";
 import { findToken, parseJson, parseRequest, splitPair, type ParsedRequest } from "./parse-request.ts";

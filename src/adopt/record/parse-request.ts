@@ -1,8 +1,8 @@
 // Turns a recorded request into the keys of a step, without links.
 import { isUtf8 } from "node:buffer";
 import { hasGenerator } from "../../packs/http/values.ts";
-import { parseExactJson } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { parseExactJson } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Exchange } from "./events.ts";
 import type { Keys } from "./step-keys.ts";
 

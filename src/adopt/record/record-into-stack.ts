@@ -3,8 +3,8 @@
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { writeWhole } from "../../report/write-whole.ts";
-import { shellWord } from "../../trace/replay-line.ts";
-import { plural } from "../../trace/words.ts";
+import { shellWord } from "../../results/replay-line.ts";
+import { plural } from "../../text/words.ts";
 import { readProjectCode } from "../project-code.ts";
 import type { Terminal } from "../terminal.ts";
 import { describeLosses, listSome } from "./causes.ts";

@@ -2,9 +2,9 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { shellWord } from "../../trace/replay-line.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
-import { plural } from "../../trace/words.ts";
+import { shellWord } from "../../results/replay-line.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
+import { plural } from "../../text/words.ts";
 import { formatPath } from "../init/files.ts";
 import type { Terminal } from "../terminal.ts";
 import { borrowRequests } from "./borrow.ts";

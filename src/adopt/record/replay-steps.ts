@@ -7,8 +7,8 @@ import { STEP_POINT } from "../../packs/http/workload/client.ts";
 import { runScenario } from "../../runner/run-scenario.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { shorten } from "../../trace/words.ts";
+import type { RunResult } from "../../results/result.ts";
+import { shorten } from "../../text/words.ts";
 import type { Terminal } from "../terminal.ts";
 import type { Keys } from "./step-keys.ts";
 

@@ -1,8 +1,8 @@
 // Keeps real secrets out of recorded steps. A value that stands in the project's code is test data, and stays.
 import { createHmac } from "node:crypto";
 import { unescape } from "node:querystring";
-import type { Plain } from "../../trace/plain.ts";
-import { findTextSecrets, findVariableSecrets, isSecretField } from "../../trace/secrets/variables.ts";
+import type { Plain } from "../../data/plain.ts";
+import { findTextSecrets, findVariableSecrets, isSecretField } from "../../text/secrets/variables.ts";
 import { findToken, splitPair } from "./parse-request.ts";
 import { mapTexts, type Keys } from "./step-keys.ts";
 

@@ -6,8 +6,8 @@ import { Document, isAlias, isCollection, isMap, isSeq, parseDocument, visit } f
 import { readEnvFile } from "../../lab/scenario/env-file.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { toCanonicalText } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { toCanonicalText } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
 import { readCompose } from "../../lab/scenario/compose/compose-file.ts";
 import { findCompose } from "../init/compose/find-compose.ts";
 import { readLayer } from "../init/environment.ts";

@@ -1,5 +1,5 @@
 // The keys of a step, as a scenario writes them.
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 
 export type Keys = Readonly<Record<string, Plain>>;
 

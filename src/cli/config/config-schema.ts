@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { parseSeeds } from "../../runner/seeds.ts";
 import { SEED_PATTERN } from "../../sim/kernel/rng.ts";
-import { REPORTER_NAMES, type ReporterName } from "../../reporters/names.ts";
+import { REPORTER_NAMES, type ReporterName } from "../../output/names.ts";
 
 const path = z.string().min(1);
 const fileOfEach = Object.fromEntries(REPORTER_NAMES.map((name) => [name, path.optional()])) as Record<

@@ -16,7 +16,7 @@ export interface Settings {
   readonly reports: string;
   readonly report: boolean;
   readonly bare: boolean;
-  /** As written: `reporters/names.ts` reads both. */
+  /** As written: `output/names.ts` reads both. */
   readonly reporters: readonly string[];
   readonly outputFiles?: unknown;
   readonly workers?: number;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { relative } from "../../trace/paths.ts";
+import { relative } from "../../text/paths.ts";
 
 /** Names under which a config file is found by itself. */
 export const CONFIG_NAMES = ["ts", "mts", "js", "mjs", "yaml", "yml", "json"].map(

@@ -7,7 +7,7 @@ import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { pathText, ScenarioError, type Path, type Problem } from "../../lab/scenario/problems.ts";
 import { configSchema, type Config } from "./config-schema.ts";
 import { configsNear } from "./find-config.ts";
-import { relative, withSlashes } from "../../trace/paths.ts";
+import { relative, withSlashes } from "../../text/paths.ts";
 
 /**
  * Reads a config file; its paths become relative to the working directory.

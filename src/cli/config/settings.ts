@@ -1,5 +1,5 @@
 import { openingOf, type OPENINGS } from "../open-page.ts";
-import { stderr } from "../../reporters/console/output.ts";
+import { stderr } from "../../output/console/output.ts";
 import { bailOf, NAME_FILES, UsageError } from "../usage.ts";
 import type { Config } from "./config-schema.ts";
 import { DEFAULTS, type Settings } from "./defaults.ts";

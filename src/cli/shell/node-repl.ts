@@ -2,8 +2,8 @@
 import { inspect } from "node:util";
 import { parse, type ModuleDeclaration, type Pattern, type Statement } from "acorn";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
-import { stderr, stdout } from "../../reporters/console/output.ts";
+import { formatDuration } from "../../text/units.ts";
+import { stderr, stdout } from "../../output/console/output.ts";
 import type { ShellParts } from "./command-shell.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -2,8 +2,8 @@
 import { StringDecoder } from "node:string_decoder";
 import { stripVTControlCharacters } from "node:util";
 import { describeEnd, isProcessRecord } from "../../trace/process-ends.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { pc, stderr, stdout } from "../../reporters/console/output.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { pc, stderr, stdout } from "../../output/console/output.ts";
 import type { Moment } from "../../runner/steering/moment.ts";
 
 type Stream = "stdout" | "stderr";

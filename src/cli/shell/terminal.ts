@@ -1,6 +1,6 @@
 // The user's side of a shell: lines from a terminal, from a pipe, or from the flag -c.
 import { createInterface, type Interface } from "node:readline";
-import { inert } from "../../reporters/console/output.ts";
+import { inert } from "../../output/console/output.ts";
 
 /** `end` is Ctrl-D, and `interrupt` is Ctrl-C. */
 export type Input = { readonly type: "line"; readonly text: string } | { readonly type: "end" | "interrupt" };

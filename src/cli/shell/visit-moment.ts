@@ -5,7 +5,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { Moment, RunEnded, VISITED_RUN } from "../../runner/steering/moment.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 
 /** A year, which no visit reaches. */
 const FOREVER: Micros = 366 * 86_400_000_000;

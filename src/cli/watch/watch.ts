@@ -2,7 +2,7 @@ import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process"
 import "../../lab/catalog/all-packs.ts";
 import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { pc, stderr } from "../../reporters/console/output.ts";
+import { pc, stderr } from "../../output/console/output.ts";
 import { MAIN } from "../../runner/package-files.ts";
 import { scenarioFiles } from "../scenario-files.ts";
 import { FileWatch } from "./file-watch.ts";

@@ -1,5 +1,5 @@
 // The part of an explanation that follows from the violation alone. Faults, roles and printed lines are then added around it.
-import type { ClusterStep, Moment, Period } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep, Moment, Period } from "../../results/cluster-explanation.ts";
 import type { SourceLine } from "../../trace/origins.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { Contest } from "./causes.ts";

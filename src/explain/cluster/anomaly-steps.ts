@@ -10,9 +10,9 @@ import {
   type Moment,
   type OperationMark,
   type WritesMark,
-} from "../../trace/cluster-explanation.ts";
-import { groupBy } from "../../trace/maps.ts";
-import { formatCount, listWords, sentence } from "../../trace/words.ts";
+} from "../../results/cluster-explanation.ts";
+import { groupBy } from "../../data/maps.ts";
+import { formatCount, listWords, sentence } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { RequestLog } from "../request-log.ts";
 import type { Contest } from "./causes.ts";

@@ -1,13 +1,13 @@
 // Two steps between the members that no history shows: a call that arrived twice, and a round of messages that a stop cut in half.
 import type { Call } from "../../trace/calls/call.ts";
 import { findMessageShape } from "../../trace/calls/shape.ts";
-import type { ClusterStep, EventMark, MessageMark, Moment, Period } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep, EventMark, MessageMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
 import type { RecordId, SentRecord, StateRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listWords } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { listWords } from "../../text/words.ts";
 import type { CallStep, RequestLog } from "../request-log.ts";
 import { describeCall } from "../step-text.ts";
 import type { Account, CodeReference } from "./account.ts";

@@ -6,12 +6,12 @@ import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { decodeRecords } from "../../lab/secrets/find-secrets.ts";
 import { MessageTracker, type SentMessage } from "../../trace/calls/message-tracker.ts";
 import { describeMessage } from "../../trace/calls/message.ts";
-import type { ClusterStep, EventMark, MessageMark } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep, EventMark, MessageMark } from "../../results/cluster-explanation.ts";
 import { replayTrace, type TraceListener } from "../../trace/listeners.ts";
 import type { RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
-import type { Violation } from "../../trace/verdict.ts";
-import { listCausingFaults } from "../../trace/why/fault-effects.ts";
-import { listWords } from "../../trace/words.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { listCausingFaults } from "../../results/why/fault-effects.ts";
+import { listWords } from "../../text/words.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { quoteMessage } from "./message-names.ts";
 

@@ -1,11 +1,11 @@
 // Walks backwards from a violation to the records in which a fault took away what a node needed. Such a record is an *effect*: a
 // dropped or late message, a cut link, or the end of a process. Only the fault behind an effect is presented as a cause, unless the
 // shrinker has shown that the failure needs it. Nearness in time or a common node is no evidence.
-import type { Moment, Period } from "../../trace/cluster-explanation.ts";
+import type { Moment, Period } from "../../results/cluster-explanation.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { DeliveredRecord, PointRecord, RecordId, StateRecord } from "../../trace/record.ts";
-import type { Violation } from "../../trace/verdict.ts";
-import { findLossBursts } from "../../trace/why/loss-bursts.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { findLossBursts } from "../../results/why/loss-bursts.ts";
 import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
 import { isPowerLoss, listLinkedLosses } from "./power-losses.ts";
 import type { Tenure } from "./roles.ts";

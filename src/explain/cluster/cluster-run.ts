@@ -1,9 +1,9 @@
 // The records of a run, sorted into what an explanation of a cluster asks for: its members, their states, disks and messages.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { Topology } from "../../topology/topology.ts";
-import type { Moment } from "../../trace/cluster-explanation.ts";
+import type { Moment } from "../../results/cluster-explanation.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type {
   CompleteRecord,
@@ -16,10 +16,10 @@ import type {
   SentRecord,
   StateRecord,
 } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { FaultEffects } from "../../trace/why/fault-effects.ts";
-import { WorldLog } from "../../trace/why/world-log.ts";
+import { FaultEffects } from "../../results/why/fault-effects.ts";
+import { WorldLog } from "../../results/why/world-log.ts";
 
 /** A message between two members, with the end of its first copy that has one. */
 export interface Transfer {

@@ -1,8 +1,8 @@
 // The lines of code behind the steps.
-import type { CodeLine } from "../../trace/cluster-explanation.ts";
+import type { CodeLine } from "../../results/cluster-explanation.ts";
 import { preferProject, type MessageOrigin, type Origins, type SourceLine } from "../../trace/origins.ts";
-import { maskSource } from "../../trace/secrets/masks.ts";
-import { shorten } from "../../trace/words.ts";
+import { maskSource } from "../../text/secrets/masks.ts";
+import { shorten } from "../../text/words.ts";
 import { isSameLine } from "../code-locations.ts";
 import type { CodeReference } from "./account.ts";
 

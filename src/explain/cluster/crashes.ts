@@ -1,10 +1,10 @@
 // What the records say around the crash of a member: the reason that it printed, and an earlier crash that may have prepared it.
-import type { ClusterStep, Moment } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep, Moment } from "../../results/cluster-explanation.ts";
 import { CRASH_WINDOW_US, findCrash, type Crash } from "../../trace/crash.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { StateRecord, TraceRecord } from "../../trace/record.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatLength } from "../diagnosis.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 

@@ -9,7 +9,7 @@ import {
   type LaneBand,
   type Mark,
   type Moment,
-} from "../../trace/cluster-explanation.ts";
+} from "../../results/cluster-explanation.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 

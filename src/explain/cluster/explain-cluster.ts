@@ -28,14 +28,14 @@ import {
   type Mark,
   type Moment,
   type Period,
-} from "../../trace/cluster-explanation.ts";
-import type { Explanation } from "../../trace/explanation.ts";
-import { countRunsWithoutFaults, CRASH_RULES, listNeededFaults } from "../../trace/findings.ts";
-import { describeViolation } from "../../trace/headline.ts";
+} from "../../results/cluster-explanation.ts";
+import type { Explanation } from "../../results/explanation.ts";
+import { countRunsWithoutFaults, CRASH_RULES, listNeededFaults } from "../../results/findings.ts";
+import { describeViolation } from "../../results/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { PrintedLine, Verdict, Violation } from "../../results/verdict.ts";
 import { findFirstViolated, listPrimaryVerdicts } from "../damage.ts";
 import { buildRequestLog, type RequestLog } from "../request-log.ts";
 import { explainEarlyFailure } from "../service/early-failure.ts";

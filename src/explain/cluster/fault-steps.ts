@@ -1,12 +1,12 @@
 // The steps about faults, in the words of their definitions, and about the data that a rollback undid.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { createNarration, list, startOfFault, withoutAbsent } from "../../sim/faults/words.ts";
-import { listNeededFaults } from "../../trace/findings.ts";
-import type { ClusterStep, ContextLine, FaultMark, Moment, Period } from "../../trace/cluster-explanation.ts";
+import { listNeededFaults } from "../../results/findings.ts";
+import type { ClusterStep, ContextLine, FaultMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import type { FaultRecord, PointRecord } from "../../trace/record.ts";
-import type { FaultOutcome } from "../../trace/result.ts";
-import { isLateStart } from "../../trace/why/world-log.ts";
-import { shorten } from "../../trace/words.ts";
+import type { FaultOutcome } from "../../results/result.ts";
+import { isLateStart } from "../../results/why/world-log.ts";
+import { shorten } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { Account } from "./account.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";

@@ -1,8 +1,8 @@
 // A run gets one of two explanations. A service's shows requests and lines of code, and a cluster's shows nodes and their operations.
-import type { Explanation } from "../../trace/explanation.ts";
+import type { Explanation } from "../../results/explanation.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import type { Verdict } from "../../trace/verdict.ts";
-import { CRASH_RULES } from "../../trace/findings.ts";
+import type { Verdict } from "../../results/verdict.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
 import { hasMessages } from "./broken-streams.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import { isPowerLoss } from "./power-losses.ts";

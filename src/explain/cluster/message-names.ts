@@ -6,7 +6,7 @@ import { CallTracker } from "../../trace/calls/tracker.ts";
 import { decodeRecord, truncate, truncateWords } from "../../trace/decoder.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
 import { describeCall } from "../step-text.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 

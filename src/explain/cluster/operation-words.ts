@@ -3,7 +3,7 @@ import type { CitedOperation } from "../../history/anomaly.ts";
 import { isList, isRecord, type ClientOperation, type Datum } from "../../history/client-operation.ts";
 import { findRole } from "../../history/models/list.ts";
 import { show } from "../../history/phrases.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 
 const VALUE_MAX = 24;
 

@@ -1,11 +1,11 @@
 // The words for a power loss: the last sync of each node, and those losses of its disk that the records link to the violation.
-import type { EventMark, Moment } from "../../trace/cluster-explanation.ts";
+import type { EventMark, Moment } from "../../results/cluster-explanation.ts";
 import { describeMissingStep } from "../../trace/disk-loss.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { PointRecord, StateRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount, listWords, plural, shorten } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount, listWords, plural, shorten } from "../../text/words.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact } from "./evidence.ts";
 

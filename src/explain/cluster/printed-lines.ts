@@ -1,13 +1,13 @@
 // Chooses among the printed lines of a cluster: the last ones of the node that broke the rule, those that are unusual for their node,
 // and the one that announces a new leader.
-import type { Moment, Period } from "../../trace/cluster-explanation.ts";
+import type { Moment, Period } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { isRuntimeNotice, isUnrelatedLine, stripLogPrefix } from "../../trace/log-lines.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { PointRecord } from "../../trace/record.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
-import type { PrintedLine } from "../../trace/verdict.ts";
-import { shorten } from "../../trace/words.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
+import type { PrintedLine } from "../../results/verdict.ts";
+import { shorten } from "../../text/words.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 
 const PRINTED_MAX = 5;

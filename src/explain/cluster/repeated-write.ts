@@ -1,9 +1,9 @@
 // The steps of a write that took effect twice: its first effect, the write that replaced it, its repetition, and its second effect.
 import type { Anomaly } from "../../history/anomaly.ts";
 import { identityOf } from "../../history/client-operation.ts";
-import type { ClusterStep } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep } from "../../results/cluster-explanation.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import { plural } from "../../trace/words.ts";
+import { plural } from "../../text/words.ts";
 import type { RequestLog } from "../request-log.ts";
 import type { Account } from "./account.ts";
 import { describeCulprit, describeGroup } from "./anomaly-steps.ts";

@@ -1,12 +1,12 @@
 // A script, a final check or a sum shows that data is wrong, but not by which writes. These steps show the calls that were at risk, and claim no more.
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
-import type { ClusterStep, Moment, WritesMark } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep, Moment, WritesMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { RecordId } from "../../trace/record.ts";
-import type { Violation } from "../../trace/verdict.ts";
-import { listWords, plural } from "../../trace/words.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { listWords, plural } from "../../text/words.ts";
 import type { RequestLog } from "../request-log.ts";
 import { describeCall } from "../step-text.ts";
 import { markOperation, sampleMoments } from "./anomaly-steps.ts";

@@ -8,10 +8,10 @@ import {
   type Mark,
   type Moment,
   type Period,
-} from "../../trace/cluster-explanation.ts";
+} from "../../results/cluster-explanation.ts";
 import { inferLeaders } from "../../topology/inferred-leaders.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import { listWords, plural, shorten } from "../../trace/words.ts";
+import { listWords, plural, shorten } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact, inference } from "./evidence.ts";

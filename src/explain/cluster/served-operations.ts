@@ -1,7 +1,7 @@
 // A history has the view of the clients. This file finds the node that served an operation, and the moments at which it did.
 import type { ClientOperation } from "../../history/client-operation.ts";
 import type { Call } from "../../trace/calls/call.ts";
-import type { Moment, Period } from "../../trace/cluster-explanation.ts";
+import type { Moment, Period } from "../../results/cluster-explanation.ts";
 import type { DeliveredRecord, RecordId, SentRecord } from "../../trace/record.ts";
 import type { RequestLog } from "../request-log.ts";
 import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";

@@ -1,10 +1,10 @@
 // Follows the contested write from the node that served it to the others: which received it, and which message was dropped or never sent.
 import type { CitedOperation } from "../../history/anomaly.ts";
-import { isInference, type MessageMark, type Moment } from "../../trace/cluster-explanation.ts";
+import { isInference, type MessageMark, type Moment } from "../../results/cluster-explanation.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, RecordId } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listWords } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { listWords } from "../../text/words.ts";
 import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { inference } from "./evidence.ts";
 import { readInvocation } from "./named-records.ts";

@@ -1,10 +1,10 @@
 // A deadline that passed while TCP paused. It doubles its pause after each lost attempt, so a connection stays silent long after its link has healed.
-import type { EventMark } from "../../trace/cluster-explanation.ts";
+import type { EventMark } from "../../results/cluster-explanation.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { DroppedRecord, TraceRecord } from "../../trace/record.ts";
 import { predictRetransmission } from "../../trace/retransmission.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Violation } from "../../trace/verdict.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Violation } from "../../results/verdict.ts";
 import type { StreamSteps } from "./broken-streams.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 

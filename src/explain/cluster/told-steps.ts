@@ -1,10 +1,11 @@
 // The steps of a violation whose rule knows the events that led to it.
 import { nameCall, nameConnection } from "../../trace/calls/call.ts";
-import type { ClusterStep, EventMark } from "../../trace/cluster-explanation.ts";
-import { isComponentLine, preferProject, type Origin, type Origins, type SourceLine } from "../../trace/origins.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
-import type { Violation } from "../../trace/verdict.ts";
-import { shorten } from "../../trace/words.ts";
+import type { ClusterStep, EventMark } from "../../results/cluster-explanation.ts";
+import { isComponentLine } from "../../trace/component-lines.ts";
+import { preferProject, type Origin, type Origins, type SourceLine } from "../../trace/origins.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { shorten } from "../../text/words.ts";
 import { isSameLine } from "../code-locations.ts";
 import type { Change } from "../service/stall-facts.ts";
 import type { Account, CodeReference } from "./account.ts";

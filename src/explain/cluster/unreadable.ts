@@ -1,13 +1,13 @@
 // A cluster that refuses every read shows no anomaly, although its clients have lost their data for as long as that lasts.
 import { readServer } from "../../topology/leadership.ts";
-import type { ClusterStep, EventMark } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep, EventMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { groupBy } from "../../trace/maps.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { groupBy } from "../../data/maps.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { CompleteRecord, InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount, plural } from "../../trace/words.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact } from "./evidence.ts";
 import { isReadOperation } from "./operation-words.ts";

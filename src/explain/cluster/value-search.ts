@@ -3,7 +3,7 @@
 // The 5 of a write also occurs as a term, an index or a length. So the search looks at the *field*: the few characters before
 // the value. A field counts only if the other writes of the run appear there too, and each of them only after its call.
 import type { RecordId, SentRecord } from "../../trace/record.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Transfer } from "./cluster-run.ts";
 
 /** A write whose value is one word or number. */

@@ -4,7 +4,7 @@ import type { Micros } from "../../trace/record.ts";
 import { isSameLine } from "../code-locations.ts";
 import type { CallStep, LoggedRequest } from "../request-log.ts";
 import { findBest, hasFailed, listCalls } from "../requests.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { RELEVANCE } from "../relevance.ts";
 import { formatLength, REQUESTS_MAX, type RunEvidence, type CodeEvent, type Diagnosis } from "../diagnosis.ts";
 import { diagnoseBusyLock } from "./busy-lock.ts";

@@ -4,7 +4,7 @@ import type { LoggedRequest } from "../request-log.ts";
 import { highestOf, lowerOf, RELEVANCE, type Relevance } from "../relevance.ts";
 import { isAimedAt } from "../faults.ts";
 import { addPoints, findBest, readWhole } from "../requests.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { requestOf, type RunEvidence } from "../diagnosis.ts";
 import { findIn, tookEffect, listChanged, type DataAccess } from "../accesses.ts";
 

@@ -3,7 +3,7 @@ import type { CallStep, LoggedRequest } from "../request-log.ts";
 import { highestOf, RELEVANCE, type Relevance } from "../relevance.ts";
 import { isAimedAt, isDuring, type FaultHit } from "../faults.ts";
 import { findBest, findEffect, findEnd, hasFailed, isRetry, listCalls, listIds, nameRoute } from "../requests.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { RunEvidence, CodeEvent, Diagnosis } from "../diagnosis.ts";
 import { listAccesses } from "../accesses.ts";
 

@@ -1,7 +1,7 @@
 // The locks that the two sides of a race held, which show why those did not keep them apart.
 import type { Leases } from "../../service/leases.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
-import { listWords } from "../../trace/words.ts";
+import { listWords } from "../../text/words.ts";
 import type { DataAccess } from "../accesses.ts";
 import { requestOf, type Wording } from "../diagnosis.ts";
 import type { CallStep } from "../request-log.ts";

@@ -2,7 +2,7 @@ import { assert } from "../../system/ports/errors.ts";
 import type { CallStep, LoggedRequest, RequestStep } from "../request-log.ts";
 import { RELEVANCE, type Relevance } from "../relevance.ts";
 import { findBest, findEffect, hasFailed, isRetry, listCalls, listIds, readWhole } from "../requests.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { requestOf, type RunEvidence, type Diagnosis } from "../diagnosis.ts";
 import { findIn, listChanged } from "../accesses.ts";
 

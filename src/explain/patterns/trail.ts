@@ -2,8 +2,8 @@
 import type { LoggedRequest, RequestStep } from "../request-log.ts";
 import { isAimedAt, isDuring } from "../faults.ts";
 import { hasFailed, listIds, nameRoute } from "../requests.ts";
-import { groupBy } from "../../trace/maps.ts";
-import { formatCount } from "../../trace/words.ts";
+import { groupBy } from "../../data/maps.ts";
+import { formatCount } from "../../text/words.ts";
 import { highestOf, lowerOf, RELEVANCE } from "../relevance.ts";
 import { REQUESTS_MAX, type RunEvidence, type Diagnosis, type Wording } from "../diagnosis.ts";
 import { tookEffect } from "../accesses.ts";

@@ -3,7 +3,7 @@ import { nameSession, type Call } from "../../trace/calls/call.ts";
 import type { CallStep, LoggedRequest } from "../request-log.ts";
 import { highestOf, RELEVANCE } from "../relevance.ts";
 import { findBest, findEffect, listCalls, readWhole } from "../requests.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { RunEvidence, Diagnosis } from "../diagnosis.ts";
 import { tookEffect } from "../accesses.ts";
 

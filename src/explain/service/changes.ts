@@ -2,12 +2,12 @@
 import { isRecent } from "../../service/regular/normal.ts";
 import { maskIds } from "../../trace/calls/call.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { describeEnd, isOwnEnd } from "../../trace/process-ends.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listWords, plural } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { listWords, plural } from "../../text/words.ts";
 import { formatLine, isSameLine } from "../code-locations.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { CallStep, LoggedRequest } from "../request-log.ts";

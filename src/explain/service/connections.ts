@@ -2,11 +2,11 @@
 // client that no longer connects.
 import { nameConnection, type CallEnds } from "../../trace/calls/call.ts";
 import { replayTrace } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { DeliveredRecord, RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listCausingFaults } from "../../trace/why/fault-effects.ts";
-import { plural } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { listCausingFaults } from "../../results/why/fault-effects.ts";
+import { plural } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { CallStep } from "../request-log.ts";
 import { formatPlace, livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";

@@ -1,8 +1,8 @@
 // Explains a request that failed before its server's process had ever answered one of its kind well.
 import type { Micros } from "../../trace/record.ts";
-import type { Verdict } from "../../trace/verdict.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { plural } from "../../trace/words.ts";
+import type { Verdict } from "../../results/verdict.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { plural } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { readActivity, type Activity } from "./activity.ts";
 import type { RecordedRun } from "./service-run.ts";

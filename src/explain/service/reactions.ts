@@ -2,9 +2,9 @@
 import { isRecent } from "../../service/regular/normal.ts";
 import type { Span } from "../../service/regular/tally.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { StoryLine } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { plural } from "../../trace/words.ts";
+import type { StoryLine } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { plural } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { readActivity, type Activity } from "./activity.ts";
 import { nameLock, type LockWait } from "./lock-periods.ts";

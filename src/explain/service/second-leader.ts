@@ -1,5 +1,5 @@
 // What a leader that was replaced last learned about its lock.
-import type { Violation } from "../../trace/verdict.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { readActivity } from "./activity.ts";
 import { nameLock } from "./lock-periods.ts";
 import type { RecordedRun } from "./service-run.ts";

@@ -4,11 +4,11 @@ import type { Span } from "../../service/regular/tally.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import { isErrorLine, stripLogPrefix } from "../../trace/log-lines.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
-import type { FaultOutcome, RunResult } from "../../trace/result.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
+import type { FaultOutcome, RunResult } from "../../results/result.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { buildRequestLog, type PointStep, type RequestLog } from "../request-log.ts";
 

@@ -1,12 +1,12 @@
 // What the parts of a stall's explanation share.
 import type { SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { ViolationStep } from "../../trace/verdict.ts";
+import type { ViolationStep } from "../../results/verdict.ts";
 import { formatLine } from "../code-locations.ts";
 import type { RequestStep } from "../request-log.ts";
 import type { Activity } from "./activity.ts";
 import type { Attempt, WorkSeries } from "./work-series.ts";
-import type { WorkChart } from "../../trace/cluster-explanation.ts";
+import type { WorkChart } from "../../results/cluster-explanation.ts";
 
 export interface Stall {
   readonly activity: Activity;

@@ -1,9 +1,9 @@
 // Explains work that did not come back: its last success, and what has changed since. All rules that wait for something share this.
 import { findClusterName } from "../../topology/clusters.ts";
-import type { WorkChart } from "../../trace/cluster-explanation.ts";
+import type { WorkChart } from "../../results/cluster-explanation.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { Verdict, Violation, ViolationStep } from "../../trace/verdict.ts";
-import { sentence } from "../../trace/words.ts";
+import type { Verdict, Violation, ViolationStep } from "../../results/verdict.ts";
+import { sentence } from "../../text/words.ts";
 import { readActivity, type Activity } from "./activity.ts";
 import { findChanges, findObstacles } from "./changes.ts";
 import type { RecordedRun } from "./service-run.ts";

@@ -1,11 +1,11 @@
 // Work that a stalled service has left undone: a first call that it never repeats, and jobs that nobody takes.
 import type { Micros } from "../../trace/record.ts";
-import { listWords, plural } from "../../trace/words.ts";
+import { listWords, plural } from "../../text/words.ts";
 import { formatLine } from "../code-locations.ts";
 import type { CallStep } from "../request-log.ts";
 import { livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
 import { describeAnswer } from "./work-series.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 
 /** A call that failed under the faults and that its process never made again, while that process goes on failing its requests. */
 export function findKeptFailure(stall: Stall): Change | undefined {

@@ -5,12 +5,12 @@ import { CLIENTS, hasSucceeded } from "../../service/regular/success-log.ts";
 import type { Sighting, Span } from "../../service/regular/tally.ts";
 import { findClusterName } from "../../topology/clusters.ts";
 import { isErrorAnswer, type Call } from "../../trace/calls/call.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import type { CallStep } from "../request-log.ts";
 import type { ServiceRun } from "./service-run.ts";
-import { withoutPeriod } from "../../trace/words.ts";
+import { withoutPeriod } from "../../text/words.ts";
 
 /** Fewer or closer successes are one job, and show no rhythm. */
 const RHYTHM = { count: 3, length: 1_000_000 } as const;

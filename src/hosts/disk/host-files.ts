@@ -8,7 +8,7 @@ import { describeAbandoned, listLosses, type Loss } from "../../sim/disk/power-l
 import { chooseSurvivors, type Survival } from "../../sim/disk/power-loss/survivors.ts";
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import { abortRun, onRealMachine } from "../../sim/real-processes.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
+import { byCodeUnit } from "../../data/plain.ts";
 import type { ServerUser } from "../server-user.ts";
 import {
   PageCache,

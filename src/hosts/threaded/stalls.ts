@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { defineFault, type DefinedFault, type FaultSchema } from "../../sim/faults/define-fault.ts";
-import { orderNodes } from "../../sim/faults/services.ts";
+import { orderNodes } from "../../sim/faults/service/services.ts";
 import { shareSchema } from "../../sim/faults/units.ts";
 
 const SHARE_PPM = 20_000;

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { canonicalJson } from "../../trace/plain.ts";
+import { canonicalJson } from "../../data/plain.ts";
 import type { RunRange, SweepPlan } from "../../search/sweep/plan.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { hashText } from "../../trace/hash.ts";
+import { hashText } from "../../data/hash.ts";
 
 /** Version of what a job holds. */
 export const ORDER_VERSION = 1;

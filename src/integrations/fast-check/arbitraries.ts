@@ -7,7 +7,7 @@ import type { FaultInput } from "../../lab/scenario/model.ts";
 import { requireKnown, requireOptions, toMicros } from "../../runner/script/arguments.ts";
 import { ScriptError } from "../../runner/script/script-error.ts";
 import type { Duration } from "../../runner/script/sim.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 
 type Shape =
   | { shape: "isolate"; node: string }

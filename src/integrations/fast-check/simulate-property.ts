@@ -17,7 +17,7 @@ import {
   type SimulateOptions,
 } from "../tests/simulate.ts";
 import type { CurrentTest } from "../tests/current-test.ts";
-import { shellWord } from "../../trace/replay-line.ts";
+import { shellWord } from "../../results/replay-line.ts";
 
 const RUNS = 25;
 

@@ -3,7 +3,7 @@ import { programFrames } from "../../lab/run/stack-frames.ts";
 import { findTestGlobal } from "../../sim/node/patches/main-realm.ts";
 import { findCaller } from "./declare-test.ts";
 import { listParents, type TestIdentity, type VitestTask } from "./test-identity.ts";
-import { relative } from "../../trace/paths.ts";
+import { relative } from "../../text/paths.ts";
 
 /** The argument of a test's function in vitest or `node:test`. */
 export interface TestContext {

@@ -4,7 +4,7 @@ import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
 import type { ScenarioSource } from "./scenario-source.ts";
 import { listParents, type Runner, type TestIdentity, type VitestTask } from "./test-identity.ts";
-import { relative } from "../../trace/paths.ts";
+import { relative } from "../../text/paths.ts";
 
 /** The part of a runner's test context that is used. `node:test` has no task, Jest has nothing. */
 export interface GivenContext {

@@ -1,14 +1,14 @@
 import { describeChecks } from "../../report/words.ts";
 import { inspect } from "node:util";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-import { formatWarning, listWarnings } from "../../trace/warnings.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import { formatWarning, listWarnings } from "../../results/warnings.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 
 /** The return value of `runScenario`, or its result, as assertions take it. Records let a failure name its causes. */
 export type JudgedRun = FinishedRun | RunResult;

@@ -3,7 +3,7 @@ import { writeRun } from "../../report/write-run.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { withCodeFiles } from "../../lab/scenario/code-files.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { formatRunCommand, formatTestCommand, nameReportFolder, type TestIdentity } from "./test-identity.ts";
 
 export interface Replayed {

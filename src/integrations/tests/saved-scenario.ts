@@ -5,9 +5,9 @@ import { listCodeFiles } from "../../lab/scenario/code-files.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { findExtension } from "../../search/findings/shrunk-file.ts";
 import { writeScenario } from "../../search/shrink/write-finding.ts";
-import { shellWord } from "../../trace/replay-line.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { join } from "../../trace/paths.ts";
+import { shellWord } from "../../results/replay-line.ts";
+import type { RunResult } from "../../results/result.ts";
+import { join } from "../../text/paths.ts";
 
 export interface ScenarioToSave {
   readonly input: ScenarioInput;

@@ -1,17 +1,17 @@
-import { findServiceExplanation } from "../../trace/headline.ts";
+import { findServiceExplanation } from "../../results/headline.ts";
 import { stripVTControlCharacters } from "node:util";
-import { formatClusterExplanation } from "../../reporters/console/cluster-lines.ts";
-import { formatExplanation } from "../../reporters/console/explanation-lines.ts";
-import { formatPrinted, formatStory } from "../../reporters/console/failure-lines.ts";
-import { whyLines } from "../../reporters/console/why-lines.ts";
+import { formatClusterExplanation } from "../../output/console/cluster-lines.ts";
+import { formatExplanation } from "../../output/console/explanation-lines.ts";
+import { formatPrinted, formatStory } from "../../output/console/failure-lines.ts";
+import { whyLines } from "../../output/console/why-lines.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { findError } from "../../trace/findings.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { PrintedLine } from "../../trace/verdict.ts";
+import { findError } from "../../results/findings.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { PrintedLine } from "../../results/verdict.ts";
 import { createMask, maskRun } from "../../lab/secrets/find-secrets.ts";
-import { formatWarning, listRemarks, listWarnings } from "../../trace/warnings.ts";
+import { formatWarning, listRemarks, listWarnings } from "../../results/warnings.ts";
 
 export interface FailureNotes {
   /** Instead of what the run says of itself. */

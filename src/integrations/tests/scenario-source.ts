@@ -4,7 +4,7 @@ import { toLoadedScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { isStrictEnv } from "./settings.ts";
-import { relative } from "../../trace/paths.ts";
+import { relative } from "../../text/paths.ts";
 
 /** A scenario as a test gives it: what `defineScenario` made, plain data, or the file of one; a path is relative to the working directory. */
 export type ScenarioSource = ScenarioInput | string | URL;

@@ -1,7 +1,7 @@
 // The error with which a script fails its test: the script's own or that of a rule, with the report and the replay command.
 import { basename } from "node:path";
 import { inspect } from "node:util";
-import { formatPrinted, formatStory } from "../../reporters/console/failure-lines.ts";
+import { formatPrinted, formatStory } from "../../output/console/failure-lines.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
@@ -14,18 +14,18 @@ import { runWithOrigins, runWritten } from "../../runner/run-scenario.ts";
 import { describeThrown, ScriptError } from "../../runner/script/script-error.ts";
 import type { ScriptFailure, ScriptOutcome } from "../../runner/script/script-run.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult, StoryLine } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import type { RunResult, StoryLine } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { isRuntimeNotice } from "../../trace/log-lines.ts";
-import type { PrintedLine, Verdict } from "../../trace/verdict.ts";
+import type { PrintedLine, Verdict } from "../../results/verdict.ts";
 import type { CurrentTest } from "./current-test.ts";
 import { addNotes, isError } from "./declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
 import { failureText, failureTitle, ScenarioFailure } from "./scenario-failure.ts";
-import { formatWarning, listWarnings } from "../../trace/warnings.ts";
-import { SCRIPT_RULE } from "../../trace/findings.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
-import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { formatWarning, listWarnings } from "../../results/warnings.ts";
+import { SCRIPT_RULE } from "../../results/findings.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
+import { maskTexts } from "../../text/secrets/secrets.ts";
 import { formatTestCommand } from "./test-identity.ts";
 
 const REPORT_NAME_MAX = 64;

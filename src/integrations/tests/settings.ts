@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { hashText } from "../../trace/hash.ts";
+import { hashText } from "../../data/hash.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
 

@@ -1,9 +1,9 @@
 // The rows of a suite as tests of a test runner.
 import { stripVTControlCharacters } from "node:util";
 import "../../lab/catalog/all-packs.ts";
-import { didFail } from "../../reporters/results/test-result.ts";
-import { listSuiteCases } from "../../reporters/results/suite-cases.ts";
-import { adviseOnUpdate } from "../../reporters/console/suite-lines.ts";
+import { didFail } from "../../output/results/test-result.ts";
+import { listSuiteCases } from "../../output/results/suite-cases.ts";
+import { adviseOnUpdate } from "../../output/console/suite-lines.ts";
 import { judgeSuite } from "../../suite/judge-suite.ts";
 import { runRows, type RowRun } from "../../suite/run-rows.ts";
 import { openSuite, type SuiteRun } from "../../suite/suite-run.ts";

@@ -21,7 +21,7 @@ import { ScenarioFailure, type FailureNotes } from "./scenario-failure.ts";
 import { loadSource, type ScenarioSource } from "./scenario-source.ts";
 import { reportsOf, reportsPasses, seedsOf, type ReportWhen, type Seeds } from "./settings.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { printWarnings } from "./judged-run.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import type { Runner } from "./test-identity.ts";

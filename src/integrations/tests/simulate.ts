@@ -12,7 +12,7 @@ import { generatePlan } from "../../runner/run-scenario.ts";
 import { requireOptions } from "../../runner/script/arguments.ts";
 import { CallSite, ScriptError } from "../../runner/script/script-error.ts";
 import type { Sim } from "../../runner/script/sim.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { findCurrentTest, type CurrentTest, type TestContext } from "./current-test.ts";
 import { printWarnings } from "./judged-run.ts";
 import { reportPass } from "./passed-run.ts";

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import vm from "node:vm";
 import { findTestGlobal } from "../../sim/node/patches/main-realm.ts";
-import { getOrAdd } from "../../trace/maps.ts";
-import { formatJudgingFlags, shellWord } from "../../trace/replay-line.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import { formatJudgingFlags, shellWord } from "../../results/replay-line.ts";
 import { isStrictEnv } from "./settings.ts";
 
 /** Test runners, by the names of their packages. */

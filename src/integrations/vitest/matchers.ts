@@ -2,11 +2,11 @@ import { compareRuns } from "../../runner/replay.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { failureText, failureTitle } from "../tests/scenario-failure.ts";
 import { finishedRun, verdictOf, verdictText, printWarnings } from "../tests/judged-run.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { maskTexts } from "../../text/secrets/secrets.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 
 export interface Matched {

@@ -1,6 +1,6 @@
 // The meaning of a scenario's names in its catalog.
 import { adaptChecker, type Checker as ProjectChecker } from "../../packs/compat.ts";
-import { joinSoftware } from "../../trace/result.ts";
+import { joinSoftware } from "../../results/result.ts";
 import type { Checker } from "../checkers/checker.ts";
 import type { AnyProgram, LoadContext, ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";

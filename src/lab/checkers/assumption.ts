@@ -24,7 +24,7 @@
 //   inconclusive(reason)  It cannot tell whether the promise holds.
 //   outageAtEnd(reason)   The system had not recovered when the run ended, and its time for that was not over.
 import type { Micros } from "../../trace/record.ts";
-import type { DisturbanceKind, DisturbanceSpan, Violation } from "../../trace/verdict.ts";
+import type { DisturbanceKind, DisturbanceSpan, Violation } from "../../results/verdict.ts";
 import type { Views } from "./views/views.ts";
 
 /** Something that a rule takes for granted, and that a fault can break. The manual's table of assumptions is made from these. */

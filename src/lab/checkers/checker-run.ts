@@ -1,7 +1,7 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { EffectOrder, Verdict, Violation } from "../../trace/verdict.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { EffectOrder, Verdict, Violation } from "../../results/verdict.ts";
 import {
   completeFold,
   misdefined,
@@ -15,7 +15,7 @@ import type { Views } from "./views/views.ts";
 import type { Exposure } from "./assumption.ts";
 import { Tolerances, type ToleratedGroup } from "./tolerance.ts";
 import { disturbanceLog } from "./views/disturbance-log.ts";
-import type { Metrics } from "../../trace/metrics.ts";
+import type { Metrics } from "../../results/metrics.ts";
 import { findInvalidValue, joinMetrics, toMetrics, type MetricValues } from "./meter.ts";
 
 export interface CheckerRunOptions {

@@ -1,10 +1,10 @@
 import type { Micros } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import type { Checker } from "./checker.ts";
 import type { RunFacts } from "./facts.ts";
 import { Views, type View } from "./views/views.ts";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import { CheckerRun } from "./checker-run.ts";
 import type { OtherRuns } from "./other-runs.ts";
 import { Needs } from "./needs.ts";

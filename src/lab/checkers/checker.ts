@@ -1,13 +1,13 @@
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { TraceTarget } from "../../trace/route.ts";
-import type { EffectOrder, Violation } from "../../trace/verdict.ts";
+import type { EffectOrder, Violation } from "../../results/verdict.ts";
 import type { RunFacts } from "./facts.ts";
 import type { OtherRuns } from "./other-runs.ts";
 import type { FindScopes } from "./scope.ts";
 import type { Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
 import type { Assumption, Exposure } from "./assumption.ts";
-import { isMetricDefinition, type MetricDefinitions } from "../../trace/metrics.ts";
+import { isMetricDefinition, type MetricDefinitions } from "../../results/metrics.ts";
 
 /**
  * An action of the scenario that explains a violation at that time. The verdict is then `inconclusive`, with both

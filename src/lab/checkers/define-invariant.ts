@@ -1,6 +1,6 @@
 import { defineChecker, type Checker } from "./checker.ts";
 import { isLink, StateTable, type NodeStates } from "../../trace/state-table.ts";
-import { sentence } from "../../trace/words.ts";
+import { sentence } from "../../text/words.ts";
 
 /**
  * Defines a rule from one sentence and a predicate over the states of all nodes. The predicate runs after every change

@@ -1,6 +1,6 @@
 // It is right for a process to stop on a broken disk. This file decides which ends a disk can explain.
 import type { Micros } from "../../trace/record.ts";
-import type { DisturbanceSpan } from "../../trace/verdict.ts";
+import type { DisturbanceSpan } from "../../results/verdict.ts";
 import type { Assumption, Exposure } from "./assumption.ts";
 
 export const DISK_WORKS: Assumption = {

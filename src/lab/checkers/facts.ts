@@ -3,7 +3,7 @@ import type { LeaseSource } from "../../trace/tasks/lease.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { Disturbance, Harm } from "../../trace/disturbance.ts";
 import type { CompleteRecord, Micros } from "../../trace/record.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 
 /** @internal */
 export type ReadySign =

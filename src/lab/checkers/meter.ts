@@ -3,7 +3,7 @@
 // A meter is a view, so its values change no digest. Its times count from the spans of `faults/impairments.ts`. A sweep adds each value to
 // a `search/sweep/distribution.ts`, and every output of a sweep reads `search/sweep/rows.ts`.
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { Measurement, MetricDefinitions, Metrics } from "../../trace/metrics.ts";
+import type { Measurement, MetricDefinitions, Metrics } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunFacts } from "./facts.ts";
 import type { View } from "./views/views.ts";

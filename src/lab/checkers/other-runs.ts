@@ -1,7 +1,7 @@
 // Further runs that a rule may consult before its verdict. Each is a function of the written scenario and the seed, so a replay
 // gets the same answers. None changes the records of the run that is judged.
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { View } from "./views/views.ts";

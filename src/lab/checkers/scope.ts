@@ -2,7 +2,7 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { FaultRecord, TraceRecord } from "../../trace/record.ts";
 import type { Members, RowHead, RowReader } from "../../trace/rows.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import type { RunFacts } from "./facts.ts";
 import { textOf } from "./views/fields.ts";
 

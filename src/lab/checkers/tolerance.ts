@@ -3,8 +3,8 @@
 //   The assumption expects such failures, or other rules show that it was harmless   pass; counted
 //   Otherwise, if the rule is on by default                                          pass, with a warning
 //   Otherwise, if the scenario names the rule, or the run is strict                  inconclusive
-import { formatSeconds } from "../../trace/units.ts";
-import type { DisturbanceSpan, Tolerated, Verdict, Violation } from "../../trace/verdict.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { DisturbanceSpan, Tolerated, Verdict, Violation } from "../../results/verdict.ts";
 import type { Assumption, Exposure } from "./assumption.ts";
 import type { DisturbanceLog } from "./views/disturbance-log.ts";
 

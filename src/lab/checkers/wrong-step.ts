@@ -1,7 +1,7 @@
 // A harm, such as two leaders, often needs a wrong step and then luck. A rule that also judges the step finds the bug in every run in which
 // it acts: a voter that helps a rival while its leader's lease runs is reported at that vote, whether or not the rival wins.
 import type { RecordPlace } from "../../trace/rows.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { CheckerContext } from "./checker.ts";
 import type { Exposure } from "./assumption.ts";
 

@@ -1,8 +1,8 @@
 import type { Arbitrary } from "fast-check";
 import type { Drawing } from "../../sim/faults/drawing.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 
 /** A fault before its name. */
 export type Draft = Readonly<Record<string, Plain>> & { readonly kind: string };

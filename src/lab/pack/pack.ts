@@ -3,7 +3,7 @@ import type { SimWorld } from "../../sim/world.ts";
 import type { Driver } from "../../sim/drivers.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { FaultRecord, Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
-import type { RunResult, StoryLine, SummaryRow } from "../../trace/result.ts";
+import type { RunResult, StoryLine, SummaryRow } from "../../results/result.ts";
 import type { Checker, CheckerContext } from "../checkers/checker.ts";
 import type { OtherRuns } from "../checkers/other-runs.ts";
 import type { ProgramDefinition, AnyProgram } from "./program.ts";
@@ -23,7 +23,7 @@ import type { PackPage } from "./page.ts";
 import type { RunFacts } from "../checkers/facts.ts";
 import type { z } from "zod";
 import type { Assumption } from "../checkers/assumption.ts";
-import type { WarningKind } from "../../trace/warning-kinds.ts";
+import type { WarningKind } from "../../results/warning-kinds.ts";
 import type { Meter } from "../checkers/meter.ts";
 
 /** Programs that belong together, and everything that only they need. The engine iterates over packs and names none. */

@@ -1,9 +1,9 @@
 import type { Micros, PointRecord, StateRecord } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { WriteSpan } from "./write-spans.ts";
-import type { ReactionEvidence, ReactionStep } from "../../trace/why/reaction-evidence.ts";
-import type { Metrics } from "../../trace/metrics.ts";
+import type { ReactionEvidence, ReactionStep } from "../../results/why/reaction-evidence.ts";
+import type { Metrics } from "../../results/metrics.ts";
 
 /** Parts of a run's page that depend on the programs of a pack. */
 export interface PackPage {

@@ -1,6 +1,6 @@
 // One round of a workload as a list of requests, which the rules `serializable` and `atomic` send in orders of their own.
 import type { NodeEnv } from "../../system/ports/node.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 
 /** A step as a scenario writes it. */
 export type ListStep = Readonly<Record<string, Plain>>;

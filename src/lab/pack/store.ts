@@ -1,5 +1,5 @@
 // The data of a server, as the rules `serializable` and `atomic` read it and roll it back. No network lies in between.
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 
 /** A row, a key, a member of a collection, or a request that took effect. */
 export interface StoredItem {

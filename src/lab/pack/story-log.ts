@@ -1,8 +1,8 @@
 import type { RecordedFault } from "../../sim/faults/words.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { StoryLine } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount } from "../../trace/words.ts";
+import type { StoryLine } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount } from "../../text/words.ts";
 
 /** A line whose text may still grow (`X fences itself and steps down`) until the run ends. */
 export interface Line {

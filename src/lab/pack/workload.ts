@@ -7,7 +7,7 @@ import type { HistoryKind } from "../checkers/history/history-kinds.ts";
 import type { KnownFields } from "../scenario/check-stack.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
 import type { WorkloadRevision } from "../scenario/client-schema.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { RequestList } from "./request-list.ts";
 
 /** Settings of every client of a workload, beside the workload's own. Times are integer ms from its start. */

@@ -1,7 +1,7 @@
 // The analysis of a run: what judges and measures it by comparing it with further runs. `lab` only has this interface. The catalog has
 // the implementation, which is in `src/service`.
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Checker } from "../checkers/checker.ts";
 import type { RunFacts } from "../checkers/facts.ts";

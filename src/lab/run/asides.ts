@@ -1,10 +1,10 @@
 // Turns what the simulator has noted beside the records into warnings and notes.
 import { posix } from "node:path";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd, groupBy } from "../../trace/maps.ts";
+import { getOrAdd, groupBy } from "../../data/maps.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import { addNotes, addWarnings, type RunFindings, type RunHooks, type Steering } from "./extension.ts";
 
 const MEGABYTE = 1_000_000;

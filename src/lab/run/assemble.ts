@@ -1,6 +1,6 @@
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
 import type { SimWorld } from "../../sim/world.ts";
@@ -23,7 +23,7 @@ import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { createBuiltInHooks } from "./built-in-extensions.ts";
 import type { CodeObserver, RunExtension, RunHooks, Steering } from "./extension.ts";
-import type { Metrics } from "../../trace/metrics.ts";
+import type { Metrics } from "../../results/metrics.ts";
 import { joinMetrics, toMetrics } from "../checkers/meter.ts";
 import type { RunFacts } from "../checkers/facts.ts";
 

@@ -13,8 +13,8 @@ import { watchEndlessWork } from "./endless-work.ts";
 import { watchUnaskedLeaders } from "./unasked-leaders.ts";
 import { writeBackAfterSetUp } from "./write-back.ts";
 import { RestartLoops } from "./restart-loops.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
-import { listWords, plural } from "../../trace/words.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
+import { listWords, plural } from "../../text/words.ts";
 import { StandIns, watchHeavyReads } from "./asides.ts";
 
 /** The hooks of every run, in the order in which they review its findings. */

@@ -1,4 +1,4 @@
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import { matchesLine } from "../../sim/node/loader/observe.ts";
 import type { ReadySign } from "../checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -21,7 +21,7 @@ import { listLoads, listResumableClients } from "./loads.ts";
 import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import { isService } from "../scenario/services.ts";
 import { listExtras } from "../scenario/nodes.ts";
 

@@ -7,7 +7,7 @@ import { findKernelRevision } from "../scenario/kernel-revision.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { listClusters } from "./clusters.ts";
 import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
-import { EPOCH_MS } from "../../trace/units.ts";
+import { EPOCH_MS } from "../../text/units.ts";
 
 interface ClusterParts {
   readonly kernel: Kernel;

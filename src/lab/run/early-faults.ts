@@ -5,7 +5,7 @@ import { isTriggered } from "../../sim/faults/trigger.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
 

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeTrace } from "../../trace/codec.ts";
-import type { Outcome } from "../../trace/result.ts";
+import type { Outcome } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { listScriptFlags } from "./script-flags.ts";
 import { environmentIn, insideOf, type Inside, type Surroundings } from "./surroundings.ts";

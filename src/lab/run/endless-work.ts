@@ -1,10 +1,10 @@
 // Warns of a cluster that does not come to rest. A follower that installs the same snapshot for ever breaks no rule while the others
 // are a majority, but it shows as a line or a message that is new since the faults, and repeats after the clients have stopped.
-import { CRASH_RULES } from "../../trace/findings.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
 import { fitLine } from "../../trace/log-lines.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { formatCount, listWords, shorten, shortSeconds } from "../../trace/words.ts";
+import { formatCount, listWords, shorten, shortSeconds } from "../../text/words.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
 import { addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";

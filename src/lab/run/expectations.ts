@@ -1,13 +1,13 @@
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { formatSeconds, parseDuration } from "../../trace/units.ts";
+import { formatSeconds, parseDuration } from "../../text/units.ts";
 import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";
 import { ExpectJudge, windowText, type JudgedExpect } from "./state-expectations.ts";
 import type { TargetNames } from "./expect-targets.ts";
-import { formatMeasurement, METRIC_UNITS, type Metrics } from "../../trace/metrics.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
-import { plural } from "../../trace/words.ts";
+import { formatMeasurement, METRIC_UNITS, type Metrics } from "../../results/metrics.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
+import { plural } from "../../text/words.ts";
 
 /** Counts the requests that were due in a span, and that clients did not send because they waited in vain. */
 type CountSkipped = (span: { readonly from: Micros; readonly to: Micros }) => number;

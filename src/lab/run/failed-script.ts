@@ -1,4 +1,4 @@
-import type { Verdict } from "../../trace/verdict.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 
 const REASON = "the run ended when its script failed";

@@ -10,8 +10,8 @@ import { runFile } from "../scenario/run-files.ts";
 import type { AnyProgram } from "../pack/program.ts";
 import { listRealFiles, type ProcessSpec } from "../scenario/process-schema.ts";
 import { readEnvFile } from "../scenario/env-file.ts";
-import { relative } from "../../trace/paths.ts";
-import { hashSource } from "../../trace/source-hash.ts";
+import { relative } from "../../text/paths.ts";
+import { hashSource } from "../../data/source-hash.ts";
 
 /** The manifest of a package with the native build for one platform. Another machine has installed another one. */
 const OF_PLATFORM = /(?:linux|linuxmusl|darwin|win32)-[\w-]+[\\/]package\.json$/;

@@ -1,6 +1,6 @@
 // A listed rule must judge something. Most do so in every run, which is otherwise not decided. The others need it only once in a
 // whole command: a rule that is listed beside `all`, and `serializable` and `atomic`, which only a search judges.
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { listedRules } from "../catalog/lookups.ts";
 import { NO_FAULT } from "../checkers/checker.ts";
 import { LIST_RULES } from "../scenario/list-rules.ts";

@@ -1,5 +1,5 @@
 // The facts about each workload by which its requests are counted.
-import { parseDuration } from "../../trace/units.ts";
+import { parseDuration } from "../../text/units.ts";
 import { findWorkload } from "../catalog/lookups.ts";
 import type { LoadFacts, NodeFacts, Reply } from "../checkers/facts.ts";
 import type { ClientConfig } from "../pack/workload.ts";

@@ -3,8 +3,8 @@ import { runInNewContext } from "node:vm";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
 
 /** Share of the old generation that a run may fill. The rest is for its result. */
 const SHARE_MAX = 0.8;

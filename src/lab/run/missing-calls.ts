@@ -2,8 +2,8 @@ import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { addWarnings, type EndedRun, type RunFindings } from "./extension.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { findTriggerWait } from "../scenario/timeline.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 
 /**
  * Explains each required fault whose call never came. A fix often replaces the very call at which a bug was found, so in a

@@ -1,8 +1,8 @@
-import { hasJudged } from "../../trace/findings.ts";
+import { hasJudged } from "../../results/findings.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { EndedRun, RunFindings, RunHooks } from "./extension.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import { hasComparedStep } from "../scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { listRequiredRules } from "./listed-rules.ts";

@@ -1,7 +1,7 @@
 import type { TraceListener } from "../../trace/listeners.ts";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import { findDefinition } from "../catalog/lookups.ts";
 import type { NoteWriter } from "../pack/pack.ts";
 import type { Scenario } from "../scenario/model.ts";

@@ -6,10 +6,10 @@ import { stateRulesOf } from "../scenario/check-schema.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
 import { familyOf } from "../../trace/state-table.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { CRASH_RULES } from "../../trace/findings.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 
 /** A pattern of `observe`, and the states that a line gives which matches it. */
 export interface ObservedPattern {

@@ -1,8 +1,8 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import type { FaultOutcome, Outcome } from "../../trace/result.ts";
-import type { Verdict } from "../../trace/verdict.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { FaultOutcome, Outcome } from "../../results/result.ts";
+import type { Verdict } from "../../results/verdict.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 
 /** Facts that decide the outcome of a run. */

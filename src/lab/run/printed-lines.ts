@@ -1,7 +1,7 @@
 import { fitLine, isErrorLine, isUnrelatedLine } from "../../trace/log-lines.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
-import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
+import type { PrintedLine, Verdict, Violation } from "../../results/verdict.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 
 /** Lines that a violation quotes of each node, and the number of such nodes. */

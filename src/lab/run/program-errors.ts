@@ -2,7 +2,7 @@ import { isErrorOfAnyRealm } from "../../sim/node/patches/main-realm.ts";
 import { inspect } from "node:util";
 import { readFullStack } from "../../sim/node/patches/sandbox.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
-import type { ErrorOutcome } from "../../trace/result.ts";
+import type { ErrorOutcome } from "../../results/result.ts";
 import { placeOf, programFrames } from "./stack-frames.ts";
 
 /** Errors of a run that are kept; alike ones count as one. */

@@ -1,5 +1,5 @@
 import { cpus, release, type } from "node:os";
-import type { RealMachine } from "../../trace/result.ts";
+import type { RealMachine } from "../../results/result.ts";
 
 let known: RealMachine | undefined;
 

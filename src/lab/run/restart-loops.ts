@@ -1,11 +1,11 @@
-import { CRASH_RULES } from "../../trace/findings.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { describeEnd, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import type { FaultOutcome } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { FaultOutcome } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
 

@@ -20,9 +20,9 @@
 // verdicts into an exit code.
 import { saveCompiledChunks } from "../../cache/compiled-chunks.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { runsProjectCode } from "../catalog/lookups.ts";
 import type { LoadedScenario } from "../scenario/model.ts";

@@ -2,7 +2,7 @@
 import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { LoadedScenario, Scenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { exitCodeOf } from "./outcome.ts";

@@ -1,7 +1,7 @@
 // The end of a run: its extensions review what the rules found, and the result is put together.
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import { RECORD_KINDS } from "../../trace/record.ts";
-import { RESULT_VERSION, type RunResult } from "../../trace/result.ts";
+import { RESULT_VERSION, type RunResult } from "../../results/result.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import type { AssembledRun } from "./assemble.ts";
 import { listUnjudgedRules } from "./checks.ts";
@@ -12,7 +12,7 @@ import { errorOutcomes } from "./program-errors.ts";
 import { toolVersion } from "./tool-version.ts";
 import { fillWarningFields } from "./warnings.ts";
 import { warnIfUnchecked } from "./missing-evidence.ts";
-import { collectRuleWarnings } from "../../trace/warnings.ts";
+import { collectRuleWarnings } from "../../results/warnings.ts";
 import type { Measured } from "./expectations.ts";
 
 export interface RunEnding {

@@ -1,6 +1,6 @@
 import type { TraceRecord } from "../../trace/record.ts";
-import type { StoryLine } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import type { StoryLine } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { Chapter, Narrator } from "../pack/pack.ts";
 import { ANSWER_POINT, STEP_POINT } from "../../trace/script-records.ts";
 

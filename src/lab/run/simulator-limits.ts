@@ -1,8 +1,8 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import { isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 

@@ -1,7 +1,7 @@
 import { KernelError } from "../../sim/kernel/kernel-error.ts";
 import { StackSampler, type SeenStack } from "../../sim/node/patches/stack-sampler.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { assemble, type AssembleOptions } from "./assemble.ts";
 import { isOwnStack, placeOf, programFrames } from "./stack-frames.ts";

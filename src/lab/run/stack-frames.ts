@@ -1,15 +1,15 @@
 import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SourceLine } from "../../trace/origins.ts";
-import { relative, withSlashes } from "../../trace/paths.ts";
+import { relative, withSlashes } from "../../text/paths.ts";
 
 /** Folders of this package's own code. Test runners map the frames of what is built to its sources, installed or not. */
 const OWN = ["dist", "src"].map((name) => withSlashes(fileURLToPath(new URL(`../../../${name}/`, import.meta.url))));
 /**
  * Files of those folders that hold programs and components. Their frames are shown, because a leak may be there. The
- * bundle keeps all other code in chunks named `engine-HASH.js`, or outside `system`.
+ * bundle keeps all other code in chunks named `engine-HASH.js`, or outside `components` and `system`.
  */
-const PROGRAM = /^system\/(?!programs\/define-program\.|(?:[\w-]+\/)*engine-[\da-f]{8}\.js)/;
+const PROGRAM = /^(?:components|system)\/(?!programs\/define-program\.|(?:[\w-]+\/)*engine-[\da-f]{8}\.js)/;
 
 /** True for a frame of the code that runs and watches programs. */
 function isEngineFrame(frame: string): boolean {

@@ -1,7 +1,7 @@
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
-import type { ExpectOutcome } from "../../trace/result.ts";
+import type { ExpectOutcome } from "../../results/result.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { sameText } from "../scenario/check-states.ts";
 import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";

@@ -1,6 +1,6 @@
 // Says which sides several partitions leave together, since the sentence of each partition names only its own sides.
 import type { RecordedFault } from "../../sim/faults/words.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 
 /** The map of the page shows larger sides better than a sentence. */
 const NAMED_NODES_MAX = 12;

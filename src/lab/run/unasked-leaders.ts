@@ -1,7 +1,7 @@
 // A deposed leader shows its stale data only to a client that asks it. With few clients, all may have moved on to its successor.
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { findWorkload } from "../catalog/lookups.ts";
 import { readFacts } from "../checkers/history/recorded-operations.ts";
 import type { Scenario } from "../scenario/model.ts";

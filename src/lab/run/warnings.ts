@@ -1,8 +1,8 @@
 // Puts warnings into a result. During a run, a rule calls `context.warn` and an extension calls `addWarnings`. What is only known
 // after the run goes through `withWarnings`.
-import type { RunResult } from "../../trace/result.ts";
-import { isStrictRun, listRemarks, listWarnings } from "../../trace/warnings.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { RunResult } from "../../results/result.ts";
+import { isStrictRun, listRemarks, listWarnings } from "../../results/warnings.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import { decideOutcome } from "./outcome.ts";
 
 /** The fields of a result that are filled from its warnings. @param remarks  Notes that are no warnings. */

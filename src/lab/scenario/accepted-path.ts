@@ -1,7 +1,7 @@
 // Where the accepted results of a scenario are. This much is needed by every `faultline run`.
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
-import { join } from "../../trace/paths.ts";
+import { join } from "../../text/paths.ts";
 import { fileKind } from "./load-kinds.ts";
 import type { LoadedScenario } from "./model.ts";
 

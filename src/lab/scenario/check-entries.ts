@@ -1,5 +1,5 @@
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { show } from "./explain.ts";
 import { LEADS_SUBJECT, LEADS_TO } from "./leads-schema.ts";
 import type { ScenarioInput } from "./model.ts";

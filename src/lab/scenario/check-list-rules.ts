@@ -1,5 +1,5 @@
 // The place of `serializable` and `atomic` in a scenario, and what contradicts them.
-import { isLateStart } from "../../trace/why/world-log.ts";
+import { isLateStart } from "../../results/why/world-log.ts";
 import { findComparedStep, findStepRule, isListRule, type ListRuleName, type ListRuleOptions } from "./list-rules.ts";
 import type { LoadedScenario, Scenario } from "./model.ts";
 import type { Path, Problem } from "./problems.ts";

@@ -6,7 +6,7 @@ import { KNOWN_OPERATIONS } from "./operator-schema.ts";
 import type { Path, Problem } from "./problems.ts";
 import { targetsOf } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
-import { editDistance } from "../../trace/nearest.ts";
+import { editDistance } from "../../text/nearest.ts";
 
 type Group = Resolved<NodeGroup>;
 

@@ -2,7 +2,7 @@ import type { z } from "zod";
 import { DURATION_TEXT, nearestDuration } from "../../sim/faults/units.ts";
 import { explainIssues, oneOf, show } from "./explain.ts";
 import type { PlainConfig } from "./model.ts";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import { pathText, valueAt, type Path, type Problem } from "./problems.ts";
 import { inMilliseconds, programConfig, writtenPath } from "./program-config.ts";
 import { fieldsAt, strangersOf, visit } from "./schema-walk.ts";

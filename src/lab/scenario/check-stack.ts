@@ -1,7 +1,7 @@
 // Finds what contradicts itself in the host names, the start order, the files and the end of a stack.
 import { existsSync, statSync } from "node:fs";
 import type { z } from "zod";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { checkAddresses } from "./check-addresses.ts";
 import { readEnvFile } from "./env-file.ts";
 import { explainIssues } from "./explain.ts";

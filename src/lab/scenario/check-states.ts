@@ -2,7 +2,7 @@ import { listWantedStates } from "../../sim/faults/trigger.ts";
 import { stateRulesOf } from "./check-schema.ts";
 import { valuesOf, WORLD_STATES, type KnownStates } from "./state-words.ts";
 import type { ExpectSpec, Scenario } from "./model.ts";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import type { Path, Problem } from "./problems.ts";
 import { STATE_RULE_WORDS, type WrittenStateRule } from "./state-rule-schema.ts";
 import { parseWho, type Who } from "./targets.ts";

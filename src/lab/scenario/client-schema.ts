@@ -12,7 +12,7 @@ import {
   runSchema,
 } from "./process-schema.ts";
 import { rateSchema } from "./units-schema.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { WORKLOAD_DEFAULTS as USUAL } from "./workload-defaults.ts";
 
 /** Keys that packs add to the type of a workload, by declaration merging. */

@@ -2,8 +2,8 @@ import type { ExpectSpec, Scenario } from "./model.ts";
 import type { Path, Problem } from "./problems.ts";
 import { parseMoment, parseWho, targetsOf, type Who } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
-import { listMetricUnits } from "../../trace/metrics.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { listMetricUnits } from "../../results/metrics.ts";
+import { parseDuration } from "../../text/units.ts";
 
 export interface ExpectNames {
   readonly scenario: Scenario;

@@ -1,9 +1,9 @@
 import { inspect } from "node:util";
 import type { z } from "zod";
 import { nearestDuration } from "../../sim/faults/units.ts";
-import { nearest } from "../../trace/nearest.ts";
-import { isSecretName, MASK, maskSecrets } from "../../trace/secrets/masks.ts";
-import { isSecretVariable } from "../../trace/secrets/variables.ts";
+import { nearest } from "../../text/nearest.ts";
+import { isSecretName, MASK, maskSecrets } from "../../text/secrets/masks.ts";
+import { isSecretVariable } from "../../text/secrets/variables.ts";
 import { pathText, valueAt, type Path, type Problem } from "./problems.ts";
 import { alternativesAt, fieldsAt } from "./schema-walk.ts";
 import { listSimilar } from "./unknown-name.ts";

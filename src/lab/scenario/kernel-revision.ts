@@ -4,7 +4,7 @@
 //   1  up to release 0.6: the first process always has the id 100, and folders have a constant time
 //   2  process ids follow from the seed, the node and the start, and folders have times
 //   3  from release 0.10: after a retransmission timeout, TCP sends no new data until an acknowledgement arrives
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { ScenarioInput } from "./model.ts";
 
 export type KernelRevision = NonNullable<ScenarioInput["kernelRevision"]>;

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { callPatternSchema } from "../../sim/faults/trigger.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
 import { WORK_WAIT_MAX, type Ending, type LeadsRule } from "../../trace/calls/leads-rule.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { onceFields } from "./once-schema.ts";
 
 export const LEADS_TO = "leads-to";

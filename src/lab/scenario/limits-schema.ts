@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import { EVENTS_AT_ONCE_MAX, EVENTS_MAX, HANG_MS, type KernelOptions } from "../../sim/kernel/kernel.ts";
-import { formatMilliseconds } from "../../trace/units.ts";
-import { formatCount } from "../../trace/words.ts";
+import { formatMilliseconds } from "../../text/units.ts";
+import { formatCount } from "../../text/words.ts";
 
 /** Largest CPU limit, µs; `node:vm` takes its timeout as a 32-bit number of ms. */
 const CPU_MAX = 3_600_000_000;

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { callPatternSchema } from "../../sim/faults/trigger.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
-import { formatMilliseconds } from "../../trace/units.ts";
+import { formatMilliseconds } from "../../text/units.ts";
 
 export const LIST_RULES = {
   serializable: {

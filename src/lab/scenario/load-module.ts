@@ -6,7 +6,7 @@ import { StackSampler } from "../../sim/node/patches/stack-sampler.ts";
 import { limitedTurn } from "../../sim/node/patches/time-limit.ts";
 import { DEFINES, LoadWatch, LoadViolation, placeIn } from "./load-watch.ts";
 import { ScenarioError, type Problem } from "./problems.ts";
-import { relative } from "../../trace/paths.ts";
+import { relative } from "../../text/paths.ts";
 
 /** Modules that a file gets instead of those it would find, by name; those that are promises are waited for. */
 export type GivenModules = Readonly<Record<string, unknown>>;

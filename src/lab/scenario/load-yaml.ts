@@ -11,7 +11,7 @@ import {
   isAlias,
   visit,
 } from "yaml";
-import { parseExactNumber, readDigits } from "../../trace/exact-json.ts";
+import { parseExactNumber, readDigits } from "../../data/exact-json.ts";
 import type { Path, Problem } from "./problems.ts";
 
 /** A YAML (or JSON) text read as plain data, and the way back from a path to its line and column. */

@@ -10,7 +10,7 @@ import { runCode, runUsed, type PackageModules } from "./run-code.ts";
 import { withKeys, withRunFrom } from "./run-files.ts";
 import { withCodeFile } from "./carried-code.ts";
 import { hasDefinitions } from "./definitions.ts";
-import { hashSource } from "../../trace/source-hash.ts";
+import { hashSource } from "../../data/source-hash.ts";
 
 /** A file of code that is about something else than scenarios: a helper, another tool's configuration. */
 export class NoScenarioError extends ScenarioError {}

@@ -14,7 +14,7 @@ import { plainSchema, type PlainConfig } from "./config-schema.ts";
 import { nodeGroupSchema } from "./node-schema.ts";
 import { createFinalSchema, createWorkloadSchema } from "./client-schema.ts";
 import type { ProjectCode } from "./definitions.ts";
-import { EPOCH_MS } from "../../trace/units.ts";
+import { EPOCH_MS } from "../../text/units.ts";
 import { incidentsSchema, marginSchema } from "./suite-schema.ts";
 
 /** Name of a scenario, which is its file's name too. */

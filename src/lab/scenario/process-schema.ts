@@ -72,7 +72,7 @@ export function listRealFiles({ files = {} }: Pick<ProcessSpec, "files">): [stri
 
 export const runSchema = z.string({ error: "a file, such as ./worker.js" }).min(1);
 
-export { COMMAND_PROGRAM } from "../../sim/faults/command-fields.ts";
+export { COMMAND_PROGRAM } from "../../sim/faults/process/command-fields.ts";
 
 export const commandSchema = z
   .array(envValue, { error: "a list of a program and its arguments, such as [python3, ./server.py]" })

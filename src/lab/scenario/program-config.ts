@@ -1,5 +1,5 @@
-import { roundNumbers } from "../../trace/exact-json.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { roundNumbers } from "../../data/exact-json.ts";
+import { parseDuration } from "../../text/units.ts";
 import type { PlainConfig } from "./model.ts";
 import type { Path } from "./problems.ts";
 

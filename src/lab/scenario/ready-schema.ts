@@ -3,7 +3,7 @@ import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import { quotePlaceholders } from "../../sim/node/loader/environment.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 
 export interface HealthCheck {
   /** Empty for none. */

@@ -9,7 +9,7 @@ import type { Path, Problem } from "./problems.ts";
 import { checkStateRules } from "./check-states.ts";
 import { ROLE_NAMES, targetsOf } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 
 /** Everything a scenario names that must exist in it: nodes, roles, faults; and parts that contradict each other. */
 export function checkReferences(scenario: Scenario, input: ScenarioInput, devices: readonly string[]): Problem[] {

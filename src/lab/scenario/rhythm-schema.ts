@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import type { RhythmRule } from "../../trace/calls/rhythm-rule.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { onceFields } from "./once-schema.ts";
 
 export const KEEPS_COMING = "keeps-coming";

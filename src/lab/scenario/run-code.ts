@@ -5,7 +5,7 @@ import { valueAt, type Problem } from "./problems.ts";
 import { missingFile, runFile } from "./run-files.ts";
 import { collectDefinitions } from "./definitions.ts";
 import { isTestFile, loadTestFile } from "./test-files.ts";
-import { relative } from "../../trace/paths.ts";
+import { relative } from "../../text/paths.ts";
 
 /** Modules that code files import under the names of this package. */
 export interface PackageModules {

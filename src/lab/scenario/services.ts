@@ -6,7 +6,7 @@
 // Validation writes the answer into the scenario. A baseline, the run of one incident and a saved finding lack the keys `incidents` or
 // `checks`, and must still have the same services.
 import { readWord } from "../../sim/node/loader/environment.ts";
-import { listWords } from "../../trace/words.ts";
+import { listWords } from "../../text/words.ts";
 import type { ParsedScenario, Scenario } from "./model.ts";
 import { resolveNodes, type NodeGroup, type Resolved } from "./nodes.ts";
 import { hasGenerator } from "./timeline.ts";

@@ -1,5 +1,5 @@
-import { parseDuration } from "../../trace/units.ts";
-import { isLateStart } from "../../trace/why/world-log.ts";
+import { parseDuration } from "../../text/units.ts";
+import { isLateStart } from "../../results/why/world-log.ts";
 import type { FaultInput } from "./model.ts";
 
 /** True for a fault that only makes nodes start later. Without it they would do something else. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { stateValuesSchema, whoSchema, type StateValues } from "./state-words.ts";
 import { parseMoment } from "./targets.ts";
 

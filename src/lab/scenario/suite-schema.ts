@@ -1,7 +1,7 @@
 // The keys that make a scenario a suite: its incidents, and the margins of its accepted results.
 import { z } from "zod";
-import type { MetricUnit } from "../../trace/metrics.ts";
-import { parseDuration } from "../../trace/units.ts";
+import type { MetricUnit } from "../../results/metrics.ts";
+import { parseDuration } from "../../text/units.ts";
 import { plainSchema } from "./config-schema.ts";
 import type { Problem } from "./problems.ts";
 import { unknownName } from "./unknown-name.ts";

@@ -1,7 +1,7 @@
 // The times of a scenario that follow from its workloads, where it has no `duration` or has a `finally`.
 import { fixedEnd, startRange } from "../../sim/faults/fault.ts";
 import { isAtCall, isTriggered } from "../../sim/faults/trigger.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { parseDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Scenario } from "./model.ts";
 import type { WorkloadSpec } from "./nodes.ts";

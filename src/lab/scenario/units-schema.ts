@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import type { Micros } from "../../trace/record.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { parseDuration } from "../../text/units.ts";
 
 const RATE_TEXT = 'a rate with a unit, such as "50/s" or "6/min"';
 

@@ -1,4 +1,4 @@
-import { editDistance, nearest } from "../../trace/nearest.ts";
+import { editDistance, nearest } from "../../text/nearest.ts";
 import type { Path, Problem } from "./problems.ts";
 
 const NAMES_SHOWN = 12;

@@ -1,5 +1,5 @@
 import { isRole } from "../../sim/faults/targets.ts";
-import { isUpgrade } from "../../sim/faults/upgrade.ts";
+import { isUpgrade } from "../../sim/faults/process/upgrade.ts";
 import type { Scenario } from "./model.ts";
 import type { NodeGroup } from "./nodes.ts";
 import type { Problem } from "./problems.ts";

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { Observe } from "../../sim/node/loader/observe.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { checkEntries, checkSkipped, withBoundsInText, withUnknownChecks, type BoundKind } from "./check-entries.ts";
 import { checkProgramConfig } from "./check-program-config.ts";
 import { checkStates, isDoubt, type KnownStates, type StateSource } from "./check-states.ts";
@@ -35,7 +35,7 @@ import { type BuiltInClient, checkClientModules, type ClientFacts, withClientDef
 import { checkOperator, listOperatorWarnings } from "./check-operator.ts";
 import { checkListRules } from "./check-list-rules.ts";
 import { checkMargins, checkOwnIncidents } from "./suite-schema.ts";
-import { listMetricUnits, type MetricDefinition, type MetricDefinitions } from "../../trace/metrics.ts";
+import { listMetricUnits, type MetricDefinition, type MetricDefinitions } from "../../results/metrics.ts";
 import { checkMatrix } from "./matrix.ts";
 import { inferCommandServices, withServices } from "./services.ts";
 

@@ -1,6 +1,6 @@
 // The paths by which `matrix` and `plan.vary` name a value of a scenario: `nodes[0].count`, `nodes.worker.env.TTL`, `faults.cut.for`.
 import { existsSync, readFileSync } from "node:fs";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import { isFile, listImports } from "./imported-files.ts";
 import { pathText, valueAt, type Path, type Problem } from "./problems.ts";
 import { runFile } from "./run-files.ts";

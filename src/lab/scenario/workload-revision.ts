@@ -4,7 +4,7 @@
 //   1  up to release 0.6
 //   2  write-once keys, long holds of a lock, write probes after the final reads, and Maelstrom's values and final reads;
 //      steps in rounds read a key before they overwrite it after a failover
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { WorkloadRevision } from "./client-schema.ts";
 import type { ScenarioInput } from "./model.ts";
 

@@ -3,12 +3,12 @@
 import { DecodedSegments } from "../../trace/calls/decoded-segments.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { Origins } from "../../trace/origins.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Secrets } from "../../trace/secrets/secrets.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
-import { isSettingName, maskSource } from "../../trace/secrets/masks.ts";
-import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
+import { isSettingName, maskSource } from "../../text/secrets/masks.ts";
+import { looksLikeKey } from "../../text/secrets/spelling-index.ts";
 import { maskTrace } from "./mask-records.ts";
 import { maskResult } from "./mask-result.ts";
 import { allowLockTokens, learnRecordSecrets } from "./record-secrets.ts";

@@ -1,10 +1,10 @@
 import { Column } from "../../trace/column.ts";
 import type { SegmentMessages } from "../../trace/decoder.ts";
 import type { Origins } from "../../trace/origins.ts";
-import type { Message, Plain } from "../../trace/plain.ts";
-import { replaceJsonSecrets } from "../../trace/secrets/fields.ts";
-import { maskSource } from "../../trace/secrets/masks.ts";
-import type { Secrets } from "../../trace/secrets/secrets.ts";
+import type { Message, Plain } from "../../data/plain.ts";
+import { replaceJsonSecrets } from "../../text/secrets/fields.ts";
+import { maskSource } from "../../text/secrets/masks.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 import { Trace } from "../../trace/trace.ts";
 import { isSegment } from "./record-secrets.ts";
 

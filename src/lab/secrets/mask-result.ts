@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { canonicalJson } from "../../trace/plain.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { maskKey, maskTexts, type Secrets } from "../../trace/secrets/secrets.ts";
+import { canonicalJson } from "../../data/plain.ts";
+import type { RunResult } from "../../results/result.ts";
+import { maskKey, maskTexts, type Secrets } from "../../text/secrets/secrets.ts";
 import { maskScenario } from "./scenario-secrets.ts";
 
 /** Fields by which a run is identified and repeated. */

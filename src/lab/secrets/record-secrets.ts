@@ -2,8 +2,8 @@
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { RecordId } from "../../trace/record.ts";
-import { replaceJsonSecrets } from "../../trace/secrets/fields.ts";
-import type { Secrets } from "../../trace/secrets/secrets.ts";
+import { replaceJsonSecrets } from "../../text/secrets/fields.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 import { fieldsOf, type Trace } from "../../trace/trace.ts";
 
 /** The states and events of a lock. Their `token` identifies the holder of one grant, and `fencing` is its fencing token. */

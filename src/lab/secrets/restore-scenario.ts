@@ -1,4 +1,4 @@
-import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
+import { fitsMasked, MASK } from "../../text/secrets/masks.ts";
 
 /**
  * Puts the secrets back into a stored scenario, from the scenario that it was drawn or shrunk from.

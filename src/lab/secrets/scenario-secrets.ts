@@ -1,8 +1,8 @@
 // The secrets that are known before a run: those in its scenario and in the files of `envFile`.
-import { maskSecrets, isSecretName, MASK } from "../../trace/secrets/masks.ts";
-import { maskKey, Secrets } from "../../trace/secrets/secrets.ts";
-import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
-import { findVariableSecrets, isSecretVariable } from "../../trace/secrets/variables.ts";
+import { maskSecrets, isSecretName, MASK } from "../../text/secrets/masks.ts";
+import { maskKey, Secrets } from "../../text/secrets/secrets.ts";
+import { looksLikeKey } from "../../text/secrets/spelling-index.ts";
+import { findVariableSecrets, isSecretVariable } from "../../text/secrets/variables.ts";
 import { readEnvFile } from "../scenario/env-file.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { findScriptSecrets } from "./script-secrets.ts";

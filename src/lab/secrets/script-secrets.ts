@@ -1,5 +1,5 @@
 // Passwords in the set-up scripts of databases, where no name stands directly before them.
-import { isSecretKey, isSecretValue } from "../../trace/secrets/fields.ts";
+import { isSecretKey, isSecretValue } from "../../text/secrets/fields.ts";
 
 /** The last group of each pattern is the password. */
 const COMMANDS = [

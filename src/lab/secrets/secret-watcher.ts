@@ -3,9 +3,9 @@ import { MessageTracker } from "../../trace/calls/message-tracker.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { Plain } from "../../trace/plain.ts";
-import { isSecretName } from "../../trace/secrets/masks.ts";
-import type { Secrets } from "../../trace/secrets/secrets.ts";
+import type { Plain } from "../../data/plain.ts";
+import { isSecretName } from "../../text/secrets/masks.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 
 /** Learns the secrets that calls, messages and printed lines name, during a run or from its records. */
 export class SecretWatcher {

@@ -4,8 +4,8 @@ import { decodeText } from "../scenario/decode-text.ts";
 import { fileKind } from "../scenario/load-kinds.ts";
 import { hashWholeScenario } from "./mask-result.ts";
 import { restoreScenario } from "./restore-scenario.ts";
-import type { Plain } from "../../trace/plain.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { Plain } from "../../data/plain.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 
 interface StoredPlace {

@@ -1,7 +1,7 @@
 // Comparison of the results of two entries of `finally`, which may come from different kinds of stores.
 import { truncate } from "../../trace/decoder.ts";
-import { parseExactJson, toCanonicalText } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { parseExactJson, toCanonicalText } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
 
 /** A result as a table. The order of its rows means nothing. */
 export type Rows = readonly (readonly Plain[])[];

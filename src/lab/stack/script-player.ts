@@ -1,5 +1,5 @@
 import type { SimWorld } from "../../sim/world.ts";
-import type { Message } from "../../trace/plain.ts";
+import type { Message } from "../../data/plain.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { ScriptStep } from "../scenario/script-schema.ts";
 import { SCRIPT_NODE, STEP_POINT } from "../../trace/script-records.ts";

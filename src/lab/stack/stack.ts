@@ -5,7 +5,7 @@ import { isTriggered } from "../../sim/faults/trigger.ts";
 import type { FaultRun } from "../../sim/faults/schedule.ts";
 import { LastLines } from "../../trace/process-ends.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { endsWithFinalReads, endsWithWorkloads, findTriggerWait, workloadsEnd } from "../scenario/timeline.ts";
@@ -16,7 +16,7 @@ import { ScriptPlayer } from "./script-player.ts";
 import { StartOrder, type Readiness, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPlan } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import { createDeployer } from "./deployer.ts";
 
 /** Interval at which the operator looks at workloads and faults. */

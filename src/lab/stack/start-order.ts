@@ -18,7 +18,7 @@ import type { HealthCheck, ReadyRequest } from "../scenario/ready-schema.ts";
 import { HealthChecks } from "./health-checks.ts";
 import { PostStart } from "./post-start.ts";
 import { ReadyProbes } from "./ready-probes.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 
 /** Start and readiness of one node. */
 export interface StartRule {

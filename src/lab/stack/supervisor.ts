@@ -3,7 +3,7 @@ import type { FaultRun } from "../../sim/faults/schedule.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 
 /** A process that ran so long has recovered, as for Docker's supervisor. */
 export const STABLE: Micros = 10_000_000;

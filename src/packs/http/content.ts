@@ -2,8 +2,8 @@
 import { unescape } from "node:querystring";
 import { isUtf8 } from "node:buffer";
 import { brotliDecompressSync, gunzipSync, inflateRawSync, inflateSync } from "node:zlib";
-import { parseExactJson } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { parseExactJson } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
 import { decodeText } from "./charsets.ts";
 import { getHeader } from "./parser.ts";
 import type { HeaderList } from "./wire.ts";

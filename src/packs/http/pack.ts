@@ -12,7 +12,7 @@
 // keeps a *ledger* of what took effect. A *call* is a request with its answer, which `decoder.ts` reads from any connection. The
 // folder `list` offers the steps to `races`, and `websocket` reads the messages after an upgrade.
 import type { Pack } from "../../lab/pack/pack.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { IDLE_POINT } from "./balancer/config.ts";
 import { httpDecoder } from "./decoder.ts";
 import { httpStub, loadBalancer } from "./programs.ts";

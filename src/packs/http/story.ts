@@ -2,9 +2,9 @@
 import type { Chapter, Narrator } from "../../lab/pack/pack.ts";
 import type { Line, StoryLog } from "../../lab/pack/story-log.ts";
 import type { CompleteRecord, Micros, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
-import type { RunResult, SummaryRow } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount } from "../../trace/words.ts";
+import type { RunResult, SummaryRow } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount } from "../../text/words.ts";
 
 /** The value with which a client completes an operation. */
 interface Attempt {

@@ -4,9 +4,9 @@ import { createHmac } from "node:crypto";
 import { z } from "zod";
 import { plainSchema } from "../../lab/scenario/config-schema.ts";
 import type { Random } from "../../system/ports/random.ts";
-import { formatExactJson, readDigits } from "../../trace/exact-json.ts";
-import { nearest } from "../../trace/nearest.ts";
-import { byCodeUnit, type Plain } from "../../trace/plain.ts";
+import { formatExactJson, readDigits } from "../../data/exact-json.ts";
+import { nearest } from "../../text/nearest.ts";
+import { byCodeUnit, type Plain } from "../../data/plain.ts";
 
 export type PlainObject = Readonly<Record<string, Plain>>;
 export type Path = readonly (string | number)[];

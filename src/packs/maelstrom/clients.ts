@@ -1,7 +1,7 @@
 // The functions that `packs/workloads` calls, as the requests of Maelstrom's doc/workloads.md.
 import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
-import { toCanonicalText } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { toCanonicalText } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
 import { ErrorAnswer, type Connection, type ResultField } from "./connection.ts";
 import { ERRORS, isBody, quote } from "./messages.ts";
 

@@ -1,6 +1,6 @@
 // Requests of one client, and the check of their answers.
 import type { NodeEnv } from "../../system/ports/node.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import { DEFINITE_CODES, quote, reportBreach, toEnvelope, toMessage, type Body } from "./messages.ts";
 
 /** An answer of the type `error`. A session reads `definite`. */

@@ -1,9 +1,9 @@
 // A line of the protocol, and the message of the simulated network that carries it.
 import type { Observer } from "../../system/ports/observer.ts";
 import type { Message } from "../../system/ports/transport.ts";
-import { formatExactJson, parseExactJson } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
-import { shorten } from "../../trace/words.ts";
+import { formatExactJson, parseExactJson } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
+import { shorten } from "../../text/words.ts";
 import { POINTS } from "./names.ts";
 
 export type Body = Readonly<Record<string, Plain>>;

@@ -2,8 +2,8 @@
 import type { NodeEnv, Program } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
 import type { Message } from "../../system/ports/transport.ts";
-import { toCanonicalText } from "../../trace/exact-json.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { toCanonicalText } from "../../data/exact-json.ts";
+import type { Plain } from "../../data/plain.ts";
 import { ERRORS, quote, toEnvelope, toMessage, type Body } from "./messages.ts";
 import type { ServiceName } from "./names.ts";
 

@@ -3,10 +3,10 @@
 // Maelstrom's clients have no latency, and ours do. So each time is taken at the node, when the request arrives or the answer leaves.
 import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
 import type { Chapter, Narrator } from "../../lab/pack/pack.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { CompleteRecord, InvokeRecord, Micros, TraceRecord } from "../../trace/record.ts";
-import type { RunResult, SummaryRow } from "../../trace/result.ts";
-import { formatCount } from "../../trace/words.ts";
+import type { RunResult, SummaryRow } from "../../results/result.ts";
+import { formatCount } from "../../text/words.ts";
 import { SERVICES } from "./names.ts";
 
 /** The operation that a client has begun. */

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { IsolationLevel } from "../../history/anomaly.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
-import { formatMilliseconds, parseDuration } from "../../trace/units.ts";
+import { formatMilliseconds, parseDuration } from "../../text/units.ts";
 
 /** Longer than the second after which PostgreSQL looks for a deadlock. */
 export const TIMEOUT_MS = 2_000;

@@ -6,7 +6,7 @@ import type { Checker } from "../../lab/checkers/checker.ts";
 import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import type { Outcome } from "../../system/ports/observer.ts";
 import type { Random } from "../../system/ports/random.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Fields } from "./fields.ts";
 
 export interface Kind {

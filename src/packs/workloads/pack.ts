@@ -19,7 +19,7 @@ import type { Caveat, Pack } from "../../lab/pack/pack.ts";
 import { noConfig } from "../../lab/pack/program.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
 import type { Program } from "../../system/ports/node.ts";
-import { sentence } from "../../trace/words.ts";
+import { sentence } from "../../text/words.ts";
 import { startClient, type ModuleClientConfig } from "./client/client.ts";
 import { describeExports } from "./client/functions.ts";
 import { describeMisrouting, type Misrouting } from "./client/ownership.ts";

@@ -1,5 +1,5 @@
 // Values as drivers return them, turned into those of a history. A store may answer `5` with "5", 5n or a Buffer.
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 
 /** A mistake in the user's client. It ends the workload, and leaves the run not decided. */
 export class ClientError extends Error {

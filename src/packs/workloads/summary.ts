@@ -1,7 +1,7 @@
 import type { Chapter, Narrator } from "../../lab/pack/pack.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
-import type { SummaryRow } from "../../trace/result.ts";
-import { formatCount } from "../../trace/words.ts";
+import { byCodeUnit } from "../../data/plain.ts";
+import type { SummaryRow } from "../../results/result.ts";
+import { formatCount } from "../../text/words.ts";
 import { findCommonestError, Tally, type Count, type WorkloadCounts } from "./tally.ts";
 
 /** Adds to a run's summary how many operations succeeded: in all, during faults, and at each node. */

@@ -1,7 +1,7 @@
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { kindName, linkedAt, nodeName, ownName } from "../../trace/why/columns.ts";
+import { kindName, linkedAt, nodeName, ownName } from "../../results/why/columns.ts";
 import { buildModel } from "../model/build-model.ts";
 import { FOLLOWERS, matchRuns, type Difference, type DiffMark, type RunMatch } from "./diff-match.ts";
 import { MARKED_GROUPS } from "./diff-model.ts";
@@ -11,7 +11,7 @@ import { recordWords } from "../model/fold-why.ts";
 import type { ReportModel } from "../model/model.ts";
 import { recordText } from "../text-trace.ts";
 import { whoWords } from "../words.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 

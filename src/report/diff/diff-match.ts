@@ -1,6 +1,6 @@
 import { RECORD_KINDS, type Micros, type RecordId } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { kindAt, kindName, linkedAt, nodeName, subjectName, ownName } from "../../trace/why/columns.ts";
+import { kindAt, kindName, linkedAt, nodeName, subjectName, ownName } from "../../results/why/columns.ts";
 
 /** Difference between two runs: a record in only one of them, another time, or other contents. */
 export type DiffMark = "only-first" | "only-second" | "moved" | "changed";

@@ -1,7 +1,7 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { ABSENT, type DiffFact, type DiffStep } from "./diff-model.ts";
 import type { StoryItem } from "../model/told-model.ts";
-import { listWords, plural, shorten } from "../../trace/words.ts";
+import { listWords, plural, shorten } from "../../text/words.ts";
 
 const NAMED_MAX = 3;
 const VALUE_MAX = 60;

@@ -1,5 +1,5 @@
 import type { Micros } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { DiffMark } from "./diff-match.ts";
 import type { DiffFact, DiffModel, DiffRecord, DiffRow, DiffStep, DivergentRecord } from "./diff-model.ts";
 import { stepTime } from "./diff-story.ts";
@@ -7,7 +7,7 @@ import { escapeHtml } from "../page/escape.ts";
 import type { EventDetails } from "../model/event-details.ts";
 import { iconHtml } from "../page/icons.ts";
 import { THE_WORLD } from "../words.ts";
-import { formatCount, plural } from "../../trace/words.ts";
+import { formatCount, plural } from "../../text/words.ts";
 
 /** Rows of the list that paper has. */
 export const PRINTED_MAX = 40;

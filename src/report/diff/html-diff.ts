@@ -1,6 +1,6 @@
 import { mkdir } from "node:fs/promises";
-import { formatSeconds } from "../../trace/units.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
 import { buildDiff, type DiffRun } from "./build-diff.ts";
 import type { DiffFact, DiffModel } from "./diff-model.ts";
 import { escapeHtml } from "../page/escape.ts";
@@ -17,11 +17,11 @@ import { BODIES_BYTES_MAX, type EventDetails } from "../model/event-details.ts";
 import { foldDetails } from "../model/fold-details.ts";
 import { pageHtml, viewsHtml } from "../page/html-page.ts";
 import { iconHtml } from "../page/icons.ts";
-import { formatCount, plural } from "../../trace/words.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import { createMask, maskRecords } from "../../lab/secrets/find-secrets.ts";
-import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { maskTexts } from "../../text/secrets/secrets.ts";
 import { writeWhole } from "../write-whole.ts";
-import { join } from "../../trace/paths.ts";
+import { join } from "../../text/paths.ts";
 
 const STYLE = `
 .two{display:grid;grid-template-columns:1fr 1fr;gap:40px;margin-top:10px}

@@ -1,4 +1,4 @@
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { buildModel } from "../model/build-model.ts";

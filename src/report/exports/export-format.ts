@@ -1,7 +1,7 @@
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { Disclosure } from "../../trace/secrets/masks.ts";
+import type { Disclosure } from "../../text/secrets/masks.ts";
 
 /** The time range of an export, both ends included; µs of virtual time. */
 export interface ExportSlice {

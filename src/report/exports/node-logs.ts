@@ -1,9 +1,9 @@
 import { maskRecords } from "../../lab/secrets/find-secrets.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 
 /** The lines that each node printed, with their times in the run. @returns the lines of each file by its name. */
 export function nodeLogs(result: RunResult, trace: Trace): Map<string, string[]> {

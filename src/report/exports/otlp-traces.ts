@@ -3,12 +3,12 @@
 import { createHash } from "node:crypto";
 import type { Call } from "../../trace/calls/call.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Disclosure } from "../../trace/secrets/masks.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Disclosure } from "../../text/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { buildRequestLog } from "../../explain/request-log.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
-import type { Secrets } from "../../trace/secrets/secrets.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 import { eachRootSpan, type Span } from "../requests/spans.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
 

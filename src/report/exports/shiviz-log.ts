@@ -1,9 +1,9 @@
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { RecordId, TraceRecord } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
-import { describeDropCause } from "../../trace/words.ts";
+import { describeDropCause } from "../../trace/drop-causes.ts";
 
 /** The expression ShiViz splits such a log with; it stands at the head of the file, as ShiViz takes it. */
 export const SHIVIZ_EXPRESSION = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;

@@ -1,9 +1,9 @@
 import type { Micros } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { NodeLane, ReportModel } from "../model/model.ts";
 import type { StoryItem } from "../model/told-model.ts";
 import { bandsOf } from "../model/state-at.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 import type { ExportSlice } from "./export-format.ts";
 
 /** Columns of the picture, so that a page of 100 characters holds it with its names. */

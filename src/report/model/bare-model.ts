@@ -1,5 +1,5 @@
-import { describeViolation, findEarliestViolated } from "../../trace/headline.ts";
-import type { RunResult } from "../../trace/result.ts";
+import { describeViolation, findEarliestViolated } from "../../results/headline.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { ReportModel } from "./model.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { findClusterName, groupByCluster } from "../../topology/clusters.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { describeCited } from "./cited-records.ts";
 import { describeRun } from "./describe-run.ts";

@@ -1,18 +1,18 @@
 import { describeOutcomes } from "../words.ts";
-import { replayLine } from "../../trace/replay-line.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { findError } from "../../trace/findings.ts";
-import { formatWarning, listRemarks, listWarnings } from "../../trace/warnings.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { replayLine } from "../../results/replay-line.ts";
+import type { RunResult } from "../../results/result.ts";
+import { findError } from "../../results/findings.ts";
+import { formatWarning, listRemarks, listWarnings } from "../../results/warnings.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { VerdictKind, Violation } from "../../trace/verdict.ts";
+import type { VerdictKind, Violation } from "../../results/verdict.ts";
 import { foldWhy } from "./fold-why.ts";
 import type { ReportModel } from "./model.ts";
 import type { Fact, Finding, Rule, Status, StoryItem } from "./told-model.ts";
-import { formatCount } from "../../trace/words.ts";
+import { formatCount } from "../../text/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { THE_LIVE_WORLD } from "../words.ts";
-import { formatMeasurement, selectAddedCosts, type Measurement } from "../../trace/metrics.ts";
+import { formatMeasurement, selectAddedCosts, type Measurement } from "../../results/metrics.ts";
 
 /** More broken rules than this stay out of the story; all of them are findings. */
 const STORY_VIOLATIONS_MAX = 3;

@@ -1,10 +1,10 @@
 import { describeCut } from "../describe-cut.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { LinkFold } from "./fold-links.ts";
-import type { FaultOutcome, RunResult } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import type { FaultOutcome, RunResult } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { FaultWindow } from "./model.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 
 /** Faults that are at once in more rows than this share the last one. */
 const ROWS_MAX = 6;

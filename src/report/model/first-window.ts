@@ -1,6 +1,6 @@
-import { parseDuration } from "../../trace/units.ts";
+import { parseDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { MessageFold } from "./fold-messages.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";

@@ -2,9 +2,9 @@
 import { gzipSync } from "node:zlib";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import type { SegmentMessages } from "../../trace/decoder.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { RecordId } from "../../trace/record.ts";
-import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { maskTexts } from "../../text/secrets/secrets.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { isHeartbeatType } from "../words.ts";
 import { BODIES_BYTES_MAX, type Bodies } from "./event-details.ts";

@@ -4,7 +4,7 @@ import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import type { Origins, SourceLine } from "../../trace/origins.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 import { TextList } from "../packed/columns.ts";
 import type { Bodies, EventDetails, SourceExcerpt, Sources, TimerCauses } from "./event-details.ts";
 import { foldBodies, type BodyOptions } from "./fold-bodies.ts";

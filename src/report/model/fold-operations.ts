@@ -1,5 +1,5 @@
 import type { CompleteRecord, InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
-import type { EffectOrder, Verdict } from "../../trace/verdict.ts";
+import type { EffectOrder, Verdict } from "../../results/verdict.ts";
 import { TextList } from "../packed/columns.ts";
 import type { ClientLane, EffectLine, Operations } from "./model.ts";
 import { operationWords } from "../words.ts";

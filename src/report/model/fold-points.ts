@@ -1,9 +1,9 @@
-import { byCodeUnit } from "../../trace/plain.ts";
+import { byCodeUnit } from "../../data/plain.ts";
 import type { PointRecord } from "../../trace/record.ts";
 import { TextList } from "../packed/columns.ts";
 import type { Points } from "./model.ts";
 import { fieldsText } from "./fold-why.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 
 /** Only the name is kept of an event that occurs more often than this, because rare events explain most. */
 const SHOWN_MAX = 2_000;

@@ -2,9 +2,10 @@
 import type { Pack } from "../../lab/pack/pack.ts";
 import { decodeRecord, type Decoder } from "../../trace/decoder.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { TraceEvidence, type ReactionStep } from "../../trace/why/reaction-evidence.ts";
-import { describeDropCause, shorten } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { TraceEvidence, type ReactionStep } from "../../results/why/reaction-evidence.ts";
+import { shorten } from "../../text/words.ts";
+import { describeDropCause } from "../../trace/drop-causes.ts";
 import { recordWords } from "./fold-why.ts";
 import type { ReportModel } from "./model.ts";
 import type { Reaction } from "./told-model.ts";

@@ -1,9 +1,9 @@
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { Micros, PointRecord, RecordId, StateRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { Band, ProcessSpan, StateTrack, StepLine } from "./model.ts";
 import { createDescriber, splitKey, type ComponentLooks, type Describe, type StateLook } from "./state-looks.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 
 /** A state of a program's own with more values than this at one node is a counter. */
 const VALUES_MAX = 24;

@@ -1,14 +1,14 @@
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { RecordId, TraceRecord, DeliveredRecord, SentRecord } from "../../trace/record.ts";
 import { decodeRecord, decodeMessage, type DecodedMessage, type Decoder } from "../../trace/decoder.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Violation } from "../../trace/verdict.ts";
-import { whySlice } from "../../trace/why/slice.ts";
-import type { WhyRecord, WhyRole } from "../../trace/why/why-slice.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { whySlice } from "../../results/why/slice.ts";
+import type { WhyRecord, WhyRole } from "../../results/why/why-slice.ts";
 import { splitEnvelope } from "./envelope.ts";
 import type { Why, WhyStep } from "./told-model.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 
 /** Steps a reader takes in at once; the others are behind one line. */
 const SHOWN_MAX = 12;

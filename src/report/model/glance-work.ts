@@ -2,11 +2,11 @@
 import type { Activity } from "../../explain/service/activity.ts";
 import type { WorkSeries } from "../../explain/service/work-series.ts";
 import type { Interval, OutagePeriods } from "../../trace/annotations.ts";
-import type { WorkChart } from "../../trace/cluster-explanation.ts";
+import type { WorkChart } from "../../results/cluster-explanation.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Disclosure } from "../../trace/secrets/masks.ts";
-import { formatCount } from "../../trace/words.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Disclosure } from "../../text/secrets/masks.ts";
+import { formatCount } from "../../text/words.ts";
 import { RunScale, tickStep } from "../page/axis.ts";
 import type { ReportModel } from "./model.ts";
 import { formatLength } from "../../explain/diagnosis.ts";

@@ -5,7 +5,7 @@ import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ComponentRow } from "../../lab/pack/page.ts";
 import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import {
   formatMetrics,
   listCostlyWork,
@@ -14,11 +14,11 @@ import {
   selectOutageMetrics,
   withoutLabels,
   type Metrics,
-} from "../../trace/metrics.ts";
+} from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
-import { plural } from "../../trace/words.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
+import { plural } from "../../text/words.ts";
 import { foldWorkRows, type GlanceSources, type WorkRow } from "./glance-work.ts";
 import type { FaultWindow, NodeLane, ReportModel } from "./model.ts";
 import { bandsOf, stepAt } from "./state-at.ts";

@@ -1,11 +1,11 @@
-import { hasJudged, describePass } from "../../trace/findings.ts";
-import { describeViolation, findEarliestViolated } from "../../trace/headline.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount, listWords, plural, sentence, shorten } from "../../trace/words.ts";
+import { hasJudged, describePass } from "../../results/findings.ts";
+import { describeViolation, findEarliestViolated } from "../../results/headline.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount, listWords, plural, sentence, shorten } from "../../text/words.ts";
 import type { Headline, HeadlineFacts } from "../../lab/pack/page.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { formatWarning, isOnlyUnchecked, listWarnings } from "../../trace/warnings.ts";
+import { formatWarning, isOnlyUnchecked, listWarnings } from "../../results/warnings.ts";
 
 /** The verdict in a few words, and why, in one or two sentences. */
 export function createHeadline(

@@ -1,6 +1,6 @@
 // The bands that the rows of a lane show.
-import { formatSeconds } from "../../trace/units.ts";
-import { plural } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { plural } from "../../text/words.ts";
 import type { Band, NodeLane, Track } from "./model.ts";
 import { bandAt, bandsOf } from "./state-at.ts";
 import { signedMillis } from "../words.ts";

@@ -1,6 +1,6 @@
 import { groupByCluster } from "../../topology/clusters.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
-import type { RunResult } from "../../trace/result.ts";
+import { byCodeUnit } from "../../data/plain.ts";
+import type { RunResult } from "../../results/result.ts";
 
 /**
  * Nodes in the order of the scenario's clusters, and within a cluster by name.

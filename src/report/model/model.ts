@@ -1,5 +1,5 @@
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { Outcome, SummaryRow } from "../../trace/result.ts";
+import type { Outcome, SummaryRow } from "../../results/result.ts";
 import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
 import type { CitedRecord, Fact, Finding, Reaction, Rule, Status, StoryItem, Tone } from "./told-model.ts";

@@ -3,7 +3,7 @@
 // An example. A partition cuts n1 and n2 from n4 and n5, and n3 bridges them. Nodes whose links have the same states form a *side*,
 // so there are three, and that of n3 reaches everybody. If n1 leads, it still has a majority, and only n4 and n5 count as *cut off*.
 import { LINK_STATES, type Interval, type LinkState } from "../../trace/annotations.ts";
-import { getOrAdd, groupBy } from "../../trace/maps.ts";
+import { getOrAdd, groupBy } from "../../data/maps.ts";
 import type { LinkPeriods, NodeLane, ReportModel } from "./model.ts";
 import { bandAt, firstAfter, joinIntervals } from "./state-at.ts";
 

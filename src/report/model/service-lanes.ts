@@ -4,10 +4,10 @@ import type { Activity } from "../../explain/service/activity.ts";
 import { describeAnswer, isSlow, listPauses, type WorkSeries } from "../../explain/service/work-series.ts";
 import { maskKey } from "../../service/leases.ts";
 import { isRecent } from "../../service/regular/normal.ts";
-import { groupBy } from "../../trace/maps.ts";
-import type { Disclosure } from "../../trace/secrets/masks.ts";
+import { groupBy } from "../../data/maps.ts";
+import type { Disclosure } from "../../text/secrets/masks.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
-import { plural } from "../../trace/words.ts";
+import { plural } from "../../text/words.ts";
 import { flattenPeriods, type Period } from "./flatten-periods.ts";
 import type { NodeLane, ReportModel, Track } from "./model.ts";
 

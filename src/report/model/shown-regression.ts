@@ -1,7 +1,7 @@
 // A regression as its page shows it.
-import { listPlaces, type Regression, type RunSketch } from "../../trace/regression.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Disclosure } from "../../trace/secrets/masks.ts";
+import { listPlaces, type Regression, type RunSketch } from "../../results/regression.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Disclosure } from "../../text/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { sketchRun } from "./sketch.ts";
 

@@ -3,10 +3,10 @@ import { readActivity, type Activity } from "../../explain/service/activity.ts";
 import { nameLock } from "../../explain/service/lock-periods.ts";
 import { overlaps } from "../../explain/service/work-series.ts";
 import type { Interval } from "../../trace/annotations.ts";
-import { listCostlyWork } from "../../trace/metrics.ts";
+import { listCostlyWork } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { GrownCost, Regression, RunSketch } from "../../trace/regression.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { GrownCost, Regression, RunSketch } from "../../results/regression.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 
 const TICKS_MAX = 400;

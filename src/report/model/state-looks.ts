@@ -3,8 +3,8 @@
 // A state's key is `KIND` or `KIND>INSTANCE`, such as `breaker>ledger`. The kinds of the built-in components have their looks here. A pack
 // declares further ones in `page.components`, and any other key is a state of the user's own.
 import type { ComponentRow } from "../../lab/pack/page.ts";
-import type { Fields } from "../../trace/plain.ts";
-import { listWords, plural } from "../../trace/words.ts";
+import type { Fields } from "../../data/plain.ts";
+import { listWords, plural } from "../../text/words.ts";
 import type { Tone } from "./model.ts";
 
 export interface StateLook {

@@ -1,8 +1,8 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { NodeLane, ReportModel } from "./model.ts";
 import { bandAt, stepAt } from "./state-at.ts";
 import { groupLetter, signedMillis } from "../words.ts";
-import { listWords } from "../../trace/words.ts";
+import { listWords } from "../../text/words.ts";
 import { findSidesAt } from "./reachability.ts";
 
 /** One run, or the two of a page that compares them. */

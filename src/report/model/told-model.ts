@@ -1,5 +1,5 @@
 import type { Micros, RecordId, RecordKind } from "../../trace/record.ts";
-import type { PrintedLine, VerdictKind } from "../../trace/verdict.ts";
+import type { PrintedLine, VerdictKind } from "../../results/verdict.ts";
 
 /** Colour class of a band. It is decided in the model, so renderers only draw. */
 export type Tone =

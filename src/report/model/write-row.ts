@@ -1,5 +1,5 @@
 import type { Micros } from "../../trace/record.ts";
-import { shorten } from "../../trace/words.ts";
+import { shorten } from "../../text/words.ts";
 import type { NodeLane, WriteRow } from "./model.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";

@@ -5,14 +5,14 @@ import {
   type ClusterExplanation,
   type CodeLine,
   type ContextLine,
-} from "../../trace/cluster-explanation.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { PrintedLine } from "../../trace/verdict.ts";
+} from "../../results/cluster-explanation.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { PrintedLine } from "../../results/verdict.ts";
 import { describeRuledOut } from "../history-words.ts";
 import type { ReportModel } from "../model/model.ts";
 import { CLUSTER_SVG_STYLE, drawCluster } from "../picture/cluster-svg.ts";
 import { describeOmitted } from "../words.ts";
-import { CONTEXT_HEADING } from "../../trace/words.ts";
+import { CONTEXT_HEADING } from "../../text/words.ts";
 import { CYCLE_STYLE, cycleHtml } from "./cycle-html.ts";
 import { escapeHtml } from "./escape.ts";
 import { accountHtml, headlineHtml, stepsHtml } from "./html-parts.ts";

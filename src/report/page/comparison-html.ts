@@ -1,5 +1,5 @@
 // The values that differ between a run of two requests at once and the runs of their orders.
-import type { ComparedRow, OutcomeComparison } from "../../trace/comparison.ts";
+import type { ComparedRow, OutcomeComparison } from "../../results/comparison.ts";
 import { escapeHtml } from "./escape.ts";
 
 export const COMPARISON_STYLE = `

@@ -1,8 +1,8 @@
 // The chart under the headline. It is HTML and not a picture, so that its words keep their size on a narrow page.
 import type { Interval } from "../../trace/annotations.ts";
-import { groupBy } from "../../trace/maps.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount, shorten } from "../../trace/words.ts";
+import { groupBy } from "../../data/maps.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount, shorten } from "../../text/words.ts";
 import type { WorkRow } from "../model/glance-work.ts";
 import type { Glance, GlanceBand, GlanceRow } from "../model/glance.ts";
 import type { ReportModel } from "../model/model.ts";

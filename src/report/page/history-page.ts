@@ -1,5 +1,5 @@
 import type { Anomaly, CitedOperation, CycleEdge } from "../../history/anomaly.ts";
-import { plural, sentence } from "../../trace/words.ts";
+import { plural, sentence } from "../../text/words.ts";
 import {
   describeAllowed,
   describeCaller,

@@ -1,14 +1,14 @@
 // The parts of the summary. Each step and each cause is a link to its event in the timeline.
-import type { Explanation } from "../../trace/explanation.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount, plural, shorten } from "../../trace/words.ts";
+import type { Explanation } from "../../results/explanation.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount, plural, shorten } from "../../text/words.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Finding, Rule, Status, StoryItem, Why, WhyStep } from "../model/told-model.ts";
 import { whoWords } from "../words.ts";
 import { escapeHtml, hrefOf, sentenceHtml } from "./escape.ts";
 import { iconHtml } from "./icons.ts";
 import { ledeHtml, raceHtml } from "./race-html.ts";
-import { isSkippedLive, NOT_REPEATABLE } from "../../trace/live-words.ts";
+import { isSkippedLive, NOT_REPEATABLE } from "../../results/live-words.ts";
 
 /** A story of more lines shows the others when it is asked. */
 const STORY_LINES_MAX = 12;

@@ -1,7 +1,7 @@
-import type { ClusterExplanation } from "../../trace/cluster-explanation.ts";
-import type { Explanation } from "../../trace/explanation.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { plural } from "../../trace/words.ts";
+import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
+import type { Explanation } from "../../results/explanation.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { plural } from "../../text/words.ts";
 import { BODIES_BYTES_MAX } from "../model/event-details.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { PageContent } from "../model/page-content.ts";

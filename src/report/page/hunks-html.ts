@@ -1,5 +1,5 @@
 // Blamed hunks, for the page of a run and that of a suite.
-import type { ShownHunk } from "../../trace/regression.ts";
+import type { ShownHunk } from "../../results/regression.ts";
 import { escapeHtml } from "./escape.ts";
 
 export const HUNKS_STYLE = `

@@ -1,9 +1,9 @@
 // The first screen of a service's failure: the requests side by side, and their lines of code. It needs no script.
 
-import type { Column, Contrast, Excerpt, Explanation, Row } from "../../trace/explanation.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import type { Column, Contrast, Excerpt, Explanation, Row } from "../../results/explanation.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { findMainLine, formatLine, formatLocation, isSameLine } from "../../explain/code-locations.ts";
-import { plural } from "../../trace/words.ts";
+import { plural } from "../../text/words.ts";
 import { escapeHtml, hrefOf } from "./escape.ts";
 
 /** Title and lede, without the mark of the outcome. */

@@ -1,7 +1,7 @@
 // The chart of a regression: the base, or else the accepted costs, above this run on one time axis.
 import type { Interval } from "../../trace/annotations.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { Regression, RunSketch } from "../../trace/regression.ts";
+import type { Regression, RunSketch } from "../../results/regression.ts";
 import { formatTime, listDrawnCosts } from "../model/sketch.ts";
 import { tickLabel, ticksBy, tickStep } from "./axis.ts";
 import { escapeHtml } from "./escape.ts";

@@ -1,7 +1,7 @@
 // The first screen of a row that has got worse: what has grown and by how much, its chart, and the lines that are blamed.
-import { formatNumber } from "../../trace/metrics.ts";
-import { concludeBlame, type GrownCost, type Regression } from "../../trace/regression.ts";
-import { plural } from "../../trace/words.ts";
+import { formatNumber } from "../../results/metrics.ts";
+import { concludeBlame, type GrownCost, type Regression } from "../../results/regression.ts";
+import { plural } from "../../text/words.ts";
 import { keepUnits } from "../model/keep-units.ts";
 import type { ShownRegression } from "../model/shown-regression.ts";
 import { formatTime } from "../model/sketch.ts";

@@ -1,6 +1,6 @@
 // The sections of a summary that quote the nodes themselves: the output of `status`, and the stack of a process that failed.
-import { describeCommonLines, listStatusLines, type GroupStatus } from "../../trace/node-status.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { describeCommonLines, listStatusLines, type GroupStatus } from "../../results/node-status.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { escapeHtml } from "./escape.ts";
 
 export const STATUS_STYLE = `

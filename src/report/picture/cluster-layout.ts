@@ -10,7 +10,7 @@ import type {
   MessageMark,
   OperationMark,
   WritesMark,
-} from "../../trace/cluster-explanation.ts";
+} from "../../results/cluster-explanation.ts";
 import { MomentScale } from "./moment-scale.ts";
 
 /** Sizes in px. */

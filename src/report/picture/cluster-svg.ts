@@ -7,8 +7,8 @@ import {
   type LaneBand,
   type Mark,
   type Moment,
-} from "../../trace/cluster-explanation.ts";
-import { formatSeconds } from "../../trace/units.ts";
+} from "../../results/cluster-explanation.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { splitAround, type Box, type Point } from "../page/split-line.ts";
 import {

@@ -5,8 +5,8 @@ import {
   type LaneBand,
   type Mark,
   type Period,
-} from "../../trace/cluster-explanation.ts";
-import { shorten } from "../../trace/words.ts";
+} from "../../results/cluster-explanation.ts";
+import { shorten } from "../../text/words.ts";
 import { MomentScale } from "./moment-scale.ts";
 
 const COLUMNS = 76;

@@ -8,7 +8,7 @@ import {
   type Mark,
   type Moment,
   type Period,
-} from "../../trace/cluster-explanation.ts";
+} from "../../results/cluster-explanation.ts";
 
 export interface ScaleOptions {
   /** The axis runs from 0 to this. */

@@ -1,4 +1,4 @@
-import { plural } from "../../trace/words.ts";
+import { plural } from "../../text/words.ts";
 import { NODES_MAX, summarizeGroup } from "../model/lane-bands.ts";
 import type { NodeLane, ReportModel } from "../model/model.ts";
 import { bandsOf } from "../model/state-at.ts";

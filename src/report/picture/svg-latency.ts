@@ -1,7 +1,7 @@
 import type { Latency, LatencyMark } from "../model/fold-latency.ts";
 import type { FaultWindow } from "../model/model.ts";
 import { OVERVIEW, type RunFrame } from "../page/axis.ts";
-import { formatCount } from "../../trace/words.ts";
+import { formatCount } from "../../text/words.ts";
 import { boxPath, num, type SvgPen } from "./svg-pen.ts";
 
 const CHART = 84;

@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { OVERVIEW, RunScale, tickLabel, ticksBy, tickStep, type RunFrame } from "../page/axis.ts";
 import { measureText } from "./cluster-layout.ts";
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
@@ -12,7 +12,7 @@ import { SANS_FONT } from "../page/tokens.ts";
 import { boxPath, num, SvgPen } from "./svg-pen.ts";
 import type { SvgPicture, SvgRenderer } from "./svg-renderer.ts";
 import { chooseTracks, drawTrack, TRACK_PITCH } from "./svg-tracks.ts";
-import { shorten, shortSeconds } from "../../trace/words.ts";
+import { shorten, shortSeconds } from "../../text/words.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
 import { findLaneMarks } from "../model/reachability.ts";
 

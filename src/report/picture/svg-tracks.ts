@@ -1,6 +1,6 @@
 // The locks, work and errors of services in the picture of the whole run.
-import { groupBy } from "../../trace/maps.ts";
-import { shorten } from "../../trace/words.ts";
+import { groupBy } from "../../data/maps.ts";
+import { shorten } from "../../text/words.ts";
 import type { NodeLane, Track } from "../model/model.ts";
 import { PALE_WIDTH_MIN, TONE_INKS } from "../page/palette.ts";
 import { boxPath, type SvgPen } from "./svg-pen.ts";

@@ -1,12 +1,12 @@
-import type { Explanation } from "../../trace/explanation.ts";
-import { visibleText } from "../../trace/visible-text.ts";
+import type { Explanation } from "../../results/explanation.ts";
+import { visibleText } from "../../text/visible-text.ts";
 import type { FaultWindow } from "../model/model.ts";
 import { TextList } from "../packed/columns.ts";
-import type { Disclosure } from "../../trace/secrets/masks.ts";
+import type { Disclosure } from "../../text/secrets/masks.ts";
 import type { LoggedRequest, RequestLog } from "../../explain/request-log.ts";
 import { SPAN_TYPES, type LineColumns, type RequestColumns, type RequestTable } from "./request-table.ts";
 import type { SpanColumns, SpanDetails } from "./request-table.ts";
-import type { Secrets } from "../../trace/secrets/secrets.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 import { isPrinted, type Span } from "./spans.ts";
 import { shortenUuids } from "../../explain/wording.ts";
 import { describeCall, describeDetails, describePoint } from "../../explain/step-text.ts";

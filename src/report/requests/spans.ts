@@ -2,8 +2,8 @@
 import type { Call } from "../../trace/calls/call.ts";
 import type { SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Disclosure } from "../../trace/secrets/masks.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Disclosure } from "../../text/secrets/masks.ts";
 import { findMainLine } from "../../explain/code-locations.ts";
 import type { CallStep, PointStep, LoggedRequest, RequestLog } from "../../explain/request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "../../explain/step-text.ts";

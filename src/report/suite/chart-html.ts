@@ -1,5 +1,5 @@
 // The small chart of an outage: served and failed work in bars, over the spans of the faults.
-import { formatCount } from "../../trace/words.ts";
+import { formatCount } from "../../text/words.ts";
 import type { OutageChart } from "./suite-model.ts";
 
 const WIDTH = 160;

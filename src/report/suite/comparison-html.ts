@@ -1,6 +1,6 @@
 // The metrics on the page of a sweep: plots or heat maps for a matrix, and a table of the distributions.
-import { groupBy } from "../../trace/maps.ts";
-import { listWords, plural } from "../../trace/words.ts";
+import { groupBy } from "../../data/maps.ts";
+import { listWords, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { describeGaps, formatPoint, listCautions, type ComparedCell, type Comparison } from "./comparison-model.ts";
 import type { ComparedMetric, ComparedRow } from "./comparison-model.ts";

@@ -1,7 +1,7 @@
 // How the metrics of a sweep spread over its seeds and settings, as the console and the page show it.
-import { formatNumber, type MetricDefinition, type MetricUnit } from "../../trace/metrics.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listWords, plural } from "../../trace/words.ts";
+import { formatNumber, type MetricDefinition, type MetricUnit } from "../../results/metrics.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { listWords, plural } from "../../text/words.ts";
 
 /** The runs of one scenario, or of all variants of its matrix. */
 export interface Comparison {

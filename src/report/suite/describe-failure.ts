@@ -1,9 +1,9 @@
 // The words and the faults on the card of a failure.
-import { findEarliestViolated, findTitle } from "../../trace/headline.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { findEarliestViolated, findTitle } from "../../results/headline.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { FaultOutcome, Outcome, RunResult } from "../../trace/result.ts";
-import { sentence, shorten, shortSeconds } from "../../trace/words.ts";
+import type { FaultOutcome, Outcome, RunResult } from "../../results/result.ts";
+import { sentence, shorten, shortSeconds } from "../../text/words.ts";
 import { describeCut } from "../describe-cut.ts";
 import type { ShownFault, SuiteFailure } from "./suite-model.ts";
 

@@ -1,6 +1,6 @@
 // The last section of the suite page: folded tables of the rules, the faults and the coverage of each scenario.
-import { groupBy } from "../../trace/maps.ts";
-import { formatCount, plural } from "../../trace/words.ts";
+import { groupBy } from "../../data/maps.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import type { SuiteFact, SuiteModel } from "./suite-model.ts";
 import { filterAttributes, iconHtml } from "./suite-parts.ts";

@@ -1,7 +1,7 @@
 // The first section of the suite page: a card for each distinct failure, and a line for each reason to be inconclusive and each warning.
 import type { Micros } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listWords, plural, sentence } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { listWords, plural, sentence } from "../../text/words.ts";
 import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import { groupLetter } from "../words.ts";
 import type { FaultPlan, SuiteFailure, SuiteModel, SuiteNote } from "./suite-model.ts";

@@ -1,5 +1,5 @@
 // The grid of the suite page: a row for each scenario, and a cell for each seed.
-import { formatCount, plural } from "../../trace/words.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { groupLetter } from "../words.ts";
 import { countAll, type SuiteCell, type SuiteModel, type SuiteScenario, type VerdictCounts } from "./suite-model.ts";

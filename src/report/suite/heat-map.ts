@@ -1,7 +1,7 @@
 // One metric against several settings. The last setting gives the columns, and the others give the lines.
 import { scaleLinear } from "d3-scale";
-import { groupBy } from "../../trace/maps.ts";
-import { shorten } from "../../trace/words.ts";
+import { groupBy } from "../../data/maps.ts";
+import { shorten } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import {
   describeGaps,

@@ -1,5 +1,5 @@
 // The sections of a page that say which incidents a service survives, what each costs, and which have changed.
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import { chartHtml } from "./chart-html.ts";
 import {
@@ -14,8 +14,8 @@ import {
   type RunLink,
 } from "./suite-model.ts";
 import { commandHtml, filterAttributes, formatHref, iconHtml } from "./suite-parts.ts";
-import { concludeBlame, describeBlame } from "../../trace/regression.ts";
-import { sentence } from "../../trace/words.ts";
+import { concludeBlame, describeBlame } from "../../results/regression.ts";
+import { sentence } from "../../text/words.ts";
 import { hunksHtml } from "../page/hunks-html.ts";
 
 /** The icon of each state, and the filters that show it. */

@@ -1,6 +1,6 @@
 // What the plots and heat maps of a sweep share.
-import { formatNumber, type MetricUnit } from "../../trace/metrics.ts";
-import { formatCount } from "../../trace/words.ts";
+import { formatNumber, type MetricUnit } from "../../results/metrics.ts";
+import { formatCount } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { formatPoint, type ComparedRow, type RunPoint } from "./comparison-model.ts";
 

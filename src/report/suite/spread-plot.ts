@@ -1,8 +1,8 @@
 // One metric against one setting: for each value its runs as points, their range up to the 95th percentile, and their median.
 import { scaleBand, scaleLinear, type LinearScale } from "d3-scale";
 import { line } from "d3-shape";
-import type { MetricUnit } from "../../trace/metrics.ts";
-import { shorten } from "../../trace/words.ts";
+import type { MetricUnit } from "../../results/metrics.ts";
+import { shorten } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import type { ComparedCell, ComparedMetric, ComparedRow, Comparison, RunPoint } from "./comparison-model.ts";
 import { describePoint, describeVerdicts, formatShort, runAttributes } from "./plot-parts.ts";

@@ -1,9 +1,9 @@
-// What the page of many runs shows. `reporters/html.ts` fills this one model from the test results of any command.
+// What the page of many runs shows. `output/html.ts` fills this one model from the test results of any command.
 // It is plain data without wall times, so equal runs give equal pages.
 import type { Micros } from "../../trace/record.ts";
 import type { Comparison } from "./comparison-model.ts";
-import { formatBlame, type Blame } from "../../trace/regression.ts";
-import { plural } from "../../trace/words.ts";
+import { formatBlame, type Blame } from "../../results/regression.ts";
+import { plural } from "../../text/words.ts";
 
 /** Above this many seeds, a scenario has cells only for its runs that did not pass, and at most this many. */
 export const SEEDS_SHOWN_MAX = 100;

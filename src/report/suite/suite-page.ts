@@ -1,8 +1,8 @@
 // The page of a suite, a sweep or a search: the verdict, the distinct failures, the grid of runs, and what was covered.
 import { createHash } from "node:crypto";
-import { maskSecrets, type Disclosure } from "../../trace/secrets/masks.ts";
-import { maskTexts } from "../../trace/secrets/secrets.ts";
-import { formatCount, plural, shorten } from "../../trace/words.ts";
+import { maskSecrets, type Disclosure } from "../../text/secrets/masks.ts";
+import { maskTexts } from "../../text/secrets/secrets.ts";
+import { formatCount, plural, shorten } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { factsHtml } from "./facts-html.ts";
 import { failuresHtml } from "./failures-html.ts";

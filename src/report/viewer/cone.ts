@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { ReportModel } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { THE_WORLD } from "../words.ts";

@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { MARKED_GROUPS, type DiffMarks } from "../diff/diff-model.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { AXIS_HEIGHT } from "./layout.ts";

@@ -1,5 +1,5 @@
 // The row above the lanes: times, the numbered steps of the summary, and the flag of the cursor.
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { StoryItem } from "../model/told-model.ts";
 import { tickLabel, ticks, tickStep } from "../page/axis.ts";
 import { AXIS_HEIGHT } from "./layout.ts";

@@ -1,5 +1,5 @@
 // The calls of the clients, the moments at which they can have taken effect, and the acknowledged writes.
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { EffectLine, Operations } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { drawBandLabel, drawRowName } from "./draw-bands.ts";

@@ -1,7 +1,7 @@
 // The rows above the nodes: the faults, and who may write.
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listWords } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { listWords } from "../../text/words.ts";
 import type { FaultWindow, WriteRow } from "../model/model.ts";
 import { findLaneMarks } from "../model/reachability.ts";
 import type { Interval } from "../../trace/annotations.ts";

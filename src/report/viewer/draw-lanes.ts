@@ -1,5 +1,5 @@
 // The lanes of the nodes: their names, their main states, and their tracks.
-import { plural } from "../../trace/words.ts";
+import { plural } from "../../text/words.ts";
 import type { ProcessSpan } from "../model/model.ts";
 import { drawBandLabel, drawBandRow, eachBand } from "./draw-bands.ts";
 import { CLIENT_HEIGHT, HEAD_HEIGHT, STRIP_HEIGHT, TRACK_HEIGHT, trackTop, type LaneBox } from "./layout.ts";

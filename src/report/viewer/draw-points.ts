@@ -1,5 +1,5 @@
 // Points that programs report, and the HLC stamps that are out of real-time order.
-import { formatCount, plural } from "../../trace/words.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import type { ReportModel } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
 import type { Scene } from "./scene.ts";

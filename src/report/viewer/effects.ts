@@ -1,6 +1,6 @@
 import type { EffectLine, ReportModel } from "../model/model.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { formatCount, plural } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { formatCount, plural } from "../../text/words.ts";
 
 /** A call's place in an order; −1 for the first that fits in none. */
 export interface Effect {

@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { ReportModel } from "../model/model.ts";
 import { isOvertaken, isSecondCopy } from "../model/overtaken.ts";
 

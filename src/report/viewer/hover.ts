@@ -1,5 +1,5 @@
 // Finds the event under the pointer.
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { firstBandAfter } from "../model/state-at.ts";
 import { placeSteps, STEP_RADIUS } from "./draw-axis.ts";
 import { firstOperation } from "./draw-clients.ts";

@@ -1,10 +1,10 @@
 // The vertical layout of the lanes, in px from the top of their scrolling content. `view.ts` has the horizontal one.
-import { plural } from "../../trace/words.ts";
+import { plural } from "../../text/words.ts";
 import type { Band, NodeLane, ReportModel, Track } from "../model/model.ts";
 import { firstBandAfter } from "../model/state-at.ts";
 import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup } from "../model/lane-bands.ts";
 import { findLaneMarks, findSidesAt } from "../model/reachability.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
 export const AXIS_HEIGHT = 38;

@@ -2,7 +2,7 @@
 //
 // An event has a *key*. That of a message is its row, from 0. All other events are in one table in order of time, and have the keys
 // −1, −2 and so on. Events are made on demand, since a run may have millions.
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { Band, ProcessSpan, ReportModel } from "../model/model.ts";
 import { isOvertaken, isSecondCopy } from "../model/overtaken.ts";
 import { splitKey } from "../model/state-looks.ts";

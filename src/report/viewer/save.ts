@@ -1,6 +1,6 @@
 // The files that the page exports, and the commands for the formats that need the trace.
-import { shellWord } from "../../trace/replay-line.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { shellWord } from "../../results/replay-line.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { renderTextTimeline } from "../exports/text-picture.ts";
 import { pictureOf } from "./save-picture.ts";
 import type { Store } from "./store.ts";

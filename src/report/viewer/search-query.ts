@@ -1,5 +1,5 @@
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 
 export interface Relation {
   /** True if the other record must come before; false if after. */

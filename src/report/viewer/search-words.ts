@@ -1,6 +1,6 @@
 import type { Column } from "../packed/columns.ts";
 import type { ReportModel } from "../model/model.ts";
-import { listWords } from "../../trace/words.ts";
+import { listWords } from "../../text/words.ts";
 import { EVENT_KINDS, type Found } from "./search-events.ts";
 import { wrong, type QueryPart, type QueryProblem, type QueryWord } from "./search-query.ts";
 

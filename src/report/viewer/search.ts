@@ -1,7 +1,7 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { ReportModel } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
-import { listWords } from "../../trace/words.ts";
+import { listWords } from "../../text/words.ts";
 import { EVENT_KINDS, messageFound, otherEvents, type EventKind, type Found } from "./search-events.ts";
 import { parseQuery, type Relation } from "./search-query.ts";
 import { filterOf, type Filter, type BodyFields, type OwnWords, type FieldTerm } from "./search-words.ts";

@@ -1,5 +1,5 @@
 // The few controls of the summary, which is plain HTML and complete without a script.
-import { plural } from "../../trace/words.ts";
+import { plural } from "../../text/words.ts";
 import { copyText } from "./actions.ts";
 import type { Store } from "./store.ts";
 

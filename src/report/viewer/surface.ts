@@ -1,4 +1,4 @@
-import { visibleText } from "../../trace/visible-text.ts";
+import { visibleText } from "../../text/visible-text.ts";
 import type { HatchKind, Ink } from "../page/palette.ts";
 import { splitAround, type Box, type Point } from "../page/split-line.ts";
 import type { Theme } from "./theme.ts";

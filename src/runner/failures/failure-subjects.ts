@@ -5,13 +5,13 @@ import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { hasSucceeded } from "../../service/regular/success-log.ts";
 import { nameConnection } from "../../trace/calls/call.ts";
-import { ALWAYS_JUDGED, CRASH_RULES } from "../../trace/findings.ts";
+import { ALWAYS_JUDGED, CRASH_RULES } from "../../results/findings.ts";
 import { isDependencyLine, type SourceLine } from "../../trace/origins.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, RecordId, StateRecord } from "../../trace/record.ts";
-import type { ErrorOutcome, RunResult } from "../../trace/result.ts";
+import type { ErrorOutcome, RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { Verdict, Violation } from "../../trace/verdict.ts";
+import type { Verdict, Violation } from "../../results/verdict.ts";
 import { maskNumbers, withoutNodes } from "./failure.ts";
 
 /** A process that dies sooner after its restart has not got to its work, which a rule tolerates under a fault. */

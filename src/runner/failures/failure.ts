@@ -1,15 +1,15 @@
-import { findError, listOwnVerdicts, readFound } from "../../trace/findings.ts";
-import { describeViolation } from "../../trace/headline.ts";
+import { findError, listOwnVerdicts, readFound } from "../../results/findings.ts";
+import { describeViolation } from "../../results/headline.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { Outcome, RunResult } from "../../trace/result.ts";
+import type { Outcome, RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { Verdict, Violation } from "../../trace/verdict.ts";
-import { findTrigger } from "../../trace/why/causal-chain.ts";
-import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
+import type { Verdict, Violation } from "../../results/verdict.ts";
+import { findTrigger } from "../../results/why/causal-chain.ts";
+import { fitsMasked, MASK } from "../../text/secrets/masks.ts";
 import type { Disruption, Harshness } from "./harshness.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { ExperimentRef } from "../../races/pair-model.ts";
-import { labelWarning, listWarnings } from "../../trace/warnings.ts";
+import { labelWarning, listWarnings } from "../../results/warnings.ts";
 import type { ShownSetting } from "../../lab/scenario/model.ts";
 
 /** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */

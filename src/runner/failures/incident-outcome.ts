@@ -1,7 +1,7 @@
 // How a service fared in one timing of an incident. Plain data.
 import type { Micros } from "../../trace/record.ts";
-import type { Metrics } from "../../trace/metrics.ts";
-import type { WorkCount } from "../../trace/work-counts.ts";
+import type { Metrics } from "../../results/metrics.ts";
+import type { WorkCount } from "../../results/work-counts.ts";
 import type { OutageChart } from "../../report/suite/suite-model.ts";
 
 export interface IncidentCost {

@@ -1,4 +1,4 @@
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { asNonDeterministic } from "../verify.ts";
 import { createFailure } from "./failure.ts";

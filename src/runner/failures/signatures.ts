@@ -1,11 +1,11 @@
 // Signatures: names that are equal for the failures of one cause, by which a sweep groups its runs.
 import { truncate } from "../../trace/decoder.ts";
-import { ALWAYS_JUDGED, CRASH_RULES, findError } from "../../trace/findings.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { ALWAYS_JUDGED, CRASH_RULES, findError } from "../../results/findings.ts";
+import type { RunResult } from "../../results/result.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import {
   createFailure,
   findReason,

@@ -1,6 +1,6 @@
 // The two seams of the loop over seeds: a strategy makes a run, and a judge names its failures. Sweeps, searches and the
 // shrinker differ only in these two.
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { RunOptions } from "../run-options.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";

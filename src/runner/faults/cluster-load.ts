@@ -1,7 +1,7 @@
 // Changes to a scenario that come with the nemesis: a longer load, and other numbers of clients, operations and keys.
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";

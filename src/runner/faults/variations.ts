@@ -2,8 +2,8 @@
 // Each can break a rule that counts requests or expects fresh data. So a failure counts only if its reference passes: the same
 // scenario without generated faults, and with everything happening one after another.
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatDuration } from "../../trace/units.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatDuration } from "../../text/units.ts";
 import { NO_FAULT } from "../../lab/checkers/checker.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { isServiceStack, runsFile } from "../survey/fault-permissions.ts";

@@ -4,10 +4,10 @@ import { basename, dirname, resolve } from "node:path";
 import { decodeText } from "../../lab/scenario/decode-text.ts";
 import { fileKind, SCENARIO_FILES } from "../../lab/scenario/load-kinds.ts";
 import { readYaml } from "../../lab/scenario/load-yaml.ts";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
-import { join, relative } from "../../trace/paths.ts";
+import { byCodeUnit } from "../../data/plain.ts";
+import { join, relative } from "../../text/paths.ts";
 import { isAcceptedFile } from "../../lab/scenario/accepted-path.ts";
 
 /** Files found by path, folder or pattern. */

@@ -5,10 +5,10 @@ import type { RunFindings } from "../../lab/run/extension.ts";
 import type { JudgedExpect } from "../../lab/run/state-expectations.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { LiveFacts } from "../../trace/result.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { NOT_CHECKED_LIVE, type Verdict } from "../../trace/verdict.ts";
-import { isUncheckedLive } from "../../trace/live-words.ts";
+import type { LiveFacts } from "../../results/result.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { NOT_CHECKED_LIVE, type Verdict } from "../../results/verdict.ts";
+import { isUncheckedLive } from "../../results/live-words.ts";
 
 /** The time before a missed deadline in which lag counts, if its length is not known. */
 const USUAL_DEADLINE: Micros = 5_000_000;

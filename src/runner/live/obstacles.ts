@@ -10,7 +10,7 @@ import { mayBeRole } from "../../sim/faults/targets.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
 import { findStepType } from "../../trace/calls/step.ts";
-import { listWords } from "../../trace/words.ts";
+import { listWords } from "../../text/words.ts";
 import type { LiveOptions } from "../run-options.ts";
 
 type Fault = Scenario["faults"][number];

@@ -12,8 +12,8 @@ import { runOnce, type FinishedRun } from "../../lab/run/run-once.ts";
 import type { ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
-import type { LiveFacts, RunResult } from "../../trace/result.ts";
-import { plural } from "../../trace/words.ts";
+import type { LiveFacts, RunResult } from "../../results/result.ts";
+import { plural } from "../../text/words.ts";
 import type { LiveOptions } from "../run-options.ts";
 import {
   cutsPower,

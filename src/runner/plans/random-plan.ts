@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import type { Micros } from "../../trace/record.ts";
 import type { GeneratedKind } from "../../sim/faults/fault.ts";
-import { hashText } from "../../trace/hash.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { hashText } from "../../data/hash.ts";
+import { formatDuration } from "../../text/units.ts";
 import type { Draft, Drafted } from "../../lab/pack/incident.ts";
 import type { FaultInput, LoadedScenario, Scenario, ScenarioInput, Catalog } from "../../lab/scenario/model.ts";
 import type { CountRange } from "../../lab/scenario/plan-schema.ts";

@@ -1,4 +1,4 @@
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 
 /** Targets and strength of a drawn fault. */
 type Effect = Readonly<Record<string, Plain>>;

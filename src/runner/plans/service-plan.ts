@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import type { GeneratedKind } from "../../sim/faults/fault.ts";
 import { isRole } from "../../sim/faults/targets.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import type { Draft } from "../../lab/pack/incident.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { createPermissions, type FindPermissions } from "../survey/fault-permissions.ts";

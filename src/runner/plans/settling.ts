@@ -1,7 +1,7 @@
 // Changes to a scenario that keep generated faults from raising false alarms.
 import { microsOf } from "../../sim/faults/drawing.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { Draft } from "../../lab/pack/incident.ts";
 import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";

@@ -1,8 +1,8 @@
 // Checks of the arguments of a script, which may be plain JavaScript. Each error begins with the name of the call.
 import { inspect } from "node:util";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import type { Micros } from "../../trace/record.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { parseDuration } from "../../text/units.ts";
 import { ScriptError } from "./script-error.ts";
 
 export const NO_LEADER_HINT = "sim.leader() is undefined while no node leads; await sim.until(() => sim.leader()).";

@@ -1,6 +1,6 @@
 // The object that a script receives. Its members need no `this`, so a script can destructure it.
 import type { ExecResult } from "../../sim/process/exec.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { requireOptions, toMicros, toTargets } from "./arguments.ts";
 import { Requests } from "./requests.ts";
 import { CallSite, ScriptError } from "./script-error.ts";
@@ -12,7 +12,7 @@ import { waitForNormal } from "./wait-for-normal.ts";
 import { waitForLine, waitForMessage, waitForReady } from "./wait-for.ts";
 import { workMeter } from "../../service/units/work-meter.ts";
 import { outageMeter } from "../../service/outages/meter.ts";
-import type { Measurement } from "../../trace/metrics.ts";
+import type { Measurement } from "../../results/metrics.ts";
 
 /** Members of `Sim`, each of which takes its call before its arguments. */
 type Members<Keys extends keyof Sim> = {

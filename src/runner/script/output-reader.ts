@@ -1,8 +1,8 @@
 // The lines that nodes print, as a script reads them and waits for them.
 import type { SimWorld } from "../../sim/world.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { PointRecord, RecordId } from "../../trace/record.ts";
-import type { PrintedLine } from "../../trace/verdict.ts";
+import type { PrintedLine } from "../../results/verdict.ts";
 
 /** Lines that are kept of each node. Beyond that, the oldest quarter is dropped. */
 const KEPT_MAX = 100_000;

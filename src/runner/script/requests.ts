@@ -7,7 +7,7 @@ import type { ScriptAnswer, ScriptClient } from "../../lab/scenario/script-schem
 import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { requireKnown, toMicros } from "./arguments.ts";
 import { describeThrown, ScriptError, type CallSite } from "./script-error.ts";
 import type { ScriptWriter } from "./script-writer.ts";

@@ -8,7 +8,7 @@ import { checkScenario } from "../../lab/scenario/validate.ts";
 import type { ScriptPlayer } from "../../lab/stack/script-player.ts";
 import { isAtCall } from "../../sim/faults/trigger.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import { FaultWriter, type NamedFault } from "../steering/fault-writer.ts";
 import { ScriptError } from "./script-error.ts";
 

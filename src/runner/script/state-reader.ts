@@ -3,9 +3,9 @@ import { declaredStateKeys } from "../../lab/run/checks.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { resolveTargets } from "../../sim/faults/targets.ts";
 import type { SimWorld } from "../../sim/world.ts";
-import { nearest } from "../../trace/nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import { familyOf, isLink } from "../../trace/state-table.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { requireKnown } from "./arguments.ts";
 import { ScriptError, type CallSite } from "./script-error.ts";
 

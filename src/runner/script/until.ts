@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import type { SimWorld } from "../../sim/world.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { isRequestFailure } from "./requests.ts";
 import { ScriptError, type CallSite } from "./script-error.ts";
 import type { Reads, StateReader } from "./state-reader.ts";

@@ -2,7 +2,7 @@
 import { inspect, types } from "node:util";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { requireKnown, requireOptions, toMicros } from "./arguments.ts";
 import { Arrival } from "./message-log.ts";
 import type { Line } from "./output-reader.ts";

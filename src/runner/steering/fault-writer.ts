@@ -1,9 +1,9 @@
 // Adds faults to a run that is under way, in a form that a scenario can list: the written run then has the same digest.
 import type { FaultSpec } from "../../sim/faults/registry.ts";
 import type { AtCall } from "../../sim/faults/trigger.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
 

@@ -1,6 +1,6 @@
 // The timers of a command are hidden in its process. The pauses between its calls stand in for them: a worker that renews its lease
 // every 20 s has a timer of about that length.
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 
 export class CallPeriods {

@@ -2,7 +2,7 @@
 // would get no fault, so such a scenario has a second survey whose checks wait for as long as they can.
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { findLatestFault } from "../../lab/scenario/timeline.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import type { Survey } from "./survey.ts";
 
 /** @returns `undefined` for a scenario whose faults could not go on for longer than in this survey. */

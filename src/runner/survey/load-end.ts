@@ -4,7 +4,7 @@
 // operation would fall beyond it. So the scenario with the lower `until` gives the same digest, if that is more than a pause away.
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { Machines } from "../../lab/run/machines.ts";
 import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";

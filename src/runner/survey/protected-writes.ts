@@ -7,7 +7,7 @@ import { workView } from "../../service/work.ts";
 import type { Call } from "../../trace/calls/call.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
 import type { NodeSurvey } from "./survey.ts";
 

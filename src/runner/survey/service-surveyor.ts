@@ -1,10 +1,10 @@
 // Finds the services of a stack, and the dependencies that each connects to.
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Step } from "../../trace/calls/step.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { labelWarning, listWarnings } from "../../trace/warnings.ts";
+import type { RunResult } from "../../results/result.ts";
+import { labelWarning, listWarnings } from "../../results/warnings.ts";
 import type { ServiceGroup, ServiceSurvey } from "./survey.ts";
 import { isService } from "../../lab/scenario/services.ts";
 

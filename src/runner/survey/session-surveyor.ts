@@ -3,7 +3,7 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import { listClusterNodes } from "../../lab/scenario/nodes.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { Step } from "../../trace/calls/step.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { isProjectProgram } from "./fault-permissions.ts";
 import type { SessionSurvey } from "./survey.ts";
 

@@ -1,6 +1,6 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 
 /** A faster run needs no help, real ms. */

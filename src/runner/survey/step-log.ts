@@ -1,11 +1,11 @@
 import { createStepMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { Secrets } from "../../trace/secrets/secrets.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 
 /** Steps count as a part of a process's start for so long. */
 const STARTING: Micros = 1_000_000;

@@ -3,10 +3,10 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { isCheckedLive } from "../../runner/live.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-import { CRASH_RULES, listOwnVerdicts } from "../../trace/findings.ts";
-import { describeViolation } from "../../trace/headline.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import { CRASH_RULES, listOwnVerdicts } from "../../results/findings.ts";
+import { describeViolation } from "../../results/headline.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Verdict } from "../../results/verdict.ts";
 import { isFingerprintOf, listBrokenRules } from "../../runner/failures/failure.ts";
 import { nameCrash } from "../../runner/failures/signatures.ts";
 

@@ -8,9 +8,9 @@ import type { LiveOptions } from "../../runner/run-options.ts";
 import { isAtCall, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { FaultOutcome, RunResult } from "../../trace/result.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { listWords, shortSeconds } from "../../trace/words.ts";
+import type { FaultOutcome, RunResult } from "../../results/result.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
+import { listWords, shortSeconds } from "../../text/words.ts";
 import { hasOwnRule, hasTimeLimit } from "../findings/variants.ts";
 import { MILESTONES, type Cues, type Leader, type Milestone } from "./cues.ts";
 

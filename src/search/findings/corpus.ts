@@ -1,7 +1,7 @@
-import { commandLine, shellWord } from "../../trace/replay-line.ts";
-import { CRASH_RULES, KEPT_FAILURE } from "../../trace/findings.ts";
-import { plural } from "../../trace/words.ts";
-import type { RunResult } from "../../trace/result.ts";
+import { commandLine, shellWord } from "../../results/replay-line.ts";
+import { CRASH_RULES, KEPT_FAILURE } from "../../results/findings.ts";
+import { plural } from "../../text/words.ts";
+import type { RunResult } from "../../results/result.ts";
 import { runScenario, surveyScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { isAboutLostLocks, LockLosses } from "./lost-locks.ts";
@@ -10,12 +10,12 @@ import { showsBug } from "../../runner/failures/judges.ts";
 import { listNewSeeds } from "./recurrence.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
 import { replaceWarnings, withWarnings } from "../../lab/run/warnings.ts";
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { listWarnings } from "../../trace/warnings.ts";
+import { listWarnings } from "../../results/warnings.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
-import { editDistance } from "../../trace/nearest.ts";
+import { editDistance } from "../../text/nearest.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";

@@ -1,6 +1,6 @@
 import { maskNumbers, type Failure } from "../../runner/failures/failure.ts";
-import { groupBy } from "../../trace/maps.ts";
-import { plural } from "../../trace/words.ts";
+import { groupBy } from "../../data/maps.ts";
+import { plural } from "../../text/words.ts";
 
 /** Failures of one fingerprint. */
 export interface FailureGroup {

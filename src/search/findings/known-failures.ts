@@ -1,10 +1,10 @@
 // The judge of a search that reads the ids of failures: known ones become warnings, and crashes are grouped by their missing handler.
 import { decideOutcome } from "../../lab/run/outcome.ts";
 import { withWarnings } from "../../lab/run/warnings.ts";
-import { ALWAYS_JUDGED } from "../../trace/findings.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Verdict } from "../../trace/verdict.ts";
-import type { Warning } from "../../trace/warning-kinds.ts";
+import { ALWAYS_JUDGED } from "../../results/findings.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Verdict } from "../../results/verdict.ts";
+import type { Warning } from "../../results/warning-kinds.ts";
 import { identifyFailures, type IdentifiedFailure } from "../../runner/failures/failure-ids.ts";
 import { isThrownByProject } from "../../runner/failures/failure-subjects.ts";
 import { findLeadingRule } from "../../runner/failures/failure.ts";

@@ -9,7 +9,7 @@ import { checkScenario } from "../../lab/scenario/validate.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { identifyFailures } from "../../runner/failures/failure-ids.ts";
 import { fingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";

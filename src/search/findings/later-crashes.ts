@@ -3,9 +3,9 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { recheck } from "../../runner/plans/generate-plan.ts";
-import { CRASH_RULES } from "../../trace/findings.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, LastLines } from "../../trace/process-ends.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { listBrokenRules, withoutNodes } from "../../runner/failures/failure.ts";
 import { hasCrashed, separateCrash } from "../../runner/failures/signatures.ts";
 import type { Judge, JudgedFailure, Rerun } from "../../runner/failures/trial.ts";

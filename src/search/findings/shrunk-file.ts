@@ -1,6 +1,6 @@
-import { byCodeUnit } from "../../trace/plain.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { plural } from "../../trace/words.ts";
+import { byCodeUnit } from "../../data/plain.ts";
+import type { RunResult } from "../../results/result.ts";
+import { plural } from "../../text/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { pinKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";

@@ -3,13 +3,13 @@
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { runAlone } from "../../runner/run-alone.ts";
-import { CRASH_RULES } from "../../trace/findings.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
 import type { Micros } from "../../trace/record.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { hasLostLock, isAboutLostLocks } from "./lost-locks.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import { findReason, fingerprintOf, isFingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
 import { pinRevisions } from "../../lab/scenario/workload-revision.ts";

@@ -6,7 +6,7 @@ import { listedRules } from "../../lab/catalog/lookups.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isAtCall } from "../../sim/faults/trigger.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 
 export interface Variant {
   /** Completes "the case with …". */

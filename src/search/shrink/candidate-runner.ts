@@ -1,8 +1,8 @@
 // Runs changed forms of a failed scenario, and recognises its failure in them.
 import { assert } from "../../system/ports/errors.ts";
-import { canonicalJson } from "../../trace/plain.ts";
+import { canonicalJson } from "../../data/plain.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasGenerator } from "../../lab/scenario/timeline.ts";

@@ -1,7 +1,7 @@
 // Smaller forms of a scenario, which the shrinker tries.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { withCallShifted } from "./weaken.ts";
 

@@ -2,8 +2,8 @@
 import type { FaultInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
-import { groupBy } from "../../trace/maps.ts";
-import type { Plain } from "../../trace/plain.ts";
+import { groupBy } from "../../data/maps.ts";
+import type { Plain } from "../../data/plain.ts";
 import { inheritGenerated } from "../../runner/failures/generated-faults.ts";
 import {
   atNthCall,

@@ -3,8 +3,8 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
 import { LeaderWatch, type LeaderEvidence } from "../../topology/leadership.ts";
 import type { Micros, PointRecord } from "../../trace/record.ts";
-import { parseDuration } from "../../trace/units.ts";
-import { whySlice } from "../../trace/why/slice.ts";
+import { parseDuration } from "../../text/units.ts";
+import { whySlice } from "../../results/why/slice.ts";
 
 export interface FaultEvidence {
   /** −1 if it never started. */

@@ -1,5 +1,5 @@
 // From a failed run to a finding. Shrinking can pause after each of its stages, and go on later in any process.
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { isServiceStack } from "../../runner/survey/fault-permissions.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";

@@ -1,5 +1,5 @@
 // The finding of a pair. Its analysis has already left out the steps that it does not need.
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { fingerprintOf, type Failure } from "../../runner/failures/failure.ts";

@@ -17,7 +17,7 @@ import { parseCallPattern } from "../../trace/calls/pattern.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import { HISTORY_MIN, withFaults } from "./candidates.ts";
 import type { Evidence } from "./evidence.ts";
 

@@ -2,7 +2,7 @@
 // shrinking can take turns with a search. `necessity.ts` decides which faults the failure needs, which a finding stores as `found.needs`.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
-import { hashText } from "../../trace/hash.ts";
+import { hashText } from "../../data/hash.ts";
 import { isRepetition, withFaults, withoutFaults, type Reducer } from "./candidates.ts";
 import { aimAlone, aimAtRecovery, aimPairs, dropShifting, keepOneSite, weakenFaults } from "./change-faults.ts";
 import { reduceClusterFaults, retryClusterFaults, type Trials } from "./cluster-faults.ts";

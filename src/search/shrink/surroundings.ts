@@ -1,7 +1,7 @@
 // Steps of shrinking for everything but the faults: the duration, the checks, the load, the nodes, the network and the disks.
 import { isStateRule } from "../../lab/scenario/check-schema.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import { endingAt, HISTORY_MIN, listSmallerCounts, withoutKey, type Reducer } from "./candidates.ts";
 import { ddmin } from "./ddmin.ts";
 import { listShorterDurations } from "./weaken.ts";

@@ -1,6 +1,6 @@
 import { isAtCall, type AtCall } from "../../sim/faults/trigger.ts";
-import type { Plain } from "../../trace/plain.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import type { Plain } from "../../data/plain.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 
 type PlainObject = Readonly<Record<string, Plain>>;
 

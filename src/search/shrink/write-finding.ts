@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { Document, isCollection, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from "yaml";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { writeWhole } from "../../report/write-whole.ts";
 import { writeRun } from "../../report/write-run.ts";
 import { withRunFor } from "../../lab/scenario/run-files.ts";
@@ -14,8 +14,8 @@ import { findComparedStep } from "../../lab/scenario/list-rules.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { recheck } from "../../runner/plans/generate-plan.ts";
 import { KEYS } from "../../lab/run/machines.ts";
-import { join, relative } from "../../trace/paths.ts";
-import { hashSource } from "../../trace/source-hash.ts";
+import { join, relative } from "../../text/paths.ts";
+import { hashSource } from "../../data/source-hash.ts";
 
 /** A scenario as people write it: a line for each group of nodes, workload, fault and expectation. */
 export function formatScenarioYaml(input: ScenarioInput): string {

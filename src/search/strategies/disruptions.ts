@@ -6,10 +6,10 @@ import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { FaultKinds } from "../../sim/faults/registry.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
+import { byCodeUnit } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { formatDuration } from "../../trace/units.ts";
+import type { RunResult } from "../../results/result.ts";
+import { formatDuration } from "../../text/units.ts";
 import type { Disruption } from "../../runner/failures/harshness.ts";
 import { findFamily } from "../../runner/faults/fault-family.ts";
 

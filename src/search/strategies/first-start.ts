@@ -1,6 +1,6 @@
 // A snapshot hides the first start of a stack from every fault, and from replicas that race to migrate. So a search makes a few runs
 // without it.
-import { hashText } from "../../trace/hash.ts";
+import { hashText } from "../../data/hash.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { surveyScenario } from "../../runner/run-scenario.ts";
 import { SURVEY_SEED } from "../../runner/survey/survey.ts";

@@ -1,6 +1,6 @@
 // The strategies of a search. A seed goes to the first row that takes it.
-import { hashText } from "../../trace/hash.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { hashText } from "../../data/hash.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
 import type { Strategy } from "../../runner/failures/trial.ts";

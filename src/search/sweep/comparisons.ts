@@ -1,12 +1,12 @@
 // Turns the rows of a sweep into the comparisons that its console and its page show.
 import type { ComparedCell, ComparedRow, Comparison, RunPoint } from "../../report/suite/comparison-model.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { Failure } from "../../runner/failures/failure.ts";
 import { countSampledRuns, findQuantile, type Distribution, type Sample } from "./distribution.ts";
 import { RunIndex } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import { listMetrics, listRows, type SourcedRow } from "./rows.ts";
-import { canonicalJson } from "../../trace/plain.ts";
+import { canonicalJson } from "../../data/plain.ts";
 
 /** The points of one plot, which its rows share. */
 const POINTS_MAX = 240;

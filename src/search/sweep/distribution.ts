@@ -1,6 +1,6 @@
 // The values of one metric in many runs. Its size is bounded, and it does not depend on the order in which runs are added, so shards
 // and a resumed sweep give the same figures.
-import type { Measurement, MetricDefinition } from "../../trace/metrics.ts";
+import type { Measurement, MetricDefinition } from "../../results/metrics.ts";
 import type { RunNumber } from "../../runner/failures/failure.ts";
 
 /** Above this many samples, neighbouring values are joined. */

@@ -2,9 +2,9 @@
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import { DEFAULT_TIMINGS } from "../../lab/scenario/suite-schema.ts";
 import type { IncidentTable, RunLink } from "../../report/suite/suite-model.ts";
-import { findTitle } from "../../trace/headline.ts";
-import { runLine } from "../../trace/replay-line.ts";
-import type { RunResult } from "../../trace/result.ts";
+import { findTitle } from "../../results/headline.ts";
+import { runLine } from "../../results/replay-line.ts";
+import type { RunResult } from "../../results/result.ts";
 import { findReason, type Failure } from "../../runner/failures/failure.ts";
 import { NOT_REACHED } from "../../suite/incidents/incident-base.ts";
 import { parseIncidentSeed } from "../strategies/incidents/incident-seeds.ts";

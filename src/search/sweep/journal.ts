@@ -1,11 +1,11 @@
 import { appendFileSync, existsSync, fsyncSync, openSync, closeSync, readFileSync, writeFileSync } from "node:fs";
-import { canonicalJson } from "../../trace/plain.ts";
-import { joinSoftware } from "../../trace/result.ts";
+import { canonicalJson } from "../../data/plain.ts";
+import { joinSoftware } from "../../results/result.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { hasOtherCode, type SweepPlan } from "./plan.ts";
 import { sumOutcomes, type BatchResult } from "./statistics.ts";
-import { hasSourceHash } from "../../trace/source-hash.ts";
+import { hasSourceHash } from "../../data/source-hash.ts";
 
 /** First line of a journal: the sweep that it belongs to. */
 interface Header {

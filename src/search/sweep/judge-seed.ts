@@ -1,7 +1,7 @@
 // All failures of one seed. A failed run is repeated with records, which give its signature and show that it is deterministic.
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { Failure } from "../../runner/failures/failure.ts";
 import type { FailedRun } from "../findings/failed-runs.ts";
 import { findHarshness } from "../../runner/failures/harshness.ts";

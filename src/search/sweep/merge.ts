@@ -1,4 +1,4 @@
-import { canonicalJson } from "../../trace/plain.ts";
+import { canonicalJson } from "../../data/plain.ts";
 import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
 import { findGaps, hasOtherCode, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
 import { createSweepResult, type SweepResult } from "./result.ts";

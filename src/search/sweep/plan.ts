@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { canonicalJson } from "../../trace/plain.ts";
+import { canonicalJson } from "../../data/plain.ts";
 import { describeSoftware } from "../../lab/catalog/lookups.ts";
 import type { RunNumber } from "../../runner/failures/failure.ts";
 import type { PlanMode } from "../strategies/strategies.ts";

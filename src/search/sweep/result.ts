@@ -1,4 +1,4 @@
-import { canonicalJson, type Plain } from "../../trace/plain.ts";
+import { canonicalJson, type Plain } from "../../data/plain.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { Failure } from "../../runner/failures/failure.ts";
@@ -23,8 +23,8 @@ import {
   type NotedRuns,
 } from "./statistics.ts";
 import { groupFailures, isInGroup, type FailureGroup } from "../findings/groups.ts";
-import { isInconclusive } from "../../trace/findings.ts";
-import { plural } from "../../trace/words.ts";
+import { isInconclusive } from "../../results/findings.ts";
+import { plural } from "../../text/words.ts";
 import { listRows, type SweepRow } from "./rows.ts";
 
 /** Version of `sweep.json`. */

@@ -1,9 +1,9 @@
 // The figures of a sweep: one row for each scenario, variant of a matrix, or drawn value. JSON, CSV, the console and the page read these.
 import type { ShownSetting } from "../../lab/scenario/model.ts";
-import { isInconclusive } from "../../trace/findings.ts";
-import { groupBy } from "../../trace/maps.ts";
-import type { MetricUnit } from "../../trace/metrics.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
+import { isInconclusive } from "../../results/findings.ts";
+import { groupBy } from "../../data/maps.ts";
+import type { MetricUnit } from "../../results/metrics.ts";
+import { byCodeUnit } from "../../data/plain.ts";
 import type { Failure } from "../../runner/failures/failure.ts";
 import { countSampledRuns, findQuantile, type Distribution, type Distributions, type Sample } from "./distribution.ts";
 import { RunIndex, type SweepPlan } from "./plan.ts";

@@ -1,4 +1,4 @@
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Failure, RunNumber } from "../../runner/failures/failure.ts";
 import { describeUndecided } from "../../runner/failures/signatures.ts";
@@ -9,7 +9,7 @@ import type { Budget } from "../../runner/plans/budget.ts";
 import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../../runner/failures/judges.ts";
 import { keepFailedRuns, type FailedRun } from "../findings/failed-runs.ts";
 import { judgeSeed, SeenFailures } from "./judge-seed.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 import { createStrategy } from "../strategies/strategies.ts";
 import { createRerun, type Judge, type Strategy, type Trial } from "../../runner/failures/trial.ts";
@@ -19,7 +19,7 @@ import type { IncidentOutcome } from "../../runner/failures/incident-outcome.ts"
 import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 import { foldRuns } from "./fold-runs.ts";
 import { worstExitCode } from "../../lab/run/outcome.ts";
-import { selectOutageMetrics } from "../../trace/metrics.ts";
+import { selectOutageMetrics } from "../../results/metrics.ts";
 import { countMetrics, listDrawn } from "./count-metrics.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */

@@ -3,8 +3,8 @@
 import { adviseOnIdleRule, isJudgedBySearch } from "../../lab/run/listed-rules.ts";
 import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
 import { assert } from "../../system/ports/errors.ts";
-import { ALWAYS_JUDGED, isInconclusive } from "../../trace/findings.ts";
-import { formatCount, plural } from "../../trace/words.ts";
+import { ALWAYS_JUDGED, isInconclusive } from "../../results/findings.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import type { PairReport } from "../../races/pair-model.ts";
 import { measureRouteCoverage, type RouteCoverage } from "../strategies/pairs/recorded-flows.ts";
 import { isMostlyUndecided, listCoverage } from "./coverage.ts";

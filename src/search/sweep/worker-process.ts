@@ -4,7 +4,7 @@ import { runBatch, type IncidentEvent, type RunEvent, type SweepSource } from ".
 import type { BatchResult } from "./statistics.ts";
 import { encodeTrace } from "../../trace/codec.ts";
 import type { Origins } from "../../trace/origins.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Failure, RunNumber } from "../../runner/failures/failure.ts";
 import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.ts";

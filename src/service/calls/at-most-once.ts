@@ -1,8 +1,8 @@
 import type { OnceRule } from "../../trace/calls/once-rule.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { PointRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Violation } from "../../trace/verdict.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { defineChecker, type Checker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import { countRepeated, declaredCounts } from "../units/counts.ts";

@@ -1,5 +1,5 @@
 import type { Call, CallEvent, CallRequest } from "../../trace/calls/call.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 
 /** A request that reached its server: a whole call, or one of its parts. */
 export interface Attempt {

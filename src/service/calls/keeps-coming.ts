@@ -3,9 +3,9 @@
 // The first one starts the clock, so a long start-up is no gap. The baseline answers what the run itself cannot: whether a pattern that
 // never matched is right, and whether the work ends with the clients.
 import type { RhythmRule } from "../../trace/calls/rhythm-rule.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { faultLog, findCalmEnd } from "../../lab/checkers/faults/fault-log.ts";
 import { neighbourhoodsView } from "../../lab/checkers/faults/neighbourhoods.ts";
 import { retransmissionsView } from "../../lab/checkers/faults/retransmissions.ts";

@@ -4,11 +4,11 @@
 // until every unit is done, or has missed its deadline.
 import type { Ending, LeadsRule } from "../../trace/calls/leads-rule.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import { isSecretName, MASK } from "../../trace/secrets/masks.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
-import { formatCount, plural } from "../../trace/words.ts";
+import { isSecretName, MASK } from "../../text/secrets/masks.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import { TIMES } from "../times.ts";
 import { declaredCounts, findNoun, formatShare, nameFlow, type Count } from "../units/counts.ts";
 import { drain } from "../units/drain.ts";

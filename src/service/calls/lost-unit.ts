@@ -4,7 +4,7 @@ import { listDistinctive } from "../../trace/calls/id-words.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
-import type { ViolationStep } from "../../trace/verdict.ts";
+import type { ViolationStep } from "../../results/verdict.ts";
 import { listRequestIds, type Unit } from "../units/units.ts";
 import { writeLog, type WriteLog } from "../units/write-log.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";

@@ -4,7 +4,7 @@ import { listDistinctive } from "../../trace/calls/id-words.ts";
 import type { LeadsRule } from "../../trace/calls/leads-rule.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { TIMES } from "../times.ts";
 import {
   applyEffects,

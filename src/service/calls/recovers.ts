@@ -1,7 +1,7 @@
 import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { PROBE_NODE, SCRIPT_NODE } from "../../trace/script-records.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import {
   defineChecker,
   isSought,
@@ -12,7 +12,7 @@ import {
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import { createKindNamer, findRefusal, suggestsLostState, USUAL_REFUSALS } from "./refusals.ts";
-import type { Violation } from "../../trace/verdict.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { TIMES } from "../times.ts";
 import { aftermathView } from "../failures/aftermath.ts";
 import { placeAt } from "../recovery/circumstances.ts";
@@ -24,7 +24,7 @@ import { faultLog, type FaultLog, type StartedFault } from "../../lab/checkers/f
 import { neighbourhoodsView, type Neighbourhoods } from "../../lab/checkers/faults/neighbourhoods.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
 import { retransmissionsView } from "../../lab/checkers/faults/retransmissions.ts";
-import { sentence } from "../../trace/words.ts";
+import { sentence } from "../../text/words.ts";
 
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
 const FAILURES_MIN = 3;

@@ -1,7 +1,7 @@
 // Finds the keys for which a call took effect more often than it may.
 import type { Call, CallEvent, CallRequest } from "../../trace/calls/call.ts";
 import { readField } from "../../trace/calls/fields.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Attempt, Effects } from "./effects.ts";
 
 export interface KeyedAttempts {

@@ -1,7 +1,7 @@
 import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import { faultLog, findCalmEnd, type FaultLog, type StartedFault } from "../../lab/checkers/faults/fault-log.ts";

@@ -1,6 +1,6 @@
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
 import { faultLog, findCalmEnd } from "../../lab/checkers/faults/fault-log.ts";
 import { handlersView, type Handled } from "./handlers-view.ts";

@@ -2,7 +2,7 @@
 // limits such a loop, to some hundred calls a second, so each simulated minute of it costs seconds of CPU time.
 import { isErrorAnswer } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";

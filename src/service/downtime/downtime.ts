@@ -11,7 +11,7 @@
 //    meanwhile, the outage would have ended with the first of them.
 //
 // `step-log.ts` does the same for the steps of a workload, which have one route each.
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Span } from "../regular/tally.ts";
 import { findPauseMax } from "../times.ts";

@@ -1,5 +1,5 @@
 // Follows the steps of one workload, and keeps only the gaps between two good answers in which something went wrong.
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { isFailure, type Attempt } from "../outages/attempt.ts";
 import type { Span } from "../regular/tally.ts";

@@ -2,7 +2,7 @@
 //
 // A *route* is one kind of work from one caller to one server. A *link* has all routes of such a pair. What is usual is known only
 // after the run, from its baseline, so `downtime.ts` decides then how much of each gap counts.
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { findPauseMax } from "../times.ts";
 import { Backlog, findOnset, PATIENCE_US, type Begun, type Trouble } from "./backlog.ts";

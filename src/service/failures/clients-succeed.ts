@@ -1,11 +1,11 @@
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { nameReply, isFailure, type Attempt } from "../outages/attempt.ts";
 import { contactsView } from "../outages/contacts.ts";
 import { clientDoubtsView, requestLog } from "../outages/requests.ts";
 import { PROOF_MIN, TIMES } from "../times.ts";
-import type { Violation } from "../../trace/verdict.ts";
+import type { Violation } from "../../results/verdict.ts";
 import type { Assumption } from "../../lab/checkers/assumption.ts";
 import { defineChecker, isSought, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
 import { aftermathView } from "./aftermath.ts";

@@ -1,7 +1,7 @@
 import type { Crash } from "../../trace/crash.ts";
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
 import { PROMPT } from "../calls/handlers-view.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
@@ -16,7 +16,7 @@ import { peersView } from "../../lab/checkers/faults/peers.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "../../lab/checkers/stack/views.ts";
 import { DISK_WORKS, exposeToDisk } from "../../lab/checkers/disk-failures.ts";
 import type { Assumption, Exposure } from "../../lab/checkers/assumption.ts";
-import type { Violation } from "../../trace/verdict.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { disturbanceLog } from "../../lab/checkers/views/disturbance-log.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import { FailedStarts, NO_FAULT_AT_START } from "./failed-starts.ts";

@@ -1,5 +1,5 @@
 import type { StateRecord, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { defineChecker } from "../../lab/checkers/checker.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import { DISK_WORKS, exposeToDisk } from "../../lab/checkers/disk-failures.ts";

@@ -1,10 +1,10 @@
 // The failed requests or exits that one rule has counted for an outage. Two kinds of them are the program's own errors all the same:
 // those that follow a conflict in a store, and those that the run without faults has too.
 import type { Call } from "../../trace/calls/call.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, PointRecord, StateRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Violation } from "../../trace/verdict.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { conflictsView, type Conflicts } from "../outages/conflicts.ts";
 import { outagesView, type Outages } from "../outages/outages.ts";
 import { requestLog, type RequestLog } from "../outages/requests.ts";

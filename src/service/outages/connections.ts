@@ -2,7 +2,7 @@
 import { findClusterName } from "../../topology/clusters.ts";
 import { nameConnection, type CallEnds } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { DeliveredRecord, Micros, SentRecord, TraceRecord } from "../../trace/record.ts";
 import { PROMPT } from "../calls/handlers-view.ts";
 import { callsView, findGroup } from "../../lab/checkers/views/calls-view.ts";

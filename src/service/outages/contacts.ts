@@ -1,7 +1,7 @@
 // How the latest process of each node has fared with its servers. It is a summary for the whole process, and knows no tasks.
 import { isErrorAnswer, type Call, type CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { DeliveredRecord, Micros, TraceRecord } from "../../trace/record.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";

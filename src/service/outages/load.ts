@@ -1,5 +1,5 @@
 // What the clients of one workload have got.
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { LoadFacts } from "../../lab/checkers/facts.ts";
 import { StepLog, type BegunOperation, type LoadHistory } from "../downtime/step-log.ts";

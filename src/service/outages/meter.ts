@@ -1,7 +1,7 @@
 // Collects what the metrics of a run need: its own records, its baseline, and what a long run has shown of an outage that was still open.
 import type { TraceListener } from "../../trace/listeners.ts";
-import { groupBy } from "../../trace/maps.ts";
-import type { Metrics } from "../../trace/metrics.ts";
+import { groupBy } from "../../data/maps.ts";
+import type { Metrics } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import { faultLog, type StartedFault } from "../../lab/checkers/faults/fault-log.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";

@@ -1,9 +1,9 @@
 // The metrics of an outage, as functions of plain data. Each has a value for each kind of work.
 import type { Interval, OutagePeriods, UnservedPeriod } from "../../trace/annotations.ts";
-import { getOrAdd } from "../../trace/maps.ts";
-import { measureByWork, METRIC_UNITS } from "../../trace/metrics.ts";
-import type { Measurement, Metrics, WorkMeasurement } from "../../trace/metrics.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import { measureByWork, METRIC_UNITS } from "../../results/metrics.ts";
+import type { Measurement, Metrics, WorkMeasurement } from "../../results/metrics.ts";
+import { byCodeUnit } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import { forgiveDelay } from "../downtime/backlog.ts";
 import type { Span } from "../regular/tally.ts";

@@ -1,6 +1,6 @@
 // Follows the operations of the workloads' clients. Unlike calls, these include refused connections and requests to a balancer.
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { OpenCalls } from "../../trace/open-calls.ts";
 import { isStart } from "../../trace/process-ends.ts";
 import type { CompleteRecord, StateRecord, TraceRecord } from "../../trace/record.ts";

@@ -1,7 +1,7 @@
 // What goes wrong in a scenario without any fault. An outage neither excuses such errors, nor is it charged with them.
 import { maskIds } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, type LastLines } from "../../trace/process-ends.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { findGroup } from "../../lab/checkers/views/calls-view.ts";

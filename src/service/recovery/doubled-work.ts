@@ -1,6 +1,6 @@
 // Decides whether a write keeps a multiple of its usual rate for good, as with a second leader, listener or timer.
-import type { Violation, ViolationStep } from "../../trace/verdict.ts";
-import { listWords, sentence } from "../../trace/words.ts";
+import type { Violation, ViolationStep } from "../../results/verdict.ts";
+import { listWords, sentence } from "../../text/words.ts";
 import { canMultiply, listDoing, SHARED_RATE_MAX } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { measureDoubling, type Doubling } from "./probes.ts";

@@ -1,7 +1,7 @@
 // Follows kinds of calls that have not succeeded since the faults, for the rule `recovers`.
 import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { TIMES } from "../times.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";

@@ -2,9 +2,9 @@
 // step with `expect`, and `recovers` for any other.
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { Violation } from "../../trace/verdict.ts";
-import { formatCount, plural, sentence } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { formatCount, plural, sentence } from "../../text/words.ts";
 import type { Load } from "../outages/load.ts";
 import { readRequestHistory } from "../outages/meter.ts";
 import type { RequestHistory } from "../outages/series.ts";

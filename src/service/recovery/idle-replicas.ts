@@ -1,5 +1,5 @@
 // Decides whether a replica has fallen silent while the others carry on. That is only a warning, since the work is still done.
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { observeUntil, type Observation } from "./probes.ts";
 import { findGapMax, keepRegular } from "./control.ts";

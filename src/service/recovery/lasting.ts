@@ -7,9 +7,9 @@
 // 3. The run goes on for over 20 minutes, and then gets the remedies of an operator.
 // 4. The same seed without faults must lack them too.
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { isPlainService, ROUTINE } from "../regular/regular-work.ts";
 import { GAPS, PROOF_MIN, TIMES } from "../times.ts";
 import type { LongRun, OtherRuns, Probe } from "../../lab/checkers/other-runs.ts";

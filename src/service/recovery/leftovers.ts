@@ -2,7 +2,7 @@
 // The service still works, so these only warn.
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds } from "../../text/units.ts";
 import { connectionLog, type ConnectionLog, type LinkUse } from "../outages/connections.ts";
 import { USUAL } from "../outages/usual.ts";
 import { GAPS, PROOF_MIN, TIMES } from "../times.ts";

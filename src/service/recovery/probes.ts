@@ -13,7 +13,7 @@ import { listRegularWork, type RegularWork } from "../regular/regular-work.ts";
 import { successLog, type SuccessLog, type WorkHistory } from "../regular/success-log.ts";
 import type { Span } from "../regular/tally.ts";
 import type { LongRun, Probe } from "../../lab/checkers/other-runs.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { PROOF_MIN, TIMES } from "../times.ts";
 
 /** What a probe follows. Plain data, like all its other settings. */

@@ -1,9 +1,9 @@
 // Stopped work in words. They say what was observed, and never whether a process or its data is stuck.
 import type { Call } from "../../trace/calls/call.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
-import type { Violation, ViolationStep } from "../../trace/verdict.ts";
-import { plural, sentence, shorten } from "../../trace/words.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
+import type { Violation, ViolationStep } from "../../results/verdict.ts";
+import { plural, sentence, shorten } from "../../text/words.ts";
 import { listDoing, listIdTallies } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { hasSucceeded, type SuccessLog } from "../regular/success-log.ts";

@@ -1,6 +1,6 @@
 // What the steps of an inquiry share: the judged run, its times and its controls.
 import type { Micros } from "../../trace/record.ts";
-import type { Violation } from "../../trace/verdict.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { findLastSuccess, type WorkState } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import type { SuccessLog } from "../regular/success-log.ts";

@@ -1,9 +1,9 @@
 // Words that both rules use, and the way in which they report.
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import type { ViolationStep } from "../../trace/verdict.ts";
-import { listWords, sentence } from "../../trace/words.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { ViolationStep } from "../../results/verdict.ts";
+import { listWords, sentence } from "../../text/words.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import type { Sighting } from "../regular/tally.ts";
 import type { CheckerContext } from "../../lab/checkers/checker.ts";

@@ -1,6 +1,6 @@
 // Which calls a received message leads to, by the causes of records. It reads nearly every record, so only a suspicion pays for it.
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { RecordId, TraceRecord } from "../../trace/record.ts";
 import { PROMPT } from "../calls/handlers-view.ts";
 import type { Reading } from "../../lab/checkers/other-runs.ts";

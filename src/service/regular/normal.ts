@@ -1,5 +1,5 @@
 // Whether a service is back to normal: its regular work goes on since the last fault, no write is multiplied, and no request fails.
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RegularWork } from "./regular-work.ts";
 import type { SuccessLog, WorkKind } from "./success-log.ts";

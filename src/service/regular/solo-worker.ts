@@ -3,7 +3,7 @@ import { groupByCluster, type ClusterNode } from "../../topology/clusters.ts";
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
 import type { CallTracker } from "../../trace/calls/tracker.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import { defineView } from "../../lab/checkers/views/views.ts";

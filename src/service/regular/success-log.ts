@@ -12,7 +12,7 @@ import { createCallMatcher, parseCallPattern, type CallMatcher, type CallPattern
 import type { Delivery } from "../../trace/calls/tracker.ts";
 import { listAccessedIds } from "../../trace/calls/use.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { PROBE_NODE, SCRIPT_NODE } from "../../trace/script-records.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";

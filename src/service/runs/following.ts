@@ -7,7 +7,7 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { asInterrupted, canStartAgain, runReliably, type ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import type { Catalog, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import type { FollowingHooks, FollowOptions } from "../tasks/origin-log.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 
 /**
  * Following adds a third to a run. Not following costs over two runs where a rule asks, since the long run is then repeated too. So it

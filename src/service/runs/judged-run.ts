@@ -1,6 +1,6 @@
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import type { FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { OpenWorld } from "./open-world.ts";
 

@@ -1,11 +1,11 @@
 // Continues a run beyond its end. Until then it has the records of the run that was judged, so a long run shows how that very run goes on.
-import { findDeadSessions } from "../../sim/faults/connections.ts";
+import { findDeadSessions } from "../../sim/faults/network/connections.ts";
 import type { FaultSpec } from "../../sim/faults/registry.ts";
 import { KernelError } from "../../sim/kernel/kernel.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../trace/units.ts";
-import { formatCount } from "../../trace/words.ts";
+import { formatDuration, formatSeconds } from "../../text/units.ts";
+import { formatCount } from "../../text/words.ts";
 import type { LongRun, Probe, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import type { View } from "../../lab/checkers/views/views.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";

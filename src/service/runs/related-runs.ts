@@ -16,7 +16,7 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { ROUTINE } from "../regular/regular-work.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { FOLLOWED_RECORDS_MAX, type FollowedTasks } from "../../trace/tasks/steps.ts";
 import { createFollower, expectMoreRequests, noteExposure } from "./following.ts";
 import { LongRuns } from "./long-runs.ts";

@@ -6,7 +6,7 @@ import { UNTIL, workloadsEnd } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { withFaultIds } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { isService } from "../../lab/scenario/services.ts";
 

@@ -1,7 +1,7 @@
 // What further runs have shown, so that no distinct simulation is made twice.
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { Catalog } from "../../lab/scenario/model.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 
 /** Values that are kept for each subject. A search has a few variants of one scenario. */
 const VALUES_MAX = 32;

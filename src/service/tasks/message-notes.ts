@@ -3,7 +3,7 @@ import type { Shim } from "../../sim/node/api/shim.ts";
 import type { ProcessShims } from "../../sim/node/api/shims.ts";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { MessageOrigin, SourceLine } from "../../trace/origins.ts";
 import type { RecordId, SentRecord } from "../../trace/record.ts";
 import { flow } from "./flow.ts";

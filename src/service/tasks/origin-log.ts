@@ -13,7 +13,7 @@ import {
   type Task,
 } from "../../trace/origins.ts";
 import type { PointRecord, RecordId, SentRecord, StateRecord } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 import { STEP_EVENTS, type FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { parseFrames } from "../../lab/run/stack-frames.ts";

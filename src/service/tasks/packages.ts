@@ -20,7 +20,9 @@ const LIBRARIES = new RegExp(
   ].join("|")})$`,
 );
 /** Our components, which are outside node_modules if Faultline is linked. */
-const COMPONENTS = ["dist", "src"].map((name) => fileURLToPath(new URL(`../../../${name}/system/`, import.meta.url)));
+const COMPONENTS = ["dist/components", "dist/system", "src/components", "src/system"].map((folder) =>
+  fileURLToPath(new URL(`../../../${folder}/`, import.meta.url)),
+);
 const ROOT = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*["'`]((?:@[\w.-]+\/)?\w[\w.-]*)/g;
 

@@ -4,7 +4,7 @@ import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { RunHooks } from "../../lab/run/extension.ts";
 import { captureFrames, toPath } from "../../sim/node/loader/caller-file.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { ORIGINS_VERSION, type SourceLine } from "../../trace/origins.ts";
 import type { RecordId, TraceRecord } from "../../trace/record.ts";
 

@@ -1,7 +1,8 @@
 // The steps of the tasks of one run.
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
-import { getOrAdd } from "../../trace/maps.ts";
-import { isComponentLine, type SourceLine } from "../../trace/origins.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import { isComponentLine } from "../../trace/component-lines.ts";
+import { type SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { FollowedTasks, TaskStep, TaskStepType } from "../../trace/tasks/steps.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";

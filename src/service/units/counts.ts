@@ -2,11 +2,11 @@
 import type { CallRequest } from "../../trace/calls/call.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { measureByWork, METRIC_UNITS, type Metrics, type WorkMeasurement } from "../../trace/metrics.ts";
+import { measureByWork, METRIC_UNITS, type Metrics, type WorkMeasurement } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
-import { groupBy } from "../../trace/maps.ts";
-import { formatCount, plural } from "../../trace/words.ts";
-import type { WorkCount } from "../../trace/work-counts.ts";
+import { groupBy } from "../../data/maps.ts";
+import { formatCount, plural } from "../../text/words.ts";
+import type { WorkCount } from "../../results/work-counts.ts";
 import { defineView } from "../../lab/checkers/views/views.ts";
 import type { Repetition } from "../calls/repetitions.ts";
 import { forgiveDelay } from "../downtime/backlog.ts";

@@ -2,7 +2,7 @@
 import { listFieldNames, readField } from "../../trace/calls/fields.ts";
 import { isRandom, listDistinctive } from "../../trace/calls/id-words.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Attempt } from "../calls/effects.ts";
 import { groupByKey, listRepetitions, type Repetition } from "../calls/repetitions.ts";

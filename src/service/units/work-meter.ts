@@ -2,9 +2,9 @@
 import { WORK_WAIT_MAX } from "../../trace/calls/leads-rule.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { Metrics } from "../../trace/metrics.ts";
+import type { Metrics } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { WorkCount } from "../../trace/work-counts.ts";
+import type { WorkCount } from "../../results/work-counts.ts";
 import { faultLog, type FaultLog } from "../../lab/checkers/faults/fault-log.ts";
 import type { LongRun, OtherRuns, Probe } from "../../lab/checkers/other-runs.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";

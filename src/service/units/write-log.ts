@@ -5,7 +5,7 @@ import { listAnswerFields } from "../../trace/calls/fields.ts";
 import { listDistinctive } from "../../trace/calls/id-words.ts";
 import { createCallMatcher, parseCallPattern, type CallPattern } from "../../trace/calls/pattern.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import { attemptLog } from "../calls/attempts.ts";
 import { callsView, findGroup } from "../../lab/checkers/views/calls-view.ts";

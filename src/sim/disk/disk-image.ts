@@ -1,5 +1,5 @@
 import { DiskError } from "../../system/ports/errors.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
+import { byCodeUnit } from "../../data/plain.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { Attributes } from "./attributes.ts";
 import { NameTable } from "./name-table.ts";

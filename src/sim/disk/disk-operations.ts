@@ -1,6 +1,6 @@
 import type { DiskCall } from "../../system/ports/disk.ts";
 import { DiskError } from "../../system/ports/errors.ts";
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import type { NameId } from "../../trace/trace.ts";

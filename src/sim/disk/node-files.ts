@@ -1,6 +1,6 @@
 // The files of a node as faults see them, whether they are simulated or real.
 import type { DiskCall } from "../../system/ports/disk.ts";
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { Loss } from "./power-loss/losses.ts";
 import type { Survival } from "./power-loss/survivors.ts";

@@ -10,7 +10,7 @@ import type { LostBytes, RealFiles } from "../../system/ports/disk.ts";
 import type { Disk } from "../../system/ports/disk.ts";
 import { DiskError } from "../../system/ports/errors.ts";
 import type { Scheduler } from "../../system/ports/scheduler.ts";
-import type { Fields } from "../../trace/plain.ts";
+import type { Fields } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import { RngStream } from "../kernel/rng.ts";
 import { ActiveEffects } from "./active-effects.ts";

@@ -1,5 +1,5 @@
 // Actions: the ways in which `faultline explore` tries a kind of fault at a call.
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Phase } from "./trigger.ts";
 
 /** The families of faults that a search tries, from mild to harsh. */

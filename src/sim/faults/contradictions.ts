@@ -1,4 +1,4 @@
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import {
   countsFromReady,
   fixedEnd,

@@ -16,9 +16,9 @@ import {
   type FaultKind,
   type NodesSpec,
 } from "./fault.ts";
-import { linkFields, linkGroups, oneScope, type LinksSpec } from "./links.ts";
-import { allowsNodes, servicesOf } from "./services.ts";
-import { outagesOf } from "./outage.ts";
+import { linkFields, linkGroups, oneScope, type LinksSpec } from "./network/links.ts";
+import { allowsNodes, servicesOf } from "./service/services.ts";
+import { outagesOf } from "./process/outage.ts";
 import type { Target } from "./targets.ts";
 import { needsStart, type Trigger } from "./trigger.ts";
 import { startOfFault } from "./words.ts";

@@ -1,6 +1,6 @@
 import type * as FastCheck from "fast-check";
-import type { Plain } from "../../trace/plain.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import type { Plain } from "../../data/plain.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 
 /** Targets and strength of a generated fault: all fields except its kind, name and times. */

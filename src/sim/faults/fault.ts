@@ -7,13 +7,13 @@
 import type { Arbitrary } from "fast-check";
 import { z } from "zod";
 import type { Disturbance, Disturbed, Harm } from "../../trace/disturbance.ts";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { SimWorld } from "../world.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { Drawing, DrawnFields, Effect } from "./drawing.ts";
 import type { FamilyName, Risk } from "./families.ts";
-import type { Shape } from "./shapes.ts";
+import type { Shape } from "./network/shapes.ts";
 import { targetSchema, type NodeId, type Target } from "./targets.ts";
 import { atCallSchema, isAtCall, isTriggered, whenSchema, type AtCall, type Trigger } from "./trigger.ts";
 import { durationSchema } from "./units.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import { listContradictions } from "./contradictions.ts";
 import type { CommonSpec, Contradiction, FaultKind } from "./fault.ts";
 import * as own from "./kinds.ts";

@@ -1,6 +1,6 @@
-import type { Plain } from "../../trace/plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { FaultOutcome } from "../../trace/result.ts";
+import type { FaultOutcome } from "../../results/result.ts";
 import type { SimWorld } from "../world.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import {

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { CALL_PATTERN, parseCallPattern } from "../../trace/calls/pattern.ts";
 import { findStepType, STEP_TEXT_MAX, type Step } from "../../trace/calls/step.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { parseDuration } from "../../text/units.ts";
 import type { Connection } from "../tcp/connection.ts";
 import type { NodeId } from "./targets.ts";
 

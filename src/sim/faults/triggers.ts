@@ -2,7 +2,7 @@ import { createStepMatcher, parseCallPattern, type CallPattern, type NodeNames }
 import { findStepType, OTHER_STEPS, type Step, type StepType } from "../../trace/calls/step.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { Micros, StateRecord } from "../../trace/record.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { parseDuration } from "../../text/units.ts";
 import type { SimWorld } from "../world.ts";
 import { ConnectionSteps } from "./connection-steps.ts";
 import { tapDisks, tapMessages, tapOutput, tapStates } from "./process-steps.ts";

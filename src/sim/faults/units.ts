@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { RngStream } from "../kernel/rng.ts";
 
 export const DURATION_TEXT = 'a duration with a unit, such as "300ms", "10s" or "2h"';

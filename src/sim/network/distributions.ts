@@ -1,5 +1,5 @@
 import { FaultlineError } from "../../system/ports/errors.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { exactExp, exactLn, normalQuantile } from "./exact-math.ts";
 

@@ -30,7 +30,7 @@ import { findLinkState, type LinkEffect, type NetworkConfig, type StaleName } fr
 import { LinkEffects } from "./link-effects.ts";
 import { PlainCheck } from "./plain-check.ts";
 import { ResolverFaults } from "./resolver-faults.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { LinkPeriod } from "../../trace/annotations.ts";
 
 /** A program may scan a whole subnet. */

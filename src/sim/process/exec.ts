@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { Exec, ExecRequest, MachineAccess, Word } from "../../system/ports/exec.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 import type { SimWorld } from "../world.ts";
 import type { ExecResult } from "./exec-result.ts";
 

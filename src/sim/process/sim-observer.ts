@@ -3,7 +3,7 @@ import type { Observer, OperationCall, Outcome } from "../../system/ports/observ
 import type { Fields, Plain } from "../../system/ports/transport.ts";
 import { OpenCalls } from "../../trace/open-calls.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
-import { areSameFields } from "../../trace/plain.ts";
+import { areSameFields } from "../../data/plain.ts";
 import type { NameId } from "../../trace/trace.ts";
 
 interface LastState {

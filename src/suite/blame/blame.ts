@@ -9,9 +9,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
-import { getOrAdd } from "../../trace/maps.ts";
-import type { Blame, Regression } from "../../trace/regression.ts";
-import { listWords, plural, withoutPeriod } from "../../trace/words.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import type { Blame, Regression } from "../../results/regression.ts";
+import { listWords, plural, withoutPeriod } from "../../text/words.ts";
 import { countNeededTimings, judgeRow } from "../judge-row.ts";
 import type { RowRun } from "../run-rows.ts";
 import type { SuitePlan } from "../plan-suite.ts";

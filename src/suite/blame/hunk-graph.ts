@@ -3,7 +3,7 @@
 // One rule covers variables, exports, files and columns: a hunk that adds a use needs the hunk that adds the name, and a hunk that
 // removes a name needs the hunks that remove its uses. A rename does both, so its hunks stay together.
 import { posix } from "node:path";
-import { getOrAdd, groupBy } from "../../trace/maps.ts";
+import { getOrAdd, groupBy } from "../../data/maps.ts";
 import { isCode, readFacts, type CodeFacts } from "./code-facts.ts";
 import { findPath, hasLine, SIDES, type Hunk, type Side } from "./hunks.ts";
 

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { extname } from "node:path";
 import { diffArrays } from "diff";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import type { Contents } from "./trial-tree.ts";
 
 /** The time of a diff grows with the square of its edits. A file with more is one hunk. */

@@ -1,11 +1,11 @@
 // A hunk as the console and the page show it: short, and without secrets.
 import { join } from "node:path";
-import { relative } from "../../trace/paths.ts";
-import type { ShownHunk } from "../../trace/regression.ts";
-import { isSecretName, MASK, maskSecrets, maskSource } from "../../trace/secrets/masks.ts";
-import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
-import { visibleText } from "../../trace/visible-text.ts";
-import { plural, shorten } from "../../trace/words.ts";
+import { relative } from "../../text/paths.ts";
+import type { ShownHunk } from "../../results/regression.ts";
+import { isSecretName, MASK, maskSecrets, maskSource } from "../../text/secrets/masks.ts";
+import { looksLikeKey } from "../../text/secrets/spelling-index.ts";
+import { visibleText } from "../../text/visible-text.ts";
+import { plural, shorten } from "../../text/words.ts";
 import { isCode } from "./code-facts.ts";
 import { findPath, type Hunk } from "./hunks.ts";
 

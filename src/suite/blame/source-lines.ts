@@ -2,7 +2,7 @@
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readSourceMap } from "../../sim/node/loader/source-map.ts";
-import { relative } from "../../trace/paths.ts";
+import { relative } from "../../text/paths.ts";
 import { hasLine, SIDES, type FileText, type Hunk, type Side } from "./hunks.ts";
 
 /** A longer line is minified code, in which one hunk has many unrelated changes. */

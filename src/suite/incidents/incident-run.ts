@@ -14,7 +14,7 @@ import { PROOF_MIN } from "../../service/times.ts";
 import type { OutageChart } from "../../report/suite/suite-model.ts";
 import { isAtCall } from "../../sim/faults/trigger.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { findFamily } from "../../runner/faults/fault-family.ts";

@@ -3,10 +3,10 @@ import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
-import { findOverlap, maskLabels, type Measurement, type Metrics } from "../../trace/metrics.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
-import { formatWarning, labelWarning, listWarnings } from "../../trace/warnings.ts";
+import { findOverlap, maskLabels, type Measurement, type Metrics } from "../../results/metrics.ts";
+import type { RunResult } from "../../results/result.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
+import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
 import { showsBug } from "../../runner/failures/judges.ts";
@@ -16,7 +16,7 @@ import { quoteFailure, type IncidentBase } from "./incident-base.ts";
 import type { IncidentRun } from "./incident-run.ts";
 import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
-import { describeOverlap } from "../../trace/cost-words.ts";
+import { describeOverlap } from "../../results/cost-words.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 

@@ -11,7 +11,7 @@ import { recheck } from "../../runner/plans/generate-plan.ts";
 import { findTimeToConverge } from "../../runner/plans/settling.ts";
 import { LoadEnd } from "../../runner/survey/load-end.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 
 const SECOND: Micros = 1_000_000;
 const UNREACHED = "20h";

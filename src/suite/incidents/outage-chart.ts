@@ -6,7 +6,7 @@ import { hasSucceeded } from "../../service/regular/success-log.ts";
 import type { OutageChart } from "../../report/suite/suite-model.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { RunResult } from "../../results/result.ts";
 
 const BARS_MIN = 5;
 const BARS_MAX = 40;

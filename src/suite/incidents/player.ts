@@ -17,14 +17,14 @@ import { StepLog } from "../../runner/survey/step-log.ts";
 import type { Site, Survey } from "../../runner/survey/survey.ts";
 import { LeaderWatch } from "../../topology/leadership.ts";
 import type { Step } from "../../trace/calls/step.ts";
-import { getOrAdd } from "../../trace/maps.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
 import type { FaultDraft, Incident, Prelude } from "./incident.ts";
 import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import { outageMeter, type MeterBaseline } from "../../service/outages/meter.ts";
 import { requestLog } from "../../service/outages/requests.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { Aim } from "./timings.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 

@@ -1,13 +1,13 @@
 // What a row that has failed or warned tells its reader to do.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ClientLibrary, IncidentRemedies } from "../../lab/pack/incident-kind.ts";
-import type { RunResult } from "../../trace/result.ts";
-import { listWarnings } from "../../trace/warnings.ts";
+import type { RunResult } from "../../results/result.ts";
+import { listWarnings } from "../../results/warnings.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { Incident } from "./incident.ts";
-import { findEarliestViolated } from "../../trace/headline.ts";
+import { findEarliestViolated } from "../../results/headline.ts";
 import { TWO_LEADERS_REMEDY } from "../../explain/remedies.ts";
-import { findOverlap } from "../../trace/metrics.ts";
+import { findOverlap } from "../../results/metrics.ts";
 
 type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter" | "librarySetting">;
 

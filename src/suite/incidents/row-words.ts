@@ -1,11 +1,11 @@
 // The words of a row that the table of a search and that of a suite share.
 import { formatRoughly } from "../../service/recovery/words.ts";
 import { WORK_COLUMN, type SuiteIncident } from "../../report/suite/suite-model.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { groupBy } from "../../data/maps.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { omitUsualDelay, type Measurement, type MetricUnit } from "../../trace/metrics.ts";
-import { formatCount, listWords, plural } from "../../trace/words.ts";
-import { adviseOnCounts, WORK_METRICS } from "../../trace/work-counts.ts";
+import { omitUsualDelay, type Measurement, type MetricUnit } from "../../results/metrics.ts";
+import { formatCount, listWords, plural } from "../../text/words.ts";
+import { adviseOnCounts, WORK_METRICS } from "../../results/work-counts.ts";
 import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../runner/failures/incident-outcome.ts";
 
 /** More untried incidents with one reason share a note. */

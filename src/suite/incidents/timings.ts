@@ -2,10 +2,10 @@
 import { findGapMax } from "../../service/recovery/control.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import type { Site, Survey } from "../../runner/survey/survey.ts";
-import { hashText } from "../../trace/hash.ts";
+import { hashText } from "../../data/hash.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Incident, Prelude } from "./incident.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration } from "../../text/units.ts";
 
 /** Any first few multiples of this are spread evenly between 0 and 1, so more timings leave the earlier ones as they are. */
 const GOLDEN_SHARE = 0.618_033_988_75;

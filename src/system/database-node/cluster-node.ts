@@ -1,7 +1,7 @@
-import type { SplitBrainGuard } from "../components/guard/split-brain-guard.ts";
-import type { ProxyNode, Standing } from "../components/proxy/proxy-node.ts";
-import type { SessionMark } from "../components/proxy/session-mark.ts";
-import type { SqlStatement } from "../components/replication/sqlite-state-machine.ts";
+import type { SplitBrainGuard } from "../../components/guard/split-brain-guard.ts";
+import type { ProxyNode, Standing } from "../../components/proxy/proxy-node.ts";
+import type { SessionMark } from "../../components/proxy/session-mark.ts";
+import type { SqlStatement } from "../../components/replication/sqlite-state-machine.ts";
 import type { GuardedNode, GuardHttpOptions } from "../live/guard-http.ts";
 import type { SqlRow, SqlValue } from "../ports/sql-engine.ts";
 import type { Backup, SqlNode, SqlWritten } from "../programs/sql-node/sql-node.ts";

@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { hostname as machineName } from "node:os";
 import { join } from "node:path";
-import { isSameHost, mayBeSameHost } from "../components/settings/host-name.ts";
-import { getLiteFSSettings, type LiteFSSettings } from "../components/settings/litefs-settings.ts";
-import { memberNamed, memberNames } from "../components/settings/raft-settings.ts";
+import { isSameHost, mayBeSameHost } from "../../components/settings/host-name.ts";
+import { getLiteFSSettings, type LiteFSSettings } from "../../components/settings/litefs-settings.ts";
+import { memberNamed, memberNames } from "../../components/settings/raft-settings.ts";
 import { FailStopError, LiteFSConfigError } from "../ports/errors.ts";
 import type { NodeEnv, NodeId } from "../ports/node.ts";
 import type { Message } from "../ports/transport.ts";

@@ -1,6 +1,6 @@
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { MarkerSemantics } from "../components/settings/primary-marker.ts";
+import type { MarkerSemantics } from "../../components/settings/primary-marker.ts";
 import type { Log } from "../ports/log.ts";
 import type { Timers } from "../ports/timers.ts";
 

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { settingsFromEnvironment } from "../components/settings/from-environment.ts";
+import { settingsFromEnvironment } from "../../components/settings/from-environment.ts";
 import { LiteFSConfigError } from "../ports/errors.ts";
 
 /** Settings by key, environment variables, or the path of a YAML or JSON file. */

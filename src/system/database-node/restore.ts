@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { copyFile, open } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { readStoredPosition } from "../components/replication/sqlite-state-machine.ts";
+import { readStoredPosition } from "../../components/replication/sqlite-state-machine.ts";
 import { nodeOf, takeDataDir } from "../live/data-dir.ts";
 import { fsDataFolder } from "../live/fs-data-folder.ts";
 import { openSqlite } from "../live/open-sqlite.ts";

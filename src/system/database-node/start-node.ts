@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { ProxyConfig } from "../components/proxy/proxy-config.ts";
-import type { LiteFSSettings } from "../components/settings/litefs-settings.ts";
+import type { ProxyConfig } from "../../components/proxy/proxy-config.ts";
+import type { LiteFSSettings } from "../../components/settings/litefs-settings.ts";
 import { nodeOf, takeDataDir } from "../live/data-dir.ts";
 import { fsDataFolder } from "../live/fs-data-folder.ts";
 import { type HttpProxy, startHttpProxy } from "../live/http-proxy.ts";

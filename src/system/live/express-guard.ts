@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { isRefusal } from "../components/guard/refusal-answer.ts";
-import type { SplitBrainGuard } from "../components/guard/split-brain-guard.ts";
+import { isRefusal } from "../../components/guard/refusal-answer.ts";
+import type { SplitBrainGuard } from "../../components/guard/split-brain-guard.ts";
 import type { FaultlineError } from "../ports/errors.ts";
 import {
   errorOptions,

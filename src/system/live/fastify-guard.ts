@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
-import { isRefusal } from "../components/guard/refusal-answer.ts";
-import type { SplitBrainGuard } from "../components/guard/split-brain-guard.ts";
+import { isRefusal } from "../../components/guard/refusal-answer.ts";
+import type { SplitBrainGuard } from "../../components/guard/split-brain-guard.ts";
 import type { FaultlineError } from "../ports/errors.ts";
 import {
   errorOptions,

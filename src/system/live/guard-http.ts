@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type { SplitBrainGuard } from "../components/guard/split-brain-guard.ts";
+import type { SplitBrainGuard } from "../../components/guard/split-brain-guard.ts";
 import {
   FORWARDED_HEADER,
   kindOf,
@@ -10,7 +10,7 @@ import {
   type RefusalOptions,
   answerRefusal,
   type RefusalAnswer,
-} from "../components/guard/refusal-answer.ts";
+} from "../../components/guard/refusal-answer.ts";
 import { timeoutMsOf } from "../defaults/system-timers.ts";
 import type { FaultlineError } from "../ports/errors.ts";
 

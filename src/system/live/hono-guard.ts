@@ -1,5 +1,5 @@
-import { isRefusal } from "../components/guard/refusal-answer.ts";
-import type { SplitBrainGuard } from "../components/guard/split-brain-guard.ts";
+import { isRefusal } from "../../components/guard/refusal-answer.ts";
+import type { SplitBrainGuard } from "../../components/guard/split-brain-guard.ts";
 import type { FaultlineError } from "../ports/errors.ts";
 import { errorOptions, guardOf, isWriteTo, type GuardedNode, type GuardHttpOptions, answerTo } from "./guard-http.ts";
 import { wrongPackage } from "./wrong-package.ts";

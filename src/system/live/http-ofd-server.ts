@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { HlcClock } from "../components/hlc/hlc-clock.ts";
-import { DiskOfdJournal } from "../components/receipts/ofd-journal.ts";
-import { parseOfdMode, type OfdMode } from "../components/receipts/ofd-modes.ts";
+import { HlcClock } from "../../components/hlc/hlc-clock.ts";
+import { DiskOfdJournal } from "../../components/receipts/ofd-journal.ts";
+import { parseOfdMode, type OfdMode } from "../../components/receipts/ofd-modes.ts";
 import type { OfdErrorCode } from "../ports/ofd.ts";
-import { OfdRegister, type OfdArrival, type OfdVerdict } from "../components/receipts/ofd-register.ts";
+import { OfdRegister, type OfdArrival, type OfdVerdict } from "../../components/receipts/ofd-register.ts";
 import type { Disk } from "../ports/disk.ts";
 import { FaultlineError } from "../ports/errors.ts";
 import { nodeId } from "../ports/node-id.ts";

@@ -3,10 +3,10 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { FORWARDED_HEADER, type OwnAnswer, type ProxyAnswer } from "../components/proxy/proxy-answer.ts";
-import type { ProxyConfig } from "../components/proxy/proxy-config.ts";
-import type { ProxyNode } from "../components/proxy/proxy-node.ts";
-import { ReadYourWritesProxy, type Upstream } from "../components/proxy/read-your-writes-proxy.ts";
+import { FORWARDED_HEADER, type OwnAnswer, type ProxyAnswer } from "../../components/proxy/proxy-answer.ts";
+import type { ProxyConfig } from "../../components/proxy/proxy-config.ts";
+import type { ProxyNode } from "../../components/proxy/proxy-node.ts";
+import { ReadYourWritesProxy, type Upstream } from "../../components/proxy/read-your-writes-proxy.ts";
 import { LiteFSConfigError } from "../ports/errors.ts";
 import type { Observer } from "../ports/observer.ts";
 import { endToEndHeaders, headersByName, httpAddress, pairsOf, pathOf, trailerHeader } from "./http-message.ts";

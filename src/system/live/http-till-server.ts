@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { BreakerStats } from "../components/circuit-breaker/circuit-breaker.ts";
-import type { Adapter } from "../components/receipts/adapter.ts";
-import type { Receipt, ReceiptCounts } from "../components/receipts/receipt.ts";
+import type { BreakerStats } from "../../components/circuit-breaker/circuit-breaker.ts";
+import type { Adapter } from "../../components/receipts/adapter.ts";
+import type { Receipt, ReceiptCounts } from "../../components/receipts/receipt.ts";
 import { FailStopError, FaultlineError } from "../ports/errors.ts";
 import { HttpRefusal, readIdempotencyKey, readText, addressOf, listen } from "./http-server.ts";
 import { Till, type TillOptions } from "./till.ts";

@@ -2,7 +2,7 @@ import { STATUS_CODES, type IncomingMessage, type Server } from "node:http";
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
-import type { ProxyAnswer } from "../components/proxy/proxy-answer.ts";
+import type { ProxyAnswer } from "../../components/proxy/proxy-answer.ts";
 import { endToEndHeaders, pairsOf, type HeaderList } from "./http-message.ts";
 import { hasBody, type HttpResponse } from "./http-upstream.ts";
 

@@ -2,8 +2,8 @@ import { Agent, type ClientRequest, request as httpRequest, type IncomingMessage
 import { Agent as TlsAgent, request as tlsRequest } from "node:https";
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AnswerTime } from "../components/proxy/answer-time.ts";
-import type { UpstreamResponse } from "../components/proxy/read-your-writes-proxy.ts";
+import type { AnswerTime } from "../../components/proxy/answer-time.ts";
+import type { UpstreamResponse } from "../../components/proxy/read-your-writes-proxy.ts";
 import { endToEndHeaders, headersByName, isChunked, originForm, pairsOf, trailerHeader } from "./http-message.ts";
 
 /** An answer that has begun. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { POSITION_TABLE, quote } from "../components/replication/sql-tables.ts";
+import { POSITION_TABLE, quote } from "../../components/replication/sql-tables.ts";
 import { SqlError } from "../ports/sql-engine.ts";
 import type { SqliteDriver, StoredValue } from "./sqlite-values.ts";
 

@@ -1,4 +1,4 @@
-import { copyDatabase } from "../components/replication/sqlite-state-machine.ts";
+import { copyDatabase } from "../../components/replication/sqlite-state-machine.ts";
 import { type SqlEngine, SqlError, type SqlParameter, type SqlRow } from "../ports/sql-engine.ts";
 import { isWord, type SqlToken, sqlTokens, sqlVerb, statementEnd } from "../ports/sql-text.ts";
 import { SqliteClock } from "./sqlite-clock.ts";

@@ -1,7 +1,7 @@
 // Decides if a log belongs to the database beside it. SQLite does not: it applies any log that has the right name.
 // https://www.sqlite.org/howtocorrupt.html#mispairing_database_files_and_hot_journals
 import { fstatSync } from "node:fs";
-import { parsePosition } from "../components/replication/position.ts";
+import { parsePosition } from "../../components/replication/position.ts";
 import type { FileSeal } from "../ports/sql-file.ts";
 import { HEADER_BYTES, readPageSize, sumPages } from "./sqlite-pages.ts";
 import { addCommits, readBytes, type Wal } from "./sqlite-wal.ts";

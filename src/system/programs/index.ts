@@ -15,7 +15,7 @@ export type { HaNodeConfig } from "./ha-node/config.ts";
 export { isolationDevice } from "./isolation-device/isolation-device.ts";
 export { SimOfdClient, type SimOfdClientOptions } from "./ofd/client.ts";
 export { ofdServer, type OfdConfig } from "./ofd/server.ts";
-export { Adapter, type AdapterParts } from "../components/receipts/adapter.ts";
+export { Adapter, type AdapterParts } from "../../components/receipts/adapter.ts";
 export type { PosAdapterConfig } from "./pos-adapter/config.ts";
 export { posAdapter } from "./pos-adapter/pos-adapter.ts";
 export { type RywProxyConfig, rywProxy } from "./ryw-proxy/ryw-proxy.ts";

@@ -1,5 +1,5 @@
 import { LiteFSConfigError } from "../ports/errors.ts";
-import { parseDuration } from "../components/settings/durations.ts";
+import { parseDuration } from "../../components/settings/durations.ts";
 
 /**
  * Definition of a program's settings: integer milliseconds, one of these words, nested settings, or an existing

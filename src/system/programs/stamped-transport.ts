@@ -1,5 +1,5 @@
-import type { HlcClock } from "../components/hlc/hlc-clock.ts";
-import { decodeStamp, HlcBoundError } from "../components/hlc/stamp.ts";
+import type { HlcClock } from "../../components/hlc/hlc-clock.ts";
+import { decodeStamp, HlcBoundError } from "../../components/hlc/stamp.ts";
 import type { NodeId } from "../ports/node.ts";
 import type { Message, MessageHandler, Transport } from "../ports/transport.ts";
 

@@ -5,7 +5,7 @@
 
 import type { Access, RowValues } from "./access.ts";
 import type { Upgrade } from "./message.ts";
-import type { Plain } from "../plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../record.ts";
 
 export type CallDetails = Readonly<Record<string, Plain>>;

@@ -2,7 +2,7 @@
 // and each segment gets its messages as further fields. Pages and exports then read one record at a time, as they do for any message.
 import { Column } from "../column.ts";
 import type { SegmentMessages } from "../decoder.ts";
-import type { Plain } from "../plain.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { RecordId, SentRecord } from "../record.ts";
 import { Trace } from "../trace.ts";
 import type { ReadMessages } from "./conversation.ts";

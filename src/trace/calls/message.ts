@@ -1,5 +1,5 @@
 // Messages: what either side of a TCP connection sends unasked, as the decoders of packs read it. Unlike a call, a message has no answer.
-import type { Plain } from "../plain.ts";
+import type { Plain } from "../../data/plain.ts";
 
 export type Side = "client" | "server";
 

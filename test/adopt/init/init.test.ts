@@ -10,7 +10,7 @@ import { TEMPLATES } from "./new-project.ts";
 import { loadScenarios } from "../../../src/cli/scenario-files.ts";
 import { loadConfig } from "../../../src/cli/config/load-config.ts";
 import { toolVersion } from "../../../src/lab/run/tool-version.ts";
-import { withSlashes } from "../../../src/trace/paths.ts";
+import { withSlashes } from "../../../src/text/paths.ts";
 
 const FLAGS = { boot: true, deploy: false, "dry-run": false };
 

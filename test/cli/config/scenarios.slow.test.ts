@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULTS } from "../../../src/cli/config/defaults.ts";
 import { pathsOf } from "../../../src/cli/config/settings.ts";
-import { replayLine } from "../../../src/trace/replay-line.ts";
+import { replayLine } from "../../../src/results/replay-line.ts";
 import { loadScenarios, scenarioFiles } from "../../../src/cli/scenario-files.ts";
 import { hashScenario, createSweepPlan } from "../../../src/search/sweep/plan.ts";
 import { sweepSource } from "../../../src/cli/sweep-source.ts";

@@ -1,8 +1,8 @@
 // The reporters that read test results, on the results of commands.
-import { buildPage } from "../../../src/reporters/html.ts";
-import { formatJunit } from "../../../src/reporters/junit.ts";
-import type { ReportedSweep } from "../../../src/reporters/console/sweep-report.ts";
-import { fromSweep } from "../../../src/reporters/results/from-sweep.ts";
+import { buildPage } from "../../../src/output/html.ts";
+import { formatJunit } from "../../../src/output/junit.ts";
+import type { ReportedSweep } from "../../../src/output/console/sweep-report.ts";
+import { fromSweep } from "../../../src/output/results/from-sweep.ts";
 import type { SweepResult } from "../../../src/search/sweep/result.ts";
 
 export function sweepJunit(sweep: ReportedSweep): string {

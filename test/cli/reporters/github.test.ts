@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { formatAllAnnotations, formatJobSummary } from "../../../src/reporters/github.ts";
-import { fromRun } from "../../../src/reporters/results/from-run.ts";
-import type { TestResult } from "../../../src/reporters/results/test-result.ts";
+import { formatAllAnnotations, formatJobSummary } from "../../../src/output/github.ts";
+import { fromRun } from "../../../src/output/results/from-run.ts";
+import type { TestResult } from "../../../src/output/results/test-result.ts";
 import { brokenResult, passed } from "./results.ts";
-import { withSlashes } from "../../../src/trace/paths.ts";
+import { withSlashes } from "../../../src/text/paths.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-github-"));
 afterAll(() => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatPage } from "../../../src/reporters/html.ts";
-import { fromRun } from "../../../src/reporters/results/from-run.ts";
+import { formatPage } from "../../../src/output/html.ts";
+import { fromRun } from "../../../src/output/results/from-run.ts";
 import { brokenResult, passed } from "./results.ts";
 
 describe("the page of many runs", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { formatJunit } from "../../../src/reporters/junit.ts";
-import { fromRun } from "../../../src/reporters/results/from-run.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import { formatJunit } from "../../../src/output/junit.ts";
+import { fromRun } from "../../../src/output/results/from-run.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import { junitProblems } from "./junit-schema.ts";
 import { brokenResult, passed } from "./results.ts";
 

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
-import { prepareFiles, reporterChoice } from "../../../src/reporters/names.ts";
-import { Reporters } from "../../../src/reporters/reporters.ts";
-import { RUN_FORMATS } from "../../../src/reporters/run-reporters.ts";
+import { prepareFiles, reporterChoice } from "../../../src/output/names.ts";
+import { Reporters } from "../../../src/output/reporters.ts";
+import { RUN_FORMATS } from "../../../src/output/run-reporters.ts";
 import { junitProblems } from "./junit-schema.ts";
 import { brokenResult, passed } from "./results.ts";
 

@@ -1,5 +1,5 @@
 import { runScenario } from "../../../src/runner/run-scenario.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import { bullies } from "../../trace/why/planted-programs.ts";
 
 /** A run in which one rule is broken, with the scenario file it would have come from. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { reporterChoice, SWEEP_REPORTERS } from "../../../src/reporters/names.ts";
-import { sweepJsonl, sweepText, reportSweep } from "../../../src/reporters/sweep-reporters.ts";
+import { reporterChoice, SWEEP_REPORTERS } from "../../../src/output/names.ts";
+import { sweepJsonl, sweepText, reportSweep } from "../../../src/output/sweep-reporters.ts";
 import { sweepJunit } from "./formats.ts";
-import { replayOf, type ReportedSweep } from "../../../src/reporters/console/sweep-report.ts";
+import { replayOf, type ReportedSweep } from "../../../src/output/console/sweep-report.ts";
 import { uncovered } from "../../../src/search/sweep/result.ts";
 import type { Failure } from "../../../src/runner/failures/failure.ts";
 import { mergeSweeps } from "../../../src/search/sweep/merge.ts";

@@ -1,7 +1,7 @@
 // The forms of a client module, when it runs in a real process.
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { requireLiveSupport, runLive, STORE } from "./support.ts";
 

@@ -18,7 +18,7 @@ export async function buildWithBugs() {
   const folder = mkdtempSync(join(tmpdir(), "faultline-live-bugs-"));
   const changes = [...new Set(ruleCases.flatMap(({ bug }) => bug ?? []))].map((id) => {
     const [file, find, replace] = liveBugs[id] ?? ownBugs[id] ?? probed.find((one) => one.id === id).change;
-    return { file: `system/${file}`, find, replace: replace.replaceAll("bug(", `isBugOn("${id}", `) };
+    return { file, find, replace: replace.replaceAll("bug(", `isBugOn("${id}", `) };
   });
   const bugFile = join(folder, "bug");
   const footer = `\nfunction isBugOn(id, differs) {

@@ -5,7 +5,7 @@ import { probeLiveSupport } from "../../../src/hosts/live/probe.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 
 export const ROOT = join(import.meta.dirname, "../../..");
 export const STORE = join(ROOT, "test/packs/workloads/store");

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { runWithDatabase as runWithMongodb } from "../../packs/mongodb/database.ts";
 import { PROGRAMS, runWithDatabase as runWithMysql } from "../../packs/mysql/database.ts";
 import { hasServer } from "../../packs/threaded/installed.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 
 /** One run has a rule for each table, which saves starting the server for each case. */
 const listVerdicts = ({ verdicts }: RunResult): string[] =>

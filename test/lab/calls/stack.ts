@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 
 export interface StackRun {

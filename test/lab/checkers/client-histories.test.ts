@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RecordId } from "../../../src/trace/record.ts";
-import type { Verdict } from "../../../src/trace/verdict.ts";
+import type { Verdict } from "../../../src/results/verdict.ts";
 import { Scene, type SceneOptions } from "./scene.ts";
 
 /** A scene in which `c1` calls as if it were many: what matters is when calls begin and end. */

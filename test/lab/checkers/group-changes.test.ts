@@ -1,6 +1,6 @@
 // I06 where the members of a group are not those it was founded with.
 import { describe, expect, it } from "vitest";
-import { defineClusterRule } from "../../../src/packs/components/group/rule.ts";
+import { defineClusterRule } from "../../../src/packs/component-rules/group/rule.ts";
 import { Scene, type SceneOptions } from "./scene.ts";
 
 interface Put {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Fields } from "../../../src/trace/plain.ts";
+import type { Fields } from "../../../src/data/plain.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
 import { Scene } from "./scene.ts";
 
@@ -281,7 +281,7 @@ describe("without hybrid clocks", () => {
         .filter((file) => file.endsWith(".ts"))
         .map((file) => join(room, file)),
     );
-    for (const file of [...files, "src/packs/components/ha/workloads/kv.ts"]) {
+    for (const file of [...files, "src/packs/component-rules/ha/workloads/kv.ts"]) {
       expect(readFileSync(file, "utf8"), file).not.toContain("components/hlc/");
     }
   });

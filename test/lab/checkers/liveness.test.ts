@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { findClique } from "../../../src/packs/components/group/views/clique.ts";
+import { findClique } from "../../../src/packs/component-rules/group/views/clique.ts";
 import { Scene, type SceneOptions } from "./scene.ts";
 
 describe("leader-exists (I41)", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Fields } from "../../../src/trace/plain.ts";
+import type { Fields } from "../../../src/data/plain.ts";
 import { Scene, type SceneOptions } from "./scene.ts";
 
 const CONFIG = { electionTimeoutMs: 1_000, leaseMs: 750, heartbeatMs: 200 };

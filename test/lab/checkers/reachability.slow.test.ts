@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../../src/packs/components/group/cluster.ts";
-import { Reachability } from "../../../src/packs/components/group/views/reachability.ts";
-import type { Plain } from "../../../src/trace/plain.ts";
+import { Cluster } from "../../../src/packs/component-rules/group/cluster.ts";
+import { Reachability } from "../../../src/packs/component-rules/group/views/reachability.ts";
+import type { Plain } from "../../../src/data/plain.ts";
 
 const SIZE = 5;
 

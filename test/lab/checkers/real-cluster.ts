@@ -1,17 +1,17 @@
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
-import { kvClient, type KvClientConfig } from "../../../src/packs/components/ha/workloads/kv.ts";
+import { kvClient, type KvClientConfig } from "../../../src/packs/component-rules/ha/workloads/kv.ts";
 import { SimWorld } from "../../../src/sim/world.ts";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
 import { nodeId, type NodeId } from "../../../src/system/ports/node.ts";
 import type { HaNodeConfig } from "../../../src/system/programs/ha-node/config.ts";
 import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
-import type { Plain } from "../../../src/trace/plain.ts";
+import type { Plain } from "../../../src/data/plain.ts";
 import type { Micros } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
-import type { Verdict } from "../../../src/trace/verdict.ts";
+import type { Verdict } from "../../../src/results/verdict.ts";
 import { declaredBy, storedConfig } from "./run-facts.ts";
 
 /** What a plan may do to the cluster; each order is a separate event. */

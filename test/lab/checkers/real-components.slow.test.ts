@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
-import { CircuitBreaker } from "../../../src/system/components/circuit-breaker/circuit-breaker.ts";
-import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
-import { decodeStamp, encodeStamp, HlcOffsetError } from "../../../src/system/components/hlc/stamp.ts";
+import { CircuitBreaker } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
+import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
+import { decodeStamp, encodeStamp, HlcOffsetError } from "../../../src/components/hlc/stamp.ts";
 import type { NodeEnv } from "../../../src/system/ports/node.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
 import { replayTrace } from "../../../src/trace/listeners.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
-import type { Verdict } from "../../../src/trace/verdict.ts";
+import type { Verdict } from "../../../src/results/verdict.ts";
 import { TestWorld } from "../../sim/world.ts";
 
 const IDS = ["n1", "n2", "n3"] as const;

@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import type { FaultFacts, RunFacts } from "../../../src/lab/checkers/facts.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
-import type { Message, Plain } from "../../../src/trace/plain.ts";
+import type { Message, Plain } from "../../../src/data/plain.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import type { Verdict, Violation } from "../../../src/trace/verdict.ts";
+import type { Verdict, Violation } from "../../../src/results/verdict.ts";
 import { declaredBy, factsOf, storedConfig } from "./run-facts.ts";
 import { Scene } from "./scene.ts";
 

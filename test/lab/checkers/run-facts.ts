@@ -4,7 +4,7 @@ import type { Program } from "../../../src/system/ports/node.ts";
 import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
 import { posAdapter } from "../../../src/system/programs/pos-adapter/pos-adapter.ts";
 import { rywProxy } from "../../../src/system/programs/ryw-proxy/ryw-proxy.ts";
-import type { Plain } from "../../../src/trace/plain.ts";
+import type { Plain } from "../../../src/data/plain.ts";
 import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 

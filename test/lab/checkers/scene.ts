@@ -3,10 +3,10 @@ import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import type { Checker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { FaultFacts, RunFacts } from "../../../src/lab/checkers/facts.ts";
-import type { Fields, Message, Plain } from "../../../src/trace/plain.ts";
+import type { Fields, Message, Plain } from "../../../src/data/plain.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import type { Verdict, Violation } from "../../../src/trace/verdict.ts";
+import type { Verdict, Violation } from "../../../src/results/verdict.ts";
 import { declaredBy, factsOf, storedConfig } from "./run-facts.ts";
 
 export interface SceneOptions {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Plain } from "../../../src/trace/plain.ts";
+import type { Plain } from "../../../src/data/plain.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
 import { Scene } from "./scene.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { consoleReport } from "../../../src/reporters/console/console-report.ts";
+import { consoleReport } from "../../../src/output/console/console-report.ts";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
 import { buildModel } from "../../../src/report/model/build-model.ts";
 import { renderHtml } from "../../../src/report/page/html.ts";

@@ -3,7 +3,7 @@ import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { patchScenario } from "../../../src/lab/scenario/patch.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 
 async function play(scenario: ScenarioInput, seed = "1"): Promise<{ result: RunResult; records: TraceRecord[] }> {

@@ -7,7 +7,7 @@ import { loadStoredRun } from "../../../src/cli/stored-run.ts";
 import { defineScenario, hosted } from "../../../src/index.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
-import { withSlashes } from "../../../src/trace/paths.ts";
+import { withSlashes } from "../../../src/text/paths.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-run-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { consoleReport } from "../../../src/reporters/console/console-report.ts";
+import { consoleReport } from "../../../src/output/console/console-report.ts";
 import { lineProbes } from "../../../src/search/sweep/probes.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { at, defineScenario, hosted, partition, pause, runScenario, type ScenarioInput } from "../../../src/index.ts";

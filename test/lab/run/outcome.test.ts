@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { FaultOutcome } from "../../../src/trace/result.ts";
-import type { Verdict, VerdictKind } from "../../../src/trace/verdict.ts";
+import type { FaultOutcome } from "../../../src/results/result.ts";
+import type { Verdict, VerdictKind } from "../../../src/results/verdict.ts";
 import { decideOutcome, worstExitCode } from "../../../src/lab/run/outcome.ts";
 
 const verdict = (kind: VerdictKind): Verdict => ({

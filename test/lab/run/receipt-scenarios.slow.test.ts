@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { patchScenario, type ScenarioPatch } from "../../../src/lab/scenario/patch.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 
 // Three receipt scenarios, judged here on the records of OFD, network and Redis alone, with no checker between.

@@ -3,7 +3,7 @@ import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { patchScenario, type ScenarioPatch } from "../../../src/lab/scenario/patch.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 
 interface Played {
   readonly result: RunResult;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { fingerprintOf } from "../../../src/runner/failures/failure.ts";
 import { shrinkScenario } from "../../../src/search/shrink/shrink-scenario.ts";
-import { casesOf } from "../../../src/reporters/results/run-cases.ts";
-import { consoleReport } from "../../../src/reporters/console/console-report.ts";
+import { casesOf } from "../../../src/output/results/run-cases.ts";
+import { consoleReport } from "../../../src/output/console/console-report.ts";
 import { defineProgram, defineScenario, runScenario, type ScenarioInput } from "../../../src/index.ts";
 import { leaseServer, leaseWorker } from "./lock-cluster.ts";
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import { LeaderStory } from "../../../src/packs/components/ha/story/story.ts";
+import { LeaderStory } from "../../../src/packs/component-rules/ha/story/story.ts";
 import { StoryLog } from "../../../src/lab/pack/story-log.ts";
 import { Story } from "../../../src/lab/run/story.ts";
 import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
-import { LockStory } from "../../../src/packs/components/lock/story.ts";
+import { LockStory } from "../../../src/packs/component-rules/lock/story.ts";
 
 const SECOND = 1_000_000;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { consoleReport } from "../../../src/reporters/console/console-report.ts";
-import { casesOf } from "../../../src/reporters/results/run-cases.ts";
-import { didFail } from "../../../src/reporters/results/test-result.ts";
+import { consoleReport } from "../../../src/output/console/console-report.ts";
+import { casesOf } from "../../../src/output/results/run-cases.ts";
+import { didFail } from "../../../src/output/results/test-result.ts";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
 import { failureText } from "../../../src/integrations/tests/scenario-failure.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { consoleReport } from "../../../src/reporters/console/console-report.ts";
+import { consoleReport } from "../../../src/output/console/console-report.ts";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
 import { registerWorkload } from "../../../src/lab/catalog/register.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { editDistance, nearest } from "../../../src/trace/nearest.ts";
+import { editDistance, nearest } from "../../../src/text/nearest.ts";
 
 describe("nearest", () => {
   it("counts insertions, deletions and replacements", () => {

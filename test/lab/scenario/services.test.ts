@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { inferCommandServices } from "../../../src/lab/scenario/services.ts";
 import { isRevisedSince, REVISION } from "../../../src/suite/revisions.ts";
-import { workResumes } from "../../../src/packs/components/effects/work-resumes.ts";
+import { workResumes } from "../../../src/packs/component-rules/effects/work-resumes.ts";
 
 const WORKER = { name: "w", count: 2, command: ["python3", "./w.py"] };
 const SUITE = { incidents: "all" };

@@ -5,8 +5,8 @@ import { restoreScenario } from "../../../src/lab/secrets/restore-scenario.ts";
 import { findScenarioSecrets, maskScenario } from "../../../src/lab/secrets/scenario-secrets.ts";
 import { Statement } from "../../../src/packs/stores/postgres/protocol/statement.ts";
 import { RespCallReader } from "../../../src/packs/stores/redis/call-reader.ts";
-import { Secrets } from "../../../src/trace/secrets/secrets.ts";
-import { findVariableSecrets } from "../../../src/trace/secrets/variables.ts";
+import { Secrets } from "../../../src/text/secrets/secrets.ts";
+import { findVariableSecrets } from "../../../src/text/secrets/variables.ts";
 
 const maskWith = (env: object, text: string): string =>
   findScenarioSecrets({ name: "ticket-shop", nodes: [{ name: "api", env }] }).maskValues(text);

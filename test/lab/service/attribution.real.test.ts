@@ -5,9 +5,9 @@ import { runScenario, type ScenarioInput } from "../../../src/index.ts";
 import type { RunExtension } from "../../../src/lab/run/extension.ts";
 import { isClaimedAt } from "../../../src/service/task-states.ts";
 import { noteOrigins } from "../../../src/service/tasks/origin-log.ts";
-import { ACTIVITY } from "../../../src/packs/components/effects/activity.ts";
-import { Service } from "../../../src/packs/components/effects/service.ts";
-import { readContent } from "../../../src/packs/components/effects/tokens.ts";
+import { ACTIVITY } from "../../../src/packs/component-rules/effects/activity.ts";
+import { Service } from "../../../src/packs/component-rules/effects/service.ts";
+import { readContent } from "../../../src/packs/component-rules/effects/tokens.ts";
 
 const OWN_WAYS = [
   "fetch",

@@ -5,7 +5,7 @@ import { afterAll } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 
 export interface Ran {
   readonly result: RunResult;

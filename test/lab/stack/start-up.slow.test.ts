@@ -4,7 +4,7 @@ import { withoutFaults } from "../../../src/service/runs/related-scenarios.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { ScriptRun } from "../../../src/runner/script/script-run.ts";
 import type { Sim } from "../../../src/runner/script/sim.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import { project, SERVER } from "./project.ts";
 
 const { load, run } = project({

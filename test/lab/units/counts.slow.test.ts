@@ -7,7 +7,7 @@ import { judgeSuite } from "../../../src/suite/judge-suite.ts";
 import { runRows } from "../../../src/suite/run-rows.ts";
 import { openSuite } from "../../../src/suite/suite-run.ts";
 import { buildSuiteTable } from "../../../src/suite/suite-table.ts";
-import { adviseOnCounts } from "../../../src/trace/work-counts.ts";
+import { adviseOnCounts } from "../../../src/results/work-counts.ts";
 import { createShop, ERRORS, NO_ANSWER, runShop } from "./shop.ts";
 
 const kill = (node: string) => ({ kind: "kill", node, at: "4s", for: "2s" });

@@ -1,6 +1,6 @@
 // `leads-to` against the answers of the real stores. In each, the second order is never shipped.
 import { expect, it } from "vitest";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import { runWithDatabase as runWithMongodb } from "../../packs/mongodb/database.ts";
 import { PROGRAMS, runWithDatabase as runWithMysql } from "../../packs/mysql/database.ts";
 import { runWithDatabase as runWithPostgres } from "../../packs/postgres/database.ts";

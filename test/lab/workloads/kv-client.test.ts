@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { kvClient, type KvClientConfig } from "../../../src/packs/components/ha/workloads/kv.ts";
+import { kvClient, type KvClientConfig } from "../../../src/packs/component-rules/ha/workloads/kv.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import { TestWorld, type Body } from "../../sim/world.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { receiptsClient, type ReceiptsClientConfig } from "../../../src/packs/components/receipts/workload.ts";
+import { receiptsClient, type ReceiptsClientConfig } from "../../../src/packs/component-rules/receipts/workload.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import { TestWorld } from "../../sim/world.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { sessionsClient } from "../../../src/packs/components/ha/workloads/sessions.ts";
+import { sessionsClient } from "../../../src/packs/component-rules/ha/workloads/sessions.ts";
 import type { NodeEnv } from "../../../src/system/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";
 

@@ -78,7 +78,7 @@ export const splitBrain = [
     rule: "single-primary",
     scenario: "ha-quorum",
     change: [
-      "programs/ha-node/kv-server.ts",
+      "system/programs/ha-node/kv-server.ts",
       "    const refusal = this.#access.refusal();",
       '    const refusal = bug(this.#access.refusal() === "no-lease") ? undefined : this.#access.refusal();',
     ],
@@ -111,7 +111,7 @@ export const splitBrain = [
     rule: "single-primary",
     scenario: "ha-async",
     change: [
-      "programs/ha-node/kv-server.ts",
+      "system/programs/ha-node/kv-server.ts",
       "    const refusal = this.#access.refusalSince(epoch);",
       "    const found = this.#access.refusalSince(epoch);\n    const refusal = bug(found !== undefined) ? undefined : found;",
     ],
@@ -122,7 +122,7 @@ export const splitBrain = [
     rule: "single-primary",
     scenario: "ha-quorum",
     change: [
-      "components/split-brain/write-fence.ts",
+      "components/write-fence/write-fence.ts",
       "      await markers.write(PRIMARY, epoch);\n      await markers.sync();",
       "      await markers.write(PRIMARY, epoch);\n      if (!bug(true)) await markers.sync();",
     ],
@@ -133,7 +133,7 @@ export const splitBrain = [
     rule: "fence-effective",
     scenario: "ha-quorum",
     change: [
-      "components/split-brain/write-fence.ts",
+      "components/write-fence/write-fence.ts",
       "      else await this.#writeBlocked();\n      await markers.sync();",
       "      else await this.#writeBlocked();\n      if (!bug(primary !== undefined)) await markers.sync();",
     ],
@@ -221,7 +221,7 @@ export const splitBrain = [
     rule: "fence-idempotent",
     scenario: "ha-quorum",
     change: [
-      "components/split-brain/write-fence.ts",
+      "components/write-fence/write-fence.ts",
       "blocked.epoch >= epochOf(primary))) {",
       "blocked.epoch >= epochOf(primary) && !bug(true))) {",
     ],
@@ -232,7 +232,7 @@ export const splitBrain = [
     rule: "fence-idempotent",
     scenario: "ha-quorum",
     change: [
-      "components/split-brain/write-fence.ts",
+      "components/write-fence/write-fence.ts",
       "if (primary !== undefined) await this.#removePrimary();",
       "if (primary !== undefined && !bug(true)) await this.#removePrimary();",
     ],
@@ -243,7 +243,7 @@ export const splitBrain = [
     rule: "fence-idempotent",
     scenario: "ha-quorum",
     change: [
-      "components/split-brain/write-fence.ts",
+      "components/write-fence/write-fence.ts",
       "return this.#inTurn(() => this.#removePrimary());",
       "return bug(this.#lastEpoch > 0) ? Promise.resolve() : this.#inTurn(() => this.#removePrimary());",
     ],
@@ -267,7 +267,7 @@ export const splitBrain = [
     rule: "fence-idempotent",
     scenario: "ha-quorum",
     change: [
-      "components/split-brain/write-fence.ts",
+      "components/write-fence/write-fence.ts",
       "if (this.#lastEpoch > this.#fenceEpoch) this",
       "if (this.#lastEpoch > this.#fenceEpoch && !bug(true)) this",
     ],
@@ -278,7 +278,7 @@ export const splitBrain = [
     rule: "detector-truth",
     scenario: "ha-quorum",
     change: [
-      "programs/ha-node/ha-node.ts",
+      "system/programs/ha-node/ha-node.ts",
       "else if (this.#election.isLeader) this.#check();",
       "else if (this.#election.isLeader && !bug(!this.#election.isTransferring)) this.#check();",
     ],
@@ -302,7 +302,7 @@ export const splitBrain = [
     rule: "fence-effective",
     scenario: "ha-quorum",
     change: [
-      "defaults/replace-file.ts",
+      "system/defaults/replace-file.ts",
       "    await disk.write(draft, bytes);",
       '    await disk.write(draft, bytes);\n    if (bug(path.includes(".primary"))) return draft;',
     ],

@@ -7,7 +7,7 @@ export const tested = [
   {
     id: "L1",
     promise: "A guarded database never commits in an epoch below the largest that has committed.",
-    file: "system/components/guard/guarded-database.ts",
+    file: "components/guard/guarded-database.ts",
     find: "epoch < maxEpoch",
     replace: "false",
     test: GUARDED,
@@ -16,7 +16,7 @@ export const tested = [
   {
     id: "L2",
     promise: "A guarded transaction commits only in the leadership in which it began.",
-    file: "system/components/guard/guarded-database.ts",
+    file: "components/guard/guarded-database.ts",
     find: "now !== epoch",
     replace: "false",
     test: GUARDED,
@@ -25,7 +25,7 @@ export const tested = [
   {
     id: "L3",
     promise: "A guard lets a write pass only on the primary.",
-    file: "system/components/guard/split-brain-guard.ts",
+    file: "components/guard/split-brain-guard.ts",
     find: '!requireBoolean("isPrimary()", primary.isPrimary())',
     replace: "false",
     test: GUARD,
@@ -34,7 +34,7 @@ export const tested = [
   {
     id: "L4",
     promise: "A guard signals each split brain once.",
-    file: "system/components/guard/split-brain-guard.ts",
+    file: "components/guard/split-brain-guard.ts",
     find: "isSplit(state) && !this.#isSplit",
     replace: "isSplit(state)",
     test: GUARD,
@@ -43,7 +43,7 @@ export const tested = [
   {
     id: "L5",
     promise: "A guard never holds up a read.",
-    file: "system/components/guard/split-brain-guard.ts",
+    file: "components/guard/split-brain-guard.ts",
     find: 'kind === "read"',
     replace: "false",
     test: GUARD,
@@ -88,7 +88,7 @@ export const tested = [
   {
     id: "L10",
     promise: "A watchdog is fed only while a quorum answers.",
-    file: "system/components/split-brain/leader-watchdog.ts",
+    file: "components/split-brain/leader-watchdog.ts",
     find: "this.#options.isQuorumAcked()",
     replace: "true",
     test: "test/system/split-brain/leader-watchdog.test.ts",
@@ -97,7 +97,7 @@ export const tested = [
   {
     id: "L11",
     promise: "A restarted member remembers its vote.",
-    file: "system/components/raft/raft-node.ts",
+    file: "components/raft/raft-node.ts",
     find: "stored.votedFor",
     replace: '""',
     test: "test/system/raft/raft-paper.test.ts",
@@ -106,7 +106,7 @@ export const tested = [
   {
     id: "L12",
     promise: "A voter never honours an order to campaign that was taken back.",
-    file: "system/components/raft/election.ts",
+    file: "components/raft/election.ts",
     find: "transfer > state.revoked",
     replace: "true",
     test: "test/system/raft/transfer.slow.test.ts",
@@ -115,7 +115,7 @@ export const tested = [
   {
     id: "L13",
     promise: "A restore of write access gives up if the gate was closed meanwhile.",
-    file: "system/components/split-brain/write-fence.ts",
+    file: "components/write-fence/write-fence.ts",
     find: "closings !== this.#closings",
     replace: "false",
     test: "test/system/split-brain/fence-on-failing-disk.test.ts",
@@ -124,7 +124,7 @@ export const tested = [
   {
     id: "L14",
     promise: "A late claim of an older term never replaces a newer one.",
-    file: "system/components/split-brain/claim-book.ts",
+    file: "components/split-brain/claim-book.ts",
     find: "claim.term < termOf(known)",
     replace: "false",
     test: "test/system/split-brain/claim-book.test.ts",
@@ -133,7 +133,7 @@ export const tested = [
   {
     id: "L15",
     promise: "A replica takes messages only from its primary, in its epoch.",
-    file: "system/components/replication/replication-replica.ts",
+    file: "components/replication/replication-replica.ts",
     find: "from !== this.#primary || message.epoch !== this.#epoch",
     replace: "false",
     test: "test/system/replication/replication.slow.test.ts",
@@ -142,7 +142,7 @@ export const tested = [
   {
     id: "L16",
     promise: "A proxy confirms a write only if its node is still the primary.",
-    file: "system/components/proxy/read-your-writes-proxy.ts",
+    file: "components/proxy/read-your-writes-proxy.ts",
     find: "node.isPrimary && node.epoch === epoch",
     replace: "true",
     test: "test/contract/proxy.sim.test.ts",
@@ -151,7 +151,7 @@ export const tested = [
   {
     id: "L17",
     promise: "A proxy checks the session's writes again after the read.",
-    file: "system/components/proxy/read-your-writes-proxy.ts",
+    file: "components/proxy/read-your-writes-proxy.ts",
     find: 'answer.kind === "own" || mark === undefined',
     replace: "true",
     test: "test/contract/proxy.sim.test.ts",
@@ -160,7 +160,7 @@ export const tested = [
   {
     id: "L18",
     promise: "A buffer refuses a claim below the largest so far.",
-    file: "system/components/receipts/receipt-table.ts",
+    file: "components/receipts/receipt-table.ts",
     find: "claim < this.#largestClaim",
     replace: "false",
     test: "test/contract/receipt-buffer.sim.test.ts",
@@ -169,7 +169,7 @@ export const tested = [
   {
     id: "L19",
     promise: "A grant that may exist without a holder is released.",
-    file: "system/components/lock/lock-client.ts",
+    file: "components/lock/lock-client.ts",
     find: "this.#granter.release(key, token)",
     replace: "Promise.resolve()",
     test: "test/system/lock/redis-lock.test.ts",
@@ -178,7 +178,7 @@ export const tested = [
   {
     id: "L20",
     promise: "A primary sends again what was not acknowledged.",
-    file: "system/components/replication/replication-source.ts",
+    file: "components/replication/replication-source.ts",
     find: "this.#now() - stream.progressAtMs >= RESEND_MS",
     replace: "false",
     test: "test/system/replication/replication.slow.test.ts",
@@ -187,7 +187,7 @@ export const tested = [
   {
     id: "L21",
     promise: "An attempt that never reached the OFD is no retry.",
-    file: "system/components/receipts/sync-worker.ts",
+    file: "components/receipts/sync-worker.ts",
     find: 'code !== "OFD_UNAVAILABLE"',
     replace: "true",
     test: "test/system/receipts/sync-worker.test.ts",
@@ -196,7 +196,7 @@ export const tested = [
   {
     id: "L22",
     promise: "A lock ends by the clock, also if its timer is late after a pause.",
-    file: "system/components/lock/granted-lock.ts",
+    file: "components/lock/granted-lock.ts",
     find: "!this.#isOver && this.#options.clock.monotonic() >= this.#untilMs",
     replace: "false",
     test: "test/system/lock/redis-lock.test.ts",

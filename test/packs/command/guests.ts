@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 
 /** Compiles a program of `programs` into a folder. */
 export function buildGuest(name: string, folder: string, flags: readonly string[] = []): string {

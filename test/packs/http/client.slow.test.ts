@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { decodeText, encodeText } from "../../../src/packs/http/charsets.ts";
 import { fillBody } from "../../../src/packs/http/workload/body.ts";
 import { CookieJar } from "../../../src/packs/http/workload/cookie-jar.ts";
-import { formatExactJson, parseExactJson, toCanonicalText } from "../../../src/trace/exact-json.ts";
+import { formatExactJson, parseExactJson, toCanonicalText } from "../../../src/data/exact-json.ts";
 import { runStack, runSteps, server } from "./stack.ts";
 
 const ONE_ROUND = { keys: "rounds: 1" };

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Statement as MysqlStatement } from "../../../src/packs/stores/mysql/protocol/statement.ts";
 import { Statement as PostgresStatement } from "../../../src/packs/stores/postgres/protocol/statement.ts";
-import { maskSecrets } from "../../../src/trace/secrets/masks.ts";
+import { maskSecrets } from "../../../src/text/secrets/masks.ts";
 import { MYSQL, POSTGRES } from "./awkward-statements.ts";
 
 const DIALECTS = [

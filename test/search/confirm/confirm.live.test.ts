@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { ConfirmSummary } from "../../../src/reporters/console/confirm-report.ts";
+import type { ConfirmSummary } from "../../../src/output/console/confirm-report.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { requireLiveSupport } from "../../hosts/live/support.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { exploreReport } from "../../../src/reporters/console/explore-report.ts";
+import { exploreReport } from "../../../src/output/console/explore-report.ts";
 import { measureFailover } from "../../../src/runner/faults/failover.ts";
 import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../src/search/strategies/seed.ts";

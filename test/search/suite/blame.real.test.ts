@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readdirSync, statSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Blame } from "../../../src/trace/regression.ts";
+import type { Blame } from "../../../src/results/regression.ts";
 import { CLI, createFolder } from "./folder.ts";
 
 const FILES = {

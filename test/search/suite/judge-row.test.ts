@@ -6,7 +6,7 @@ import { countNeededTimings, judgeRow } from "../../../src/suite/judge-row.ts";
 import { REVISIONS } from "../../../src/suite/revisions.ts";
 import { updateCost } from "../../../src/suite/row-cost.ts";
 import type { Accepted, TimingOutcome } from "../../../src/suite/suite.ts";
-import { measureByWork } from "../../../src/trace/metrics.ts";
+import { measureByWork } from "../../../src/results/metrics.ts";
 import { groupByCause } from "../../../src/suite/causes.ts";
 import { linkTimelines } from "../../../src/suite/timelines.ts";
 import { RowRun } from "../../../src/suite/run-rows.ts";

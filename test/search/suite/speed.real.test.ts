@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { SuiteResult } from "../../../src/suite/suite.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import { createFolder, POLLER, SHOP } from "./folder.ts";
 
 const SLOW = { timeout: 120_000 };

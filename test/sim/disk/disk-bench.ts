@@ -2,7 +2,7 @@ import type { DiskConfig } from "../../../src/sim/disk/disk-effect.ts";
 import { SimDisk } from "../../../src/sim/disk/sim-disk.ts";
 import type { PowerLossRules } from "../../../src/sim/disk/power-loss/changes.ts";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
-import type { Fields } from "../../../src/trace/plain.ts";
+import type { Fields } from "../../../src/data/plain.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import { idle, type Body } from "../world.ts";
 import { FaultWorld } from "./fault-world.ts";
-import { EPOCH_MS } from "../../../src/trace/units.ts";
+import { EPOCH_MS } from "../../../src/text/units.ts";
 
 const fault = (kind: string, more: object): FaultText => ({ kind, node: "n1", at: "10s", ...more }) as FaultText;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { describeConnectivity, type Connectivity } from "../../../src/sim/faults/connectivity.ts";
+import { describeConnectivity, type Connectivity } from "../../../src/sim/faults/network/connectivity.ts";
 import { faultSchema } from "./built-in.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"].map((id) => ({ id, program: "ha-node" }));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
-import { cutLinks, type Shape } from "../../../src/sim/faults/shapes.ts";
+import { cutLinks, type Shape } from "../../../src/sim/faults/network/shapes.ts";
 import { chatter, FaultWorld, nodes } from "./fault-world.ts";
 
 const TIMES = { at: "10ms", for: "20ms" } as const;

@@ -1,5 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { cutLinks, formatConnectivity, connectivityMatrix, type Shape } from "../../../src/sim/faults/shapes.ts";
+import {
+  cutLinks,
+  formatConnectivity,
+  connectivityMatrix,
+  type Shape,
+} from "../../../src/sim/faults/network/shapes.ts";
 
 const FIVE = ["n1", "n2", "n3", "n4", "n5"];
 

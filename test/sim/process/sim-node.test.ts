@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { FailStopError } from "../../../src/system/ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
 import { idle, TestWorld, type Body } from "../world.ts";
-import { EPOCH_MS } from "../../../src/trace/units.ts";
+import { EPOCH_MS } from "../../../src/text/units.ts";
 
 const [n1, n2] = ["n1", "n2"] as [NodeId, NodeId];
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { BreakerState } from "../../../src/system/components/circuit-breaker/circuit-breaker.ts";
+import type { BreakerState } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
 import { BreakerWorld, settled, type PendingCall } from "./breaker-world.ts";
 
 class Business extends Error {}

@@ -1,7 +1,4 @@
-import {
-  CircuitBreaker,
-  type CircuitBreakerOptions,
-} from "../../../src/system/components/circuit-breaker/circuit-breaker.ts";
+import { CircuitBreaker, type CircuitBreakerOptions } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
 import type { Observer } from "../../../src/system/ports/observer.ts";
 import type { Timer, Timers } from "../../../src/system/ports/timers.ts";
 

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { CallTimeoutError, CircuitOpenError } from "../../../src/system/components/circuit-breaker/breaker-errors.ts";
-import { CircuitBreaker } from "../../../src/system/components/circuit-breaker/circuit-breaker.ts";
-import { failureRule } from "../../../src/system/components/circuit-breaker/failure-rules.ts";
-import { breakerConfig } from "../../../src/system/components/circuit-breaker/breaker-config.ts";
+import { CallTimeoutError, CircuitOpenError } from "../../../src/components/circuit-breaker/breaker-errors.ts";
+import { CircuitBreaker } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
+import { failureRule } from "../../../src/components/circuit-breaker/failure-rules.ts";
+import { breakerConfig } from "../../../src/components/circuit-breaker/breaker-config.ts";
 import { BreakerWorld, ManualTime, settled } from "./breaker-world.ts";
 
 async function opened(options: ConstructorParameters<typeof BreakerWorld>[0] = {}): Promise<BreakerWorld> {

@@ -1,12 +1,12 @@
-import { FailoverCoordinator } from "../../../src/system/components/failover/failover-coordinator.ts";
-import type { GuardEdge, SplitBrainSignal } from "../../../src/system/components/guard/guard-state.ts";
+import { FailoverCoordinator } from "../../../src/components/failover/failover-coordinator.ts";
+import type { GuardEdge, SplitBrainSignal } from "../../../src/components/guard/guard-state.ts";
 import {
   createSplitBrainGuard,
   type SplitBrainGuard,
   type SplitBrainGuardOptions,
-} from "../../../src/system/components/guard/split-brain-guard.ts";
-import { SplitBrainCoordinator } from "../../../src/system/components/split-brain/split-brain-coordinator.ts";
-import { SplitBrainDetector } from "../../../src/system/components/split-brain/split-brain-detector.ts";
+} from "../../../src/components/guard/split-brain-guard.ts";
+import { SplitBrainCoordinator } from "../../../src/components/split-brain/split-brain-coordinator.ts";
+import { SplitBrainDetector } from "../../../src/components/split-brain/split-brain-detector.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { silentObserver, type Observer } from "../../../src/system/ports/observer.ts";
 import type { ConflictResolutionPort } from "../../../src/system/ports/split-brain.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answerRefusal, isRefusal } from "../../../src/system/components/guard/refusal-answer.ts";
+import { answerRefusal, isRefusal } from "../../../src/components/guard/refusal-answer.ts";
 import { NotPrimaryError, SplitBrainError } from "../../../src/system/ports/database-errors.ts";
 import { FaultlineError } from "../../../src/system/ports/errors.ts";
 

@@ -6,8 +6,8 @@ import {
   HlcOverflowError,
   type HlcStamp,
   HlcStampError,
-} from "../../../src/system/components/hlc/stamp.ts";
-import { HlcClock, type HlcClockOptions } from "../../../src/system/components/hlc/hlc-clock.ts";
+} from "../../../src/components/hlc/stamp.ts";
+import { HlcClock, type HlcClockOptions } from "../../../src/components/hlc/hlc-clock.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
 
 const T = 1_633_000_000_000;

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
+import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
 import {
   compareStamps,
   decodeStamp,
   encodeStamp,
   HlcOffsetError,
   type HlcStamp,
-} from "../../../src/system/components/hlc/stamp.ts";
+} from "../../../src/components/hlc/stamp.ts";
 import type { Clock } from "../../../src/system/ports/clock.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";

@@ -7,7 +7,7 @@ import {
   type HlcStamp,
   HlcStampError,
   STAMP_MS_MAX,
-} from "../../../src/system/components/hlc/stamp.ts";
+} from "../../../src/components/hlc/stamp.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
 
 const stamps: fc.Arbitrary<HlcStamp> = fc.record({

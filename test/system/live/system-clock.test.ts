@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { HlcClock } from "../../../src/system/components/hlc/index.ts";
-import type { HeldLock } from "../../../src/system/components/lock/lock-port.ts";
-import { RedisLock } from "../../../src/system/components/lock/redis-lock.ts";
+import { HlcClock } from "../../../src/components/hlc/index.ts";
+import type { HeldLock } from "../../../src/components/lock/lock-port.ts";
+import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
 import { SystemClock } from "../../../src/system/defaults/system-clock.ts";
 import { SystemRandom } from "../../../src/system/defaults/system-random.ts";
 import { SystemTimers } from "../../../src/system/defaults/system-timers.ts";

@@ -1,14 +1,8 @@
 // An election with its fence, on the ports of simulated machines.
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
-import {
-  EpochBook,
-  LockElection,
-  RedisLock,
-  SplitBrainDetector,
-  WriteFence,
-} from "../../../src/system/components/index.ts";
-import type { LockPort } from "../../../src/system/components/index.ts";
+import { EpochBook, LockElection, RedisLock, SplitBrainDetector, WriteFence } from "../../../src/components/index.ts";
+import type { LockPort } from "../../../src/components/index.ts";
 import type { NodeEnv } from "../../../src/system/ports/node.ts";
 import { redisOf } from "../../../src/system/programs/redis/client.ts";
 

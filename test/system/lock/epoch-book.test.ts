@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { DiskEpochBook, EpochBook } from "../../../src/system/components/lock/epoch-book.ts";
+import { DiskEpochBook, EpochBook } from "../../../src/components/lock/epoch-book.ts";
 import type { Disk } from "../../../src/system/ports/disk.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";

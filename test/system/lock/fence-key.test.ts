@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fenceKey, slotOf } from "../../../src/system/components/lock/lock-keys.ts";
+import { fenceKey, slotOf } from "../../../src/components/lock/lock-keys.ts";
 
 const KEYS = ["job", "a{b}c", "{", "x}y", "}{", "{}job"];
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FencingGuard, subscribeToEvents } from "../../../src/system/components/index.ts";
+import { FencingGuard, subscribeToEvents } from "../../../src/components/index.ts";
 
 it("admits a token that is not below the highest, in any of its forms", () => {
   const guard = new FencingGuard({ highest: 5 });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { EpochBook } from "../../../src/system/components/lock/epoch-book.ts";
+import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { LockWorld, type Holder } from "./lock-world.ts";
 

@@ -5,15 +5,15 @@ import { SimWorld } from "../../../src/sim/world.ts";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
 import type { NetworkConfig } from "../../../src/sim/network/link-effect.ts";
-import type { HeldLock } from "../../../src/system/components/lock/lock-port.ts";
-import { RedisLock } from "../../../src/system/components/lock/redis-lock.ts";
+import type { HeldLock } from "../../../src/components/lock/lock-port.ts";
+import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
 import { nodeId, type NodeEnv, type Program } from "../../../src/system/ports/node.ts";
 import type { RedisPort } from "../../../src/system/ports/redis.ts";
 import { SimRedisClient } from "../../../src/system/programs/redis/client.ts";
 import { redisServer } from "../../../src/system/programs/redis/server.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import type { Verdict } from "../../../src/trace/verdict.ts";
+import type { Verdict } from "../../../src/results/verdict.ts";
 
 const CHECKS = ["lock-mutex", "lock-ownership", "fencing-grows", "lock-progress", "no-uncaught-exception"];
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { HeldLock } from "../../../src/system/components/lock/lock-port.ts";
+import type { HeldLock } from "../../../src/components/lock/lock-port.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 import { LockWorld, type Holder } from "./lock-world.ts";
 

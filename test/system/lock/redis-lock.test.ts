@@ -1,10 +1,10 @@
 import { getEventListeners } from "node:events";
 import { describe, expect, it } from "vitest";
-import type { Acquisition, HeldLock } from "../../../src/system/components/lock/lock-port.ts";
-import { LockLostError } from "../../../src/system/components/lock/lock-port.ts";
-import { EpochBook } from "../../../src/system/components/lock/epoch-book.ts";
-import { fencingEpoch } from "../../../src/system/components/lock/server-epochs.ts";
-import { RedisLock } from "../../../src/system/components/lock/redis-lock.ts";
+import type { Acquisition, HeldLock } from "../../../src/components/lock/lock-port.ts";
+import { LockLostError } from "../../../src/components/lock/lock-port.ts";
+import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
+import { fencingEpoch } from "../../../src/components/lock/server-epochs.ts";
+import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import type { Timers } from "../../../src/system/ports/timers.ts";
 import { granted, LockWorld } from "./lock-world.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { EpochBook } from "../../../src/system/components/lock/epoch-book.ts";
-import type { HeldLock, LockPort } from "../../../src/system/components/lock/lock-port.ts";
-import { RedisLock } from "../../../src/system/components/lock/redis-lock.ts";
-import { Redlock } from "../../../src/system/components/lock/redlock.ts";
+import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
+import type { HeldLock, LockPort } from "../../../src/components/lock/lock-port.ts";
+import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
+import { Redlock } from "../../../src/components/lock/redlock.ts";
 import { nodeId, type NodeEnv, type Program } from "../../../src/system/ports/node.ts";
 import { SimRedisClient } from "../../../src/system/programs/redis/client.ts";
 import { redisServer } from "../../../src/system/programs/redis/server.ts";

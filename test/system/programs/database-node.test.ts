@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { KvStateMachine } from "../../../src/system/components/replication/kv-store.ts";
-import { formatPosition } from "../../../src/system/components/replication/position.ts";
+import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
+import { formatPosition } from "../../../src/components/replication/position.ts";
 import type { HaNodeConfig } from "../../../src/system/programs/ha-node/config.ts";
 import { startHaNode, type HaNodeFacts } from "../../../src/system/programs/ha-node/ha-node.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 
 async function play(

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import type { RunResult } from "../../../src/trace/result.ts";
+import type { RunResult } from "../../../src/results/result.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../src/trace/record.ts";
 
 const LEASE = { durability: "async", election: "lease", leaseStore: "redis1", leaseTtl: "3s" };

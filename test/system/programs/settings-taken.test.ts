@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { z } from "zod";
-import { haNodeConfig } from "../../../src/packs/components/ha/programs/ha-node.ts";
-import { posAdapterConfig } from "../../../src/packs/components/receipts/programs/pos-adapter.ts";
-import { rywProxyConfig } from "../../../src/packs/components/ha/programs/ryw-proxy.ts";
+import { haNodeConfig } from "../../../src/packs/component-rules/ha/programs/ha-node.ts";
+import { posAdapterConfig } from "../../../src/packs/component-rules/receipts/programs/pos-adapter.ts";
+import { rywProxyConfig } from "../../../src/packs/component-rules/ha/programs/ryw-proxy.ts";
 import { HA_NODE_SETTINGS, resolveHaNodeConfig } from "../../../src/system/programs/ha-node/config.ts";
 import { POS_ADAPTER_SETTINGS } from "../../../src/system/programs/pos-adapter/config.ts";
 import { PROXY_SETTINGS } from "../../../src/system/programs/ryw-proxy/ryw-proxy.ts";

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
-import { encodeStamp } from "../../../src/system/components/hlc/stamp.ts";
+import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
+import { encodeStamp } from "../../../src/components/hlc/stamp.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import { StampedTransport } from "../../../src/system/programs/stamped-transport.ts";
 import { TestWorld } from "../../sim/world.ts";
-import { EPOCH_MS } from "../../../src/trace/units.ts";
+import { EPOCH_MS } from "../../../src/text/units.ts";
 
 const n1 = nodeId("n1");
 const n2 = nodeId("n2");

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { markShown, standingOn } from "../../../src/system/components/proxy/proxy-node.ts";
-import type { SessionMark } from "../../../src/system/components/proxy/session-mark.ts";
-import type { Retention } from "../../../src/system/components/replication/replicated-database.ts";
+import { markShown, standingOn } from "../../../src/components/proxy/proxy-node.ts";
+import type { SessionMark } from "../../../src/components/proxy/session-mark.ts";
+import type { Retention } from "../../../src/components/replication/replicated-database.ts";
 import { StagedNode } from "../../contract/staged-node.ts";
 import { kv, ReplicationWorld } from "../replication/replication-world.ts";
 

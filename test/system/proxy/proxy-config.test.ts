@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { resolveProxyConfig } from "../../../src/system/components/proxy/proxy-config.ts";
+import { resolveProxyConfig } from "../../../src/components/proxy/proxy-config.ts";
 
 const matches = (pattern: string, path: string): boolean =>
   resolveProxyConfig({ passthrough: [pattern] }).isPassthrough(path);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatMark, markOf, setCookieOf } from "../../../src/system/components/proxy/session-mark.ts";
+import { formatMark, markOf, setCookieOf } from "../../../src/components/proxy/session-mark.ts";
 
 const marks = fc.record({ txid: fc.bigInt({ min: 0n, max: 0xffff_ffff_ffff_ffffn }), epoch: fc.integer({ min: -1 }) });
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { RaftStorage } from "../../../src/system/components/raft/raft-storage.ts";
-import { KvStateMachine } from "../../../src/system/components/replication/kv-store.ts";
-import { ReplicatedDatabase } from "../../../src/system/components/replication/replicated-database.ts";
-import { ShutdownFlag } from "../../../src/system/components/split-brain/shutdown-flag.ts";
-import { WriteFence } from "../../../src/system/components/split-brain/write-fence.ts";
+import { RaftStorage } from "../../../src/components/raft/raft-storage.ts";
+import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
+import { ReplicatedDatabase } from "../../../src/components/replication/replicated-database.ts";
+import { ShutdownFlag } from "../../../src/components/split-brain/shutdown-flag.ts";
+import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
 import { FailStopError } from "../../../src/system/ports/errors.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { EncodedEntries, REMEMBERED } from "../../../src/system/components/raft/encoded-entries.ts";
-import type { LogEntry } from "../../../src/system/components/raft/raft-log.ts";
+import { EncodedEntries, REMEMBERED } from "../../../src/components/raft/encoded-entries.ts";
+import type { LogEntry } from "../../../src/components/raft/raft-log.ts";
 
 const entry = (index: number): LogEntry => ({ index, term: 1, type: "noop", command: null, client: "", seq: 0 });
 

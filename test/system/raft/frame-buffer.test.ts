@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { FrameBuffer, HEADER_BYTES } from "../../../src/system/components/raft/frame-buffer.ts";
+import { FrameBuffer, HEADER_BYTES } from "../../../src/components/raft/frame-buffer.ts";
 
 /** A frame's bytes as the file holds them, made another way. */
 function frameOf(value: unknown): Buffer {

@@ -2,9 +2,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";
-import { foundingConfig } from "../../../src/system/components/raft/group-config.ts";
-import { ReplicatedLog } from "../../../src/system/components/raft/replicated-log.ts";
-import { snapshotOf } from "../../../src/system/components/raft/snapshot.ts";
+import { foundingConfig } from "../../../src/components/raft/group-config.ts";
+import { ReplicatedLog } from "../../../src/components/raft/replicated-log.ts";
+import { snapshotOf } from "../../../src/components/raft/snapshot.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import { PLAIN_DISK, TestWorld } from "../../sim/world.ts";
 

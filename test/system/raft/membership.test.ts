@@ -1,6 +1,6 @@
 // What §2.1 demands of quorum policies and of changes to the group (§6 of the Raft paper, joint consensus).
 import { describe, expect, it } from "vitest";
-import { foundingConfig, type FoundingGroup } from "../../../src/system/components/raft/group-config.ts";
+import { foundingConfig, type FoundingGroup } from "../../../src/components/raft/group-config.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
 

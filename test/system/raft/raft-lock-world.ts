@@ -1,6 +1,6 @@
-import { LockTable, type LockAnswer, type LockRequest } from "../../../src/system/components/raft/lock-table.ts";
-import { LockProposalError, proposeLock, RaftLock } from "../../../src/system/components/raft/raft-lock.ts";
-import { RaftNode } from "../../../src/system/components/raft/raft-node.ts";
+import { LockTable, type LockAnswer, type LockRequest } from "../../../src/components/raft/lock-table.ts";
+import { LockProposalError, proposeLock, RaftLock } from "../../../src/components/raft/raft-lock.ts";
+import { RaftNode } from "../../../src/components/raft/raft-node.ts";
 import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RaftLog, type LogEntry } from "../../../src/system/components/raft/raft-log.ts";
+import { RaftLog, type LogEntry } from "../../../src/components/raft/raft-log.ts";
 
 const entry = (index: number, term: number): LogEntry => ({
   index,

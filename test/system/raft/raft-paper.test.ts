@@ -1,7 +1,7 @@
 // What the Raft paper, its thesis and the rules of our lease demand of one member, section by section.
 import { describe, expect, it } from "vitest";
-import { raftConfig } from "../../../src/system/components/raft/raft-config.ts";
-import { RaftLog, type LogEntry } from "../../../src/system/components/raft/raft-log.ts";
+import { raftConfig } from "../../../src/components/raft/raft-config.ts";
+import { RaftLog, type LogEntry } from "../../../src/components/raft/raft-log.ts";
 import { raftWorld } from "./raft-world.ts";
 
 async function elected(options: Parameters<typeof raftWorld>[0] = {}) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";
-import { RaftStorage } from "../../../src/system/components/raft/raft-storage.ts";
+import { RaftStorage } from "../../../src/components/raft/raft-storage.ts";
 import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";
 

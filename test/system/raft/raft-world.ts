@@ -1,9 +1,9 @@
 import { SimWorld } from "../../../src/sim/world.ts";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
-import { KvStore } from "../../../src/system/components/replication/kv-store.ts";
-import type { FoundingGroup, GroupChange } from "../../../src/system/components/raft/group-config.ts";
-import { RaftNode } from "../../../src/system/components/raft/raft-node.ts";
+import { KvStore } from "../../../src/components/replication/kv-store.ts";
+import type { FoundingGroup, GroupChange } from "../../../src/components/raft/group-config.ts";
+import { RaftNode } from "../../../src/components/raft/raft-node.ts";
 import { nodeId, type NodeId, type Program } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";

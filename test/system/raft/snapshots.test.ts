@@ -1,9 +1,9 @@
 // §7 and §2.1: what becomes of members that lack what the others' logs have no more.
 import { describe, expect, it } from "vitest";
-import { ConfigHistory } from "../../../src/system/components/raft/config-history.ts";
-import { foundingConfig, toCommand, type GroupConfig } from "../../../src/system/components/raft/group-config.ts";
-import type { LogEntry } from "../../../src/system/components/raft/raft-log.ts";
-import { PIECE_UNITS } from "../../../src/system/components/raft/snapshot-sender.ts";
+import { ConfigHistory } from "../../../src/components/raft/config-history.ts";
+import { foundingConfig, toCommand, type GroupConfig } from "../../../src/components/raft/group-config.ts";
+import type { LogEntry } from "../../../src/components/raft/raft-log.ts";
+import { PIECE_UNITS } from "../../../src/components/raft/snapshot-sender.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
 

@@ -1,10 +1,10 @@
 // A state machine that goes on from a snapshot answers as the one that gave it.
 import { describe, expect, it } from "vitest";
-import { LockTable } from "../../../src/system/components/raft/lock-table.ts";
-import type { LogEntry } from "../../../src/system/components/raft/raft-log.ts";
-import type { StateMachinePort } from "../../../src/system/components/raft/state-machine-port.ts";
-import { ReceiptMachine } from "../../../src/system/components/receipts/receipt-machine.ts";
-import { KvStore } from "../../../src/system/components/replication/kv-store.ts";
+import { LockTable } from "../../../src/components/raft/lock-table.ts";
+import type { LogEntry } from "../../../src/components/raft/raft-log.ts";
+import type { StateMachinePort } from "../../../src/components/raft/state-machine-port.ts";
+import { ReceiptMachine } from "../../../src/components/receipts/receipt-machine.ts";
+import { KvStore } from "../../../src/components/replication/kv-store.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import type { Plain } from "../../../src/system/ports/transport.ts";
 

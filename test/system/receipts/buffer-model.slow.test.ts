@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { JournalReceiptBuffer } from "../../../src/system/components/receipts/journal-receipt-buffer.ts";
-import { MemoryReceiptBuffer } from "../../../src/system/components/receipts/command-buffer.ts";
+import { JournalReceiptBuffer } from "../../../src/components/receipts/journal-receipt-buffer.ts";
+import { MemoryReceiptBuffer } from "../../../src/components/receipts/command-buffer.ts";
 import { anyCall, anyChange, CAPACITY, make, ReceiptModel } from "../../contract/receipt-model.ts";
 import { DiskBench, LOSE } from "../../sim/disk/disk-bench.ts";
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
-import { MemoryReceiptBuffer } from "../../../src/system/components/receipts/command-buffer.ts";
+import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
+import { MemoryReceiptBuffer } from "../../../src/components/receipts/command-buffer.ts";
 import {
   BufferFullError,
   BufferUnavailableError,
   LateReceiptError,
   ReceiptConflictError,
   type ReceiptBuffer,
-} from "../../../src/system/components/receipts/receipt-buffer.ts";
-import { ReceiptDesk } from "../../../src/system/components/receipts/receipt-desk.ts";
+} from "../../../src/components/receipts/receipt-buffer.ts";
+import { ReceiptDesk } from "../../../src/components/receipts/receipt-desk.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 

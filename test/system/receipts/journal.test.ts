@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { JournalReceiptBuffer } from "../../../src/system/components/receipts/journal-receipt-buffer.ts";
+import { JournalReceiptBuffer } from "../../../src/components/receipts/journal-receipt-buffer.ts";
 import type { Disk } from "../../../src/system/ports/disk.ts";
 import { DiskError, FailStopError } from "../../../src/system/ports/errors.ts";
 import { receiptOf } from "../../contract/receipt-buffer.contract.ts";

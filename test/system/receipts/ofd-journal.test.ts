@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DiskOfdJournal, type OfdEntry } from "../../../src/system/components/receipts/ofd-journal.ts";
+import { DiskOfdJournal, type OfdEntry } from "../../../src/components/receipts/ofd-journal.ts";
 import { DiskError, FailStopError } from "../../../src/system/ports/errors.ts";
 import { DiskBench, LOSE } from "../../sim/disk/disk-bench.ts";
 

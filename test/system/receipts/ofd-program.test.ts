@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
-import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
-import { encodeStamp } from "../../../src/system/components/hlc/stamp.ts";
+import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
+import { encodeStamp } from "../../../src/components/hlc/stamp.ts";
 import { SimOfdClient } from "../../../src/system/programs/ofd/client.ts";
 import { ofdServer } from "../../../src/system/programs/ofd/server.ts";
 import { StampedTransport } from "../../../src/system/programs/stamped-transport.ts";
@@ -10,9 +10,9 @@ import type { NodeEnv, NodeId, Program } from "../../../src/system/ports/node.ts
 import type { NetworkConfig } from "../../../src/sim/network/link-effect.ts";
 import { replayTrace } from "../../../src/trace/listeners.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
-import type { Verdict } from "../../../src/trace/verdict.ts";
+import type { Verdict } from "../../../src/results/verdict.ts";
 import { TestWorld } from "../../sim/world.ts";
-import { EPOCH_MS } from "../../../src/trace/units.ts";
+import { EPOCH_MS } from "../../../src/text/units.ts";
 
 const id = (name: string): NodeId => name;
 

@@ -1,16 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { ProposalOutcome } from "../../../src/system/components/raft/leadership.ts";
-import {
-  type BufferPropose,
-  type BufferResult,
-  ProposalDesk,
-} from "../../../src/system/components/receipts/proposals.ts";
+import type { ProposalOutcome } from "../../../src/components/raft/leadership.ts";
+import { type BufferPropose, type BufferResult, ProposalDesk } from "../../../src/components/receipts/proposals.ts";
 import {
   insertCommand,
   type ReceiptAnswer,
   type ReceiptCommand,
-} from "../../../src/system/components/receipts/receipt-command.ts";
-import { ReceiptMachine } from "../../../src/system/components/receipts/receipt-machine.ts";
+} from "../../../src/components/receipts/receipt-command.ts";
+import { ReceiptMachine } from "../../../src/components/receipts/receipt-machine.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import type { Plain } from "../../../src/system/ports/transport.ts";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
-import { encodeStamp, HlcOffsetError } from "../../../src/system/components/hlc/stamp.ts";
-import { MemoryReceiptBuffer } from "../../../src/system/components/receipts/command-buffer.ts";
-import { ReceiptDesk } from "../../../src/system/components/receipts/receipt-desk.ts";
+import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
+import { encodeStamp, HlcOffsetError } from "../../../src/components/hlc/stamp.ts";
+import { MemoryReceiptBuffer } from "../../../src/components/receipts/command-buffer.ts";
+import { ReceiptDesk } from "../../../src/components/receipts/receipt-desk.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 

@@ -1,5 +1,5 @@
-import { RaftNode } from "../../../src/system/components/raft/raft-node.ts";
-import { ReplicatedReceiptBuffer } from "../../../src/system/components/receipts/replicated-receipt-buffer.ts";
+import { RaftNode } from "../../../src/components/raft/raft-node.ts";
+import { ReplicatedReceiptBuffer } from "../../../src/components/receipts/replicated-receipt-buffer.ts";
 import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import type { NetworkConfig } from "../../../src/sim/network/link-effect.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { BufferUnavailableError, StaleClaimError } from "../../../src/system/components/receipts/receipt-buffer.ts";
+import { BufferUnavailableError, StaleClaimError } from "../../../src/components/receipts/receipt-buffer.ts";
 import { receiptOf } from "../../contract/receipt-buffer.contract.ts";
 import { replicatedWorld, type ReplicatedWorld } from "./replicated-world.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { BufferUnavailableError } from "../../../src/system/components/receipts/receipt-buffer.ts";
+import { BufferUnavailableError } from "../../../src/components/receipts/receipt-buffer.ts";
 import { SyncWorld, type OfdTurn } from "./sync-world.ts";
 
 /** What may happen to two adapters that share a buffer, a lock and an OFD that knows no fencing tokens. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { HlcOverflowError } from "../../../src/system/components/hlc/stamp.ts";
+import { HlcOverflowError } from "../../../src/components/hlc/stamp.ts";
 import { OfdError } from "../../../src/system/ports/ofd.ts";
-import { BufferUnavailableError, StaleClaimError } from "../../../src/system/components/receipts/receipt-buffer.ts";
+import { BufferUnavailableError, StaleClaimError } from "../../../src/components/receipts/receipt-buffer.ts";
 import { FailStopError } from "../../../src/system/ports/errors.ts";
 import { SyncWorld, TILL, type OfdTurn } from "./sync-world.ts";
 

@@ -1,6 +1,6 @@
-import { CircuitBreaker } from "../../../src/system/components/circuit-breaker/circuit-breaker.ts";
-import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
-import { encodeStamp } from "../../../src/system/components/hlc/stamp.ts";
+import { CircuitBreaker } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
+import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
+import { encodeStamp } from "../../../src/components/hlc/stamp.ts";
 import {
   LockLostError,
   type AcquireOptions,
@@ -9,8 +9,8 @@ import {
   type LockLoss,
   type LockPort,
   type ReleaseOutcome,
-} from "../../../src/system/components/lock/lock-port.ts";
-import { MemoryReceiptBuffer } from "../../../src/system/components/receipts/command-buffer.ts";
+} from "../../../src/components/lock/lock-port.ts";
+import { MemoryReceiptBuffer } from "../../../src/components/receipts/command-buffer.ts";
 import {
   OfdError,
   type OfdAcceptance,
@@ -18,9 +18,9 @@ import {
   type OfdPort,
   type OfdRegistration,
 } from "../../../src/system/ports/ofd.ts";
-import { BufferUnavailableError, type ReceiptBuffer } from "../../../src/system/components/receipts/receipt-buffer.ts";
-import type { SyncConfig } from "../../../src/system/components/receipts/sync-config.ts";
-import { isNotOfdFault, SyncWorker, type SyncReport } from "../../../src/system/components/receipts/sync-worker.ts";
+import { BufferUnavailableError, type ReceiptBuffer } from "../../../src/components/receipts/receipt-buffer.ts";
+import type { SyncConfig } from "../../../src/components/receipts/sync-config.ts";
+import { isNotOfdFault, SyncWorker, type SyncReport } from "../../../src/components/receipts/sync-worker.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
 import type { Observer } from "../../../src/system/ports/observer.ts";
 import { ManualTime, settled } from "../circuit-breaker/breaker-world.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";
-import { KvStateMachine } from "../../../src/system/components/replication/kv-store.ts";
-import { readTail } from "../../../src/system/components/replication/lost-and-found.ts";
-import { ReplicatedDatabase, type Retention } from "../../../src/system/components/replication/replicated-database.ts";
+import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
+import { readTail } from "../../../src/components/replication/lost-and-found.ts";
+import { ReplicatedDatabase, type Retention } from "../../../src/components/replication/replicated-database.ts";
 import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";
 import { kv } from "./replication-world.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { HaltPost } from "../../../src/system/components/replication/halt-messages.ts";
-import { encodeTransaction, makeTransaction } from "../../../src/system/components/replication/transaction.ts";
+import type { HaltPost } from "../../../src/components/replication/halt-messages.ts";
+import { encodeTransaction, makeTransaction } from "../../../src/components/replication/transaction.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import { HALT, HaltWorld } from "./halt-world.ts";

@@ -1,8 +1,8 @@
-import { RedisLock } from "../../../src/system/components/lock/redis-lock.ts";
-import { RedisLeaseNotes } from "../../../src/system/components/replication/lease-notes.ts";
-import type { DataStanding, LockLease } from "../../../src/system/components/replication/lock-lease.ts";
-import { LockLeaser } from "../../../src/system/components/replication/lock-leaser.ts";
-import { START } from "../../../src/system/components/replication/position.ts";
+import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
+import { RedisLeaseNotes } from "../../../src/components/replication/lease-notes.ts";
+import type { DataStanding, LockLease } from "../../../src/components/replication/lock-lease.ts";
+import { LockLeaser } from "../../../src/components/replication/lock-leaser.ts";
+import { START } from "../../../src/components/replication/position.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import type { RedisPort } from "../../../src/system/ports/redis.ts";
 import { SimRedisClient } from "../../../src/system/programs/redis/client.ts";

@@ -1,10 +1,6 @@
 import { describe, expect, it } from "vitest";
-import {
-  mayBeNewest,
-  parseLeaseRecord,
-  formatLeaseRecord,
-} from "../../../src/system/components/replication/lock-lease.ts";
-import { START, type Position } from "../../../src/system/components/replication/position.ts";
+import { mayBeNewest, parseLeaseRecord, formatLeaseRecord } from "../../../src/components/replication/lock-lease.ts";
+import { START, type Position } from "../../../src/components/replication/position.ts";
 import { NotPrimaryError } from "../../../src/system/ports/database-errors.ts";
 import { FaultlineError } from "../../../src/system/ports/errors.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";

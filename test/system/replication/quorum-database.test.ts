@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { standingOn } from "../../../src/system/components/proxy/proxy-node.ts";
-import type { LogEntry } from "../../../src/system/components/raft/raft-log.ts";
-import { KvStateMachine } from "../../../src/system/components/replication/kv-store.ts";
-import { formatPosition, START, type Position } from "../../../src/system/components/replication/position.ts";
-import { QuorumDatabase } from "../../../src/system/components/replication/quorum-database.ts";
-import type { StateMachine, Transaction } from "../../../src/system/components/replication/transaction.ts";
+import { standingOn } from "../../../src/components/proxy/proxy-node.ts";
+import type { LogEntry } from "../../../src/components/raft/raft-log.ts";
+import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
+import { formatPosition, START, type Position } from "../../../src/components/replication/position.ts";
+import { QuorumDatabase } from "../../../src/components/replication/quorum-database.ts";
+import type { StateMachine, Transaction } from "../../../src/components/replication/transaction.ts";
 import { FailStopError } from "../../../src/system/ports/errors.ts";
 import type { Plain } from "../../../src/system/ports/transport.ts";
 import { kv } from "./replication-world.ts";

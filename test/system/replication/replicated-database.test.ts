@@ -1,20 +1,15 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { KvStateMachine } from "../../../src/system/components/replication/kv-store.ts";
-import { readTail } from "../../../src/system/components/replication/lost-and-found.ts";
-import {
-  formatPosition,
-  nextPosition,
-  parsePosition,
-  START,
-} from "../../../src/system/components/replication/position.ts";
-import { ReplicatedDatabase, type Retention } from "../../../src/system/components/replication/replicated-database.ts";
+import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
+import { readTail } from "../../../src/components/replication/lost-and-found.ts";
+import { formatPosition, nextPosition, parsePosition, START } from "../../../src/components/replication/position.ts";
+import { ReplicatedDatabase, type Retention } from "../../../src/components/replication/replicated-database.ts";
 import {
   ChangesRefusedError,
   NoCheckpointError,
   PositionMismatchError,
-} from "../../../src/system/components/replication/replication-errors.ts";
-import { decodeTransaction, encodeTransaction } from "../../../src/system/components/replication/transaction.ts";
+} from "../../../src/components/replication/replication-errors.ts";
+import { decodeTransaction, encodeTransaction } from "../../../src/components/replication/transaction.ts";
 import { StaleEpochError } from "../../../src/system/ports/database-errors.ts";
 import { FailStopError } from "../../../src/system/ports/errors.ts";
 import { DiskBench, LOSE } from "../../sim/disk/disk-bench.ts";

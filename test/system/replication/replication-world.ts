@@ -1,8 +1,8 @@
-import { KvStateMachine } from "../../../src/system/components/replication/kv-store.ts";
-import { formatPosition } from "../../../src/system/components/replication/position.ts";
-import { ReplicatedDatabase, type Retention } from "../../../src/system/components/replication/replicated-database.ts";
-import { ReplicationReplica } from "../../../src/system/components/replication/replication-replica.ts";
-import { ReplicationSource } from "../../../src/system/components/replication/replication-source.ts";
+import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
+import { formatPosition } from "../../../src/components/replication/position.ts";
+import { ReplicatedDatabase, type Retention } from "../../../src/components/replication/replicated-database.ts";
+import { ReplicationReplica } from "../../../src/components/replication/replication-replica.ts";
+import { ReplicationSource } from "../../../src/components/replication/replication-source.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import type { Plain } from "../../../src/system/ports/transport.ts";
 import { TestWorld, type WorldOptions } from "../../sim/world.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readTail } from "../../../src/system/components/replication/lost-and-found.ts";
+import { readTail } from "../../../src/components/replication/lost-and-found.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { ReplicationWorld } from "./replication-world.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { readTail } from "../../../src/system/components/replication/lost-and-found.ts";
-import { formatPosition } from "../../../src/system/components/replication/position.ts";
+import { readTail } from "../../../src/components/replication/lost-and-found.ts";
+import { formatPosition } from "../../../src/components/replication/position.ts";
 import { SplitBrainDetectedError } from "../../../src/system/ports/errors.ts";
 import { ReplicationWorld, type ReplicationWorldOptions } from "./replication-world.ts";
 

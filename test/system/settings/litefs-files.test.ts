@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { LiteFSFiles } from "../../../src/system/components/settings/litefs-files.ts";
-import { PrimaryMarker } from "../../../src/system/components/settings/primary-marker.ts";
-import { parsePosition } from "../../../src/system/components/replication/position.ts";
+import { LiteFSFiles } from "../../../src/components/settings/litefs-files.ts";
+import { PrimaryMarker } from "../../../src/components/settings/primary-marker.ts";
+import { parsePosition } from "../../../src/components/replication/position.ts";
 import { fsMount, fsMountPoint } from "../../../src/system/defaults/fs-mount.ts";
 
 let mountPath: string;

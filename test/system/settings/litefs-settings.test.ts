@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseDuration } from "../../../src/system/components/settings/durations.ts";
+import { parseDuration } from "../../../src/components/settings/durations.ts";
 import {
   EnvironmentNodeIdResolver,
   settingsFromEnvironment,
-} from "../../../src/system/components/settings/from-environment.ts";
-import { getLiteFSSettings } from "../../../src/system/components/settings/litefs-settings.ts";
-import { memberNames, type RaftSettings } from "../../../src/system/components/settings/raft-settings.ts";
+} from "../../../src/components/settings/from-environment.ts";
+import { getLiteFSSettings } from "../../../src/components/settings/litefs-settings.ts";
+import { memberNames, type RaftSettings } from "../../../src/components/settings/raft-settings.ts";
 
 /** A dictionary with all required settings. */
 const REQUIRED = {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ClaimBook } from "../../../src/system/components/split-brain/claim-book.ts";
+import { ClaimBook } from "../../../src/components/split-brain/claim-book.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 
 it("ignores a late claim of an older term", () => {

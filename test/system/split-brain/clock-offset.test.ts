@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ClockOffset } from "../../../src/system/components/split-brain/clock-offset.ts";
+import { ClockOffset } from "../../../src/components/split-brain/clock-offset.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
 
 /** A node's offset against peers whose clocks are these much before true time, as this node's own clock is. */

@@ -1,7 +1,7 @@
 // The write fence on a disk whose operations fail or are late at moments that are drawn, and whose machine loses power in between.
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { WriteFence } from "../../../src/system/components/split-brain/write-fence.ts";
+import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
 import type { Disk } from "../../../src/system/ports/disk.ts";
 import { DiskError } from "../../../src/system/ports/errors.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";

@@ -5,9 +5,9 @@ import {
   diskSpaceSource,
   HealthMonitor,
   replicationLagSource,
-} from "../../../src/system/components/split-brain/health-monitor.ts";
-import { claimedHealth, PeerHealth } from "../../../src/system/components/split-brain/peer-health.ts";
-import { TimerLag } from "../../../src/system/components/split-brain/timer-lag.ts";
+} from "../../../src/components/split-brain/health-monitor.ts";
+import { claimedHealth, PeerHealth } from "../../../src/components/split-brain/peer-health.ts";
+import { TimerLag } from "../../../src/components/split-brain/timer-lag.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import { isHealthStatePort } from "../../../src/system/ports/split-brain.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LeaderWatchdog } from "../../../src/system/components/split-brain/leader-watchdog.ts";
+import { LeaderWatchdog } from "../../../src/components/split-brain/leader-watchdog.ts";
 import { TestWorld } from "../../sim/world.ts";
 
 describe("a leader's watchdog", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { PingFailureDetector } from "../../../src/system/components/failure-detector/index.ts";
+import { PingFailureDetector } from "../../../src/components/failure-detector/index.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import type { NodeId } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";

@@ -4,24 +4,24 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync, mkdirSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { FixedEstimator } from "../../../src/system/components/failure-detector/fixed-estimator.ts";
-import type { FailureDetectorPort } from "../../../src/system/components/failure-detector/failure-detector-port.ts";
-import { FailoverCoordinator } from "../../../src/system/components/failover/failover-coordinator.ts";
-import { GuardedDatabase } from "../../../src/system/components/guard/guarded-database.ts";
-import { createSplitBrainGuard } from "../../../src/system/components/guard/split-brain-guard.ts";
+import { FixedEstimator } from "../../../src/components/failure-detector/fixed-estimator.ts";
+import type { FailureDetectorPort } from "../../../src/components/failure-detector/failure-detector-port.ts";
+import { FailoverCoordinator } from "../../../src/components/failover/failover-coordinator.ts";
+import { GuardedDatabase } from "../../../src/components/guard/guarded-database.ts";
+import { createSplitBrainGuard } from "../../../src/components/guard/split-brain-guard.ts";
 import {
   SplitBrainCoordinator,
   type SplitBrainEvent,
-} from "../../../src/system/components/split-brain/split-brain-coordinator.ts";
+} from "../../../src/components/split-brain/split-brain-coordinator.ts";
 import {
   diskLatencySource,
   diskSpaceSource,
   HealthMonitor,
-} from "../../../src/system/components/split-brain/health-monitor.ts";
-import { RaftLeaderElection } from "../../../src/system/components/raft/raft-election-port.ts";
-import { claimedHealth, PeerHealth } from "../../../src/system/components/split-brain/peer-health.ts";
-import { SplitBrainDetector } from "../../../src/system/components/split-brain/split-brain-detector.ts";
-import { WriteFence } from "../../../src/system/components/split-brain/write-fence.ts";
+} from "../../../src/components/split-brain/health-monitor.ts";
+import { RaftLeaderElection } from "../../../src/components/raft/raft-election-port.ts";
+import { claimedHealth, PeerHealth } from "../../../src/components/split-brain/peer-health.ts";
+import { SplitBrainDetector } from "../../../src/components/split-brain/split-brain-detector.ts";
+import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
 import { FsDisk } from "../../../src/system/defaults/fs-disk.ts";
 import { openWasmSqlite } from "../../../src/system/live/wasm-sqlite.ts";
 import { DatabaseError, NotPrimaryError, SplitBrainError } from "../../../src/system/ports/database-errors.ts";

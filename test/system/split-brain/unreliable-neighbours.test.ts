@@ -1,12 +1,12 @@
 // The split-brain components among neighbours that throw, reject, answer with the wrong thing, late or never, at moments that are drawn.
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { FailoverCoordinator } from "../../../src/system/components/failover/failover-coordinator.ts";
-import { PromotionGuard } from "../../../src/system/components/failover/promotion-guard.ts";
-import { createSplitBrainGuard } from "../../../src/system/components/guard/split-brain-guard.ts";
-import { HealthMonitor, type HealthSource } from "../../../src/system/components/split-brain/health-monitor.ts";
-import { SplitBrainCoordinator } from "../../../src/system/components/split-brain/split-brain-coordinator.ts";
-import { SplitBrainDetector } from "../../../src/system/components/split-brain/split-brain-detector.ts";
+import { FailoverCoordinator } from "../../../src/components/failover/failover-coordinator.ts";
+import { PromotionGuard } from "../../../src/components/failover/promotion-guard.ts";
+import { createSplitBrainGuard } from "../../../src/components/guard/split-brain-guard.ts";
+import { HealthMonitor, type HealthSource } from "../../../src/components/split-brain/health-monitor.ts";
+import { SplitBrainCoordinator } from "../../../src/components/split-brain/split-brain-coordinator.ts";
+import { SplitBrainDetector } from "../../../src/components/split-brain/split-brain-detector.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import type { ConflictResolutionStrategy } from "../../../src/system/ports/split-brain.ts";
 import { ManualTime, settled } from "../circuit-breaker/breaker-world.ts";

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { recordText } from "../../../src/report/text-trace.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { whySlice } from "../../../src/trace/why/slice.ts";
-import type { WhyRole } from "../../../src/trace/why/why-slice.ts";
+import { whySlice } from "../../../src/results/why/slice.ts";
+import type { WhyRole } from "../../../src/results/why/why-slice.ts";
 import { bullies, lateOrder, pausedHolder } from "./planted-programs.ts";
 
 /** The records of the slice of a failing run, by role, as text without times. */

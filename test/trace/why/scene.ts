@@ -1,9 +1,9 @@
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
-import type { Violation } from "../../../src/trace/verdict.ts";
-import { whySlice } from "../../../src/trace/why/slice.ts";
-import type { WhySlice } from "../../../src/trace/why/why-slice.ts";
+import type { Violation } from "../../../src/results/verdict.ts";
+import { whySlice } from "../../../src/results/why/slice.ts";
+import type { WhySlice } from "../../../src/results/why/why-slice.ts";
 
 /** A hand-written run: each record with its time in ms and its cause. */
 export class Scene {

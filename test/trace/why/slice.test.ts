@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeTrace, encodeTrace } from "../../../src/trace/codec.ts";
 import { Trace } from "../../../src/trace/trace.ts";
-import { whySlice } from "../../../src/trace/why/slice.ts";
-import { WHY_RECORDS_MAX } from "../../../src/trace/why/why-slice.ts";
+import { whySlice } from "../../../src/results/why/slice.ts";
+import { WHY_RECORDS_MAX } from "../../../src/results/why/why-slice.ts";
 import { rolesOf, Scene, told } from "./scene.ts";
 
 /** n1 beats twice, is cut off from n2, and n2 takes over when its timer runs out. */

@@ -38,7 +38,7 @@ export const ownBugs = {
     "if (isParted && !bug(true)) await this.#preserve(fork, epoch);",
   ],
   "unfences-at-start": [
-    "components/split-brain/write-fence.ts",
+    "components/write-fence/write-fence.ts",
     'this.#observe("fenced", { reason: "found at start" });',
     'if (bug(true)) {\n this.#isFenced = false;\n this.#observe("open", { epoch: this.#fenceEpoch });\n } else this.#observe("fenced", { reason: "found at start" });',
   ],
@@ -48,7 +48,7 @@ export const ownBugs = {
     '      case "resolved":\n        if (!bug(true)) this.#reintegrate();',
   ],
   "always-a-quorum": [
-    "programs/ha-node/peer-watch.ts",
+    "system/programs/ha-node/peer-watch.ts",
     'this.hasQuorum() ? "yes" : "no"',
     'this.hasQuorum() || bug(true) ? "yes" : "no"',
   ],

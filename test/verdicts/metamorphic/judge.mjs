@@ -18,10 +18,10 @@ export async function loadApi() {
   const from = withBug(PAIRED);
   const modules = [
     "index.js",
-    "system/components/index.js",
+    "components/index.js",
     "system/programs/index.js",
     "lab/catalog/catalog.js",
-    "trace/units.js",
+    "text/units.js",
   ];
   const api = {};
   for (const path of modules) Object.assign(api, await from(path));

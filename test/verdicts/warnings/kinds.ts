@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { WarningKind } from "../../../src/trace/warning-kinds.ts";
+import type { WarningKind } from "../../../src/results/warning-kinds.ts";
 
 export const FOLDER = import.meta.dirname;
 

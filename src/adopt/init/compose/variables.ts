@@ -1,5 +1,5 @@
-import { MASK, maskSecrets } from "../../../trace/secrets/masks.ts";
-import { findVariableSecrets, isSecretVariable } from "../../../trace/secrets/variables.ts";
+import { MASK, maskSecrets } from "../../../text/secrets/masks.ts";
+import { findVariableSecrets, isSecretVariable } from "../../../text/secrets/variables.ts";
 
 /** Replaces each secret. Nothing in a simulation reaches a real service, so any value will do. */
 export const PLACEHOLDER = "not-a-secret";

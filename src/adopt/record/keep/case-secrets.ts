@@ -2,8 +2,8 @@
 import { createHmac } from "node:crypto";
 import { unescape } from "node:querystring";
 import type { ScenarioInput } from "../../../lab/scenario/model.ts";
-import type { Plain } from "../../../trace/plain.ts";
-import { findTextSecrets, findVariableSecrets, isSecretField } from "../../../trace/secrets/variables.ts";
+import type { Plain } from "../../../data/plain.ts";
+import { findTextSecrets, findVariableSecrets, isSecretField } from "../../../text/secrets/variables.ts";
 import { isRecordedFile } from "../recording-folder.ts";
 import { isDistinct, mapParts } from "../secrets.ts";
 import { mapTexts, type Keys } from "../step-keys.ts";

@@ -12,7 +12,7 @@ import { checkScenario } from "../../../lab/scenario/validate.ts";
 import { identifyFailure } from "../../../runner/failures/failure.ts";
 import type { Finding } from "../../../search/shrink/finding.ts";
 import { createRerun } from "../../../runner/failures/trial.ts";
-import { plural } from "../../../trace/words.ts";
+import { plural } from "../../../text/words.ts";
 import { listSome } from "../causes.ts";
 import { createPrivateFolder, HOME, isRecordedFile, needsRecording } from "../recording-folder.ts";
 import { isDistinct } from "../secrets.ts";

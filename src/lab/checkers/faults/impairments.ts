@@ -1,6 +1,6 @@
 // When the world was broken, and for whom. The metrics of components count from the start or the end of these spans.
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { RunFacts } from "../facts.ts";
 import { textOf } from "../views/fields.ts";

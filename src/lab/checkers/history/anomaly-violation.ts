@@ -1,5 +1,5 @@
 import type { Anomaly, CitedOperation } from "../../../history/anomaly.ts";
-import type { Violation } from "../../../trace/verdict.ts";
+import type { Violation } from "../../../results/verdict.ts";
 
 /** Converts an anomaly into a rule's violation. In its history, `call` and `return` must be the ids of records. */
 export function violationOf(anomaly: Anomaly): Violation {

@@ -1,7 +1,7 @@
 // An older form of the history of registers, which the packs of projects may still use. Ours read `historyView`.
 import type { ClientOperation } from "../../../history/client-operation.ts";
 import type { Value } from "../../../history/linearizability/operation.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import type { CompleteRecord, InvokeRecord, Micros, RecordId } from "../../../trace/record.ts";
 import type { RunFacts } from "../facts.ts";
 import { RecordedOperations, toOperation, type RegisterCall } from "./recorded-operations.ts";

@@ -1,6 +1,6 @@
 // The kinds of history that clients record, and the premises of the rules about them.
 import type { Value } from "../../../history/linearizability/operation.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import type { NodeFacts, RunFacts } from "../facts.ts";
 import { configEntry } from "../views/fields.ts";
 

@@ -1,5 +1,5 @@
 import type { Micros, RecordId } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { needsKeys, NO_READ_AFTER_WRITE } from "./history-kinds.ts";
 import { checkLinearizable } from "../../../history/linearizability/check.ts";

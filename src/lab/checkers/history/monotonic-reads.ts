@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import { defineChecker } from "../checker.ts";
 import { NEVER_READS_BACKWARDS } from "./backward-reads.ts";
 import { historyView } from "./recorded-operations.ts";

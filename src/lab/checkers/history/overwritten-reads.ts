@@ -2,7 +2,7 @@
 import { describeValue } from "../../../history/linearizability/model.ts";
 import type { Value } from "../../../history/linearizability/operation.ts";
 import type { CompleteRecord, Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import type { CheckerContext, CheckerFold, CheckerOptions } from "../checker.ts";
 import { REGISTER_CALL_TRIGGERS, needsKeys, NO_READ_AFTER_WRITE } from "./history-kinds.ts";
 import { historyView, type RecordedOperations, type RegisterCall } from "./recorded-operations.ts";

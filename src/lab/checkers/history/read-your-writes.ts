@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import { defineChecker } from "../checker.ts";
 import { SEES_OWN_WRITES } from "./overwritten-reads.ts";
 import { historyView } from "./recorded-operations.ts";

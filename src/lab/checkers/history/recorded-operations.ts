@@ -2,9 +2,9 @@
 import type { ClientOperation } from "../../../history/client-operation.ts";
 import type { Value } from "../../../history/linearizability/operation.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import { OpenCalls } from "../../../trace/open-calls.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import type { CompleteRecord, InvokeRecord, RecordId, TraceRecord } from "../../../trace/record.ts";
 import type { RunFacts } from "../facts.ts";
 import { defineView } from "../views/views.ts";

@@ -1,5 +1,5 @@
 import type { CompleteRecord, InvokeRecord, Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { recordsAs } from "./history-kinds.ts";
 import type { RunFacts } from "../facts.ts";
 import type { RecordedOperations } from "./recorded-operations.ts";

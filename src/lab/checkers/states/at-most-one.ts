@@ -1,6 +1,6 @@
 import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
-import type { Violation } from "../../../trace/verdict.ts";
+import { formatSeconds } from "../../../text/units.ts";
+import type { Violation } from "../../../results/verdict.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
 import { Breaches, type Breach } from "./breaches.ts";
 import { Condition, type Standing } from "./condition.ts";

@@ -2,13 +2,13 @@
 //
 // No record says that a program has made its last write. But a write shows as a value that no node has had before, while a node that
 // catches up only takes a value that another one has. So each new value starts the time limit again, unless that has already passed.
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { familyOf } from "../../../trace/state-table.ts";
-import { formatDuration, formatSeconds } from "../../../trace/units.ts";
-import type { Violation } from "../../../trace/verdict.ts";
-import { listWords, shorten } from "../../../trace/words.ts";
+import { formatDuration, formatSeconds } from "../../../text/units.ts";
+import type { Violation } from "../../../results/verdict.ts";
+import { listWords, shorten } from "../../../text/words.ts";
 import { findGroup } from "../views/calls-view.ts";
 import { faultLog, findCalmEnd, type FaultLog } from "../faults/fault-log.ts";
 import { neighbourhoodsView, type Neighbourhoods } from "../faults/neighbourhoods.ts";

@@ -1,4 +1,4 @@
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord } from "../../../trace/record.ts";
 

@@ -1,6 +1,6 @@
 import type { FaultRecord, Micros, RecordId, PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../../trace/units.ts";
-import type { Violation } from "../../../trace/verdict.ts";
+import { formatDuration, formatSeconds } from "../../../text/units.ts";
+import type { Violation } from "../../../results/verdict.ts";
 import { SCRIPT_NODE } from "../../../trace/script-records.ts";
 import { faultLog } from "../faults/fault-log.ts";
 import { retransmissionsView } from "../faults/retransmissions.ts";

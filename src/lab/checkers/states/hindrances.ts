@@ -1,5 +1,5 @@
 import type { FaultRecord, Micros, RecordId, StateRecord, TraceRecord } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import { textOf } from "../views/fields.ts";
 
 /** A known or possible reason why a node kept something that was no longer its own. */

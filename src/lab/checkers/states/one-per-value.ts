@@ -1,6 +1,6 @@
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { StateTable } from "../../../trace/state-table.ts";
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
 import { Condition } from "./condition.ts";
 import { wantedText } from "./rule-text.ts";

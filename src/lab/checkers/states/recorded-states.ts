@@ -1,5 +1,5 @@
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
 import { familyOf } from "../../../trace/state-table.ts";
 import type { Reading } from "../other-runs.ts";

@@ -1,4 +1,4 @@
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import type { Beginning, StateRule, Wanted } from "./state-rule.ts";
 
 /** `lock=held`, of a family `lock>job-7=held`, of several values `role=leader|candidate`. */

@@ -1,5 +1,5 @@
 import type { RecordId, TraceRecord } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
 import { Breaches } from "./breaches.ts";
 import { Condition, type Standing } from "./condition.ts";

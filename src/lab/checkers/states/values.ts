@@ -1,7 +1,7 @@
 // Rules about the values that one state takes in a whole run. Unlike the state itself, a value is not forgotten when its process ends.
 import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
-import { shorten } from "../../../trace/words.ts";
+import { formatSeconds } from "../../../text/units.ts";
+import { shorten } from "../../../text/words.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
 import type { StateRule } from "./state-rule.ts";
 import type { Assumption } from "../assumption.ts";

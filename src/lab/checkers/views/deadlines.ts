@@ -1,6 +1,6 @@
 import type { Micros } from "../../../trace/record.ts";
 import { rowReader, type RecordPlace, type RowLayout, type RowReader } from "../../../trace/rows.ts";
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 
 /** A moment at which something must have come true. Arming an armed one moves it. */

@@ -1,8 +1,8 @@
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { isStart } from "../../../trace/process-ends.ts";
 import type { FaultRecord, Micros, PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
-import type { DisturbanceKind, DisturbanceSpan } from "../../../trace/verdict.ts";
-import { listWords } from "../../../trace/words.ts";
+import type { DisturbanceKind, DisturbanceSpan } from "../../../results/verdict.ts";
+import { listWords } from "../../../text/words.ts";
 import type { RunFacts } from "../facts.ts";
 import { ClockRates } from "./clock-rates.ts";
 import { findHeartbeat, Onsets } from "./disturbances.ts";

@@ -1,4 +1,4 @@
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 
 // The caller reads the field itself, because a shared function would need a slow lookup by name.
 

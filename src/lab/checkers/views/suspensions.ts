@@ -1,5 +1,5 @@
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
 import { defineView } from "./views.ts";
 

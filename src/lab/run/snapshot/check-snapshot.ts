@@ -1,5 +1,5 @@
 // A set-up node may leave its work in the memory of a server, which no snapshot keeps. Every run then fails, and no program has a bug.
-import type { RunResult } from "../../../trace/result.ts";
+import type { RunResult } from "../../../results/result.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
 import type { Snapshot } from "./snapshot.ts";

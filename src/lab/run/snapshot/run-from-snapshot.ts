@@ -1,4 +1,4 @@
-import type { RunResult } from "../../../trace/result.ts";
+import type { RunResult } from "../../../results/result.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import type { AssembleOptions } from "../assemble.ts";
 import { checkSnapshot } from "./check-snapshot.ts";

@@ -1,5 +1,5 @@
 // Every key of a service in the Compose specification, by what becomes of it. Any other key is refused, so a new one is never dropped.
-import { nearest } from "../../../trace/nearest.ts";
+import { nearest } from "../../../text/nearest.ts";
 import type { Service } from "./compose-file.ts";
 import { isMapping } from "./service.ts";
 import type { Services } from "./services.ts";

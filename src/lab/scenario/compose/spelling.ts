@@ -1,5 +1,5 @@
 // Finds keys that the Compose specification lacks. Compose refuses them. Here they get a warning, because earlier releases ran such files.
-import { nearest } from "../../../trace/nearest.ts";
+import { nearest } from "../../../text/nearest.ts";
 import { isMapping } from "./service.ts";
 
 const HOOK = "command user privileged working_dir environment";

@@ -7,7 +7,7 @@ import { MEMBERSHIP, type Standing } from "../../../topology/membership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Group } from "./group.ts";
 import { fillNode } from "./node-words.ts";
-import { CHANGE_TIMEOUT } from "../../../sim/faults/membership.ts";
+import { CHANGE_TIMEOUT } from "../../../sim/faults/process/membership.ts";
 
 const SECOND: Micros = 1_000_000;
 /** Time for one try of its command. The tools of etcd and Consul give up after 5 s by themselves. */

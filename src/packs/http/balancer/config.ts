@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { count, ms } from "../../../lab/pack/program.ts";
 import { HTTP_PORTS, portSchema } from "../stub/routes.ts";
-import { formatMilliseconds } from "../../../trace/units.ts";
+import { formatMilliseconds } from "../../../text/units.ts";
 
 /** A server announced that it closes idle connections before the balancer gives them up. */
 export const IDLE_POINT = "balancer.idle";

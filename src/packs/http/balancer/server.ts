@@ -4,7 +4,7 @@ import { Hosts } from "../../../sim/tcp/hosts.ts";
 import type { NodeEnv, Program } from "../../../system/ports/node.ts";
 import { SocketReader } from "../../../system/ports/socket-reader.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
-import { byCodeUnit } from "../../../trace/plain.ts";
+import { byCodeUnit } from "../../../data/plain.ts";
 import { CLOSED, type ClientConnection, type NoAnswer } from "../client-connection.ts";
 import { getHeader, type Head, type ResponseHead } from "../parser.ts";
 import { serveHttp, type Request, type ServerConnection } from "../server-connection.ts";

@@ -1,7 +1,7 @@
 // A race outside the simulator: a program without dependencies that sends the steps of a finding to a real server.
 import type { ListStep } from "../../../lab/pack/request-list.ts";
-import { formatExactJson } from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import { formatExactJson } from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { hasGenerator, listPlaceholders } from "../values.ts";
 import { formatKey } from "../workload/session.ts";
 import { findStepsForKeys } from "../workload/step-names.ts";

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { defineFault } from "../../../sim/faults/define-fault.ts";
 import type { FaultContext } from "../../../sim/faults/fault.ts";
-import { orderNodes } from "../../../sim/faults/services.ts";
+import { orderNodes } from "../../../sim/faults/service/services.ts";
 import { durationSchema, shareSchema } from "../../../sim/faults/units.ts";
 import type { FaultNarration } from "../../../sim/faults/words.ts";
 import { TROUBLE_POINT, type Trouble, type TroubleCommand } from "./commands.ts";

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { FinalConfig, FinalKind } from "../../../lab/pack/pack.ts";
 import type { Program } from "../../../system/ports/node.ts";
-import { toCanonicalText } from "../../../trace/exact-json.ts";
+import { toCanonicalText } from "../../../data/exact-json.ts";
 import { isRowPath, selectRows } from "../content.ts";
 import { reportTo } from "../values.ts";
 import { columnsSchema } from "../workload/steps.ts";

@@ -1,6 +1,6 @@
 // Routes of `http-stub` as scenarios write them, and the search for the route of a request.
 import { z } from "zod";
-import { byCodeUnit } from "../../../trace/plain.ts";
+import { byCodeUnit } from "../../../data/plain.ts";
 import { isPath } from "../content.ts";
 import { headersSchema, reportTo, sortedEntries, validateHeaders, validateValue, valueSchema } from "../values.ts";
 import { durationText, METHODS, splitRequest } from "../workload/steps.ts";

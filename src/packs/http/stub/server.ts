@@ -2,8 +2,8 @@
 import { FaultlineError } from "../../../system/ports/errors.ts";
 import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
 import type { Message } from "../../../system/ports/transport.ts";
-import { formatExactJson } from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import { formatExactJson } from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { getHeader } from "../parser.ts";
 import { serveHttp, type Request, type Response, type ServerConnection } from "../server-connection.ts";
 import { createUuid, fillHeaders, fillText, fillValue, type Scope } from "../values.ts";

@@ -1,7 +1,7 @@
 // The name and the body of a WebSocket message: from JSON, from the packets of Socket.IO, or from the shape of other text.
 import type { StreamMessage } from "../../../trace/calls/message.ts";
 import { findMessageShape } from "../../../trace/calls/shape.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 
 /** The fields that say what a message is, in the order of their preference. ShareDB has `a`, and Meteor `msg`. */
 const NAME_FIELDS = ["type", "event", "kind", "op", "cmd", "command", "method", "action", "_type", "a", "t", "msg"];

@@ -1,6 +1,6 @@
 // The body of a request: JSON, text, a form (URL Standard, §5.2) or a multipart form (RFC 7578).
-import { formatExactJson, readDigits } from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import { formatExactJson, readDigits } from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { encodeText } from "../charsets.ts";
 import { fillText, fillValue, isList, isObject, sortedEntries, toText, type Scope } from "../values.ts";
 import { encodeUtf8 } from "../wire.ts";

@@ -2,7 +2,7 @@
 import type { Workload } from "../../../lab/pack/workload.ts";
 import type { Random } from "../../../system/ports/random.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
-import { hashText } from "../../../trace/hash.ts";
+import { hashText } from "../../../data/hash.ts";
 
 export const COLLISIONS = ["same-step", "same-values", "neighbours"] as const;
 

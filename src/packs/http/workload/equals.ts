@@ -1,6 +1,6 @@
 // Tests of an answer's content: `equals` of a final request, and `until` of a step.
-import { toCanonicalText } from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import { toCanonicalText } from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
 import type { Content } from "../content.ts";
 import { isObject, sortedEntries } from "../values.ts";
 

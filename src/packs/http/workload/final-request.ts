@@ -1,8 +1,8 @@
 // The `request` entry of `finally`.
 import type { FinalConfig } from "../../../lab/pack/pack.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
-import { toCanonicalText } from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import { toCanonicalText } from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { selectRows } from "../content.ts";
 import { fillKnownNames, fillText, listPlaceholders } from "../values.ts";
 import { findUnequal } from "./equals.ts";

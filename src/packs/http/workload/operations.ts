@@ -1,8 +1,8 @@
 // Attempts as operations of the run. With `as`, they are reads and writes of a history.
 import type { Workload } from "../../../lab/pack/workload.ts";
 import type { OperationCall, Outcome } from "../../../system/ports/observer.ts";
-import { parseExactJson, readDigits, toCanonicalText } from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import { parseExactJson, readDigits, toCanonicalText } from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { isJsonPath, selectJson, type Content } from "../content.ts";
 import { fillValue, isObject, toText, type Scope } from "../values.ts";
 import { findAwaited, isExpected, isPending, type FilledRequest } from "./request.ts";

@@ -2,7 +2,7 @@
 import type { ClientModule } from "../../../sim/client-module.ts";
 import type { NodeEnv, NodeId, RunningProgram } from "../../../system/ports/node.ts";
 import type { Random } from "../../../system/ports/random.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { startClient } from "../../workloads/client/client.ts";
 import { TIMEOUT_MS } from "../../workloads/fields.ts";
 import type { Caller, Generator, Request } from "../../workloads/kind.ts";

@@ -1,5 +1,5 @@
 // Decides whether the steps of a workload can stand for the functions `read` and `write` of a register.
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { isJsonPath, selectJson } from "../content.ts";
 import { toText } from "../values.ts";
 

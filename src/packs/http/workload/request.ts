@@ -1,9 +1,9 @@
 // One request of a step or of `finally`: its bytes, its attempts, and the test of its status.
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
-import { toCanonicalText } from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
-import { parseDuration } from "../../../trace/units.ts";
+import { toCanonicalText } from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
+import { parseDuration } from "../../../text/units.ts";
 import type { Content } from "../content.ts";
 import { getHeader } from "../parser.ts";
 import { fillHeaders, fillText, fillValue, type Scope } from "../values.ts";

@@ -1,5 +1,5 @@
 // The memory of a client between its steps: kept names, and the cookies of each user.
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { CookieJar } from "./cookie-jar.ts";
 
 /** Values of the placeholders. A step adds those that it keeps. */

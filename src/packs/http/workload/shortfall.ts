@@ -1,7 +1,7 @@
 // A note for a workload that sent fewer requests than its scenario asks for.
 import type { ClientConfig } from "../../../lab/pack/workload.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import type { WorkloadFields } from "./steps.ts";
 import type { Team } from "./team.ts";
 import type { NoteWriter } from "../../../lab/pack/pack.ts";

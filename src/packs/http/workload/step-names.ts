@@ -1,5 +1,5 @@
 // The names that steps use and keep, as far as the scenario shows them.
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { listPlaceholders } from "../values.ts";
 
 interface Keeping {

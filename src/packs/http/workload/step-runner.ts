@@ -1,7 +1,7 @@
 // Runs one step: builds its request, sends it, records each attempt as an operation, and keeps values of the answer.
 // The caller chooses the steps and their order, and decides what a failure means.
 import type { NodeEnv } from "../../../system/ports/node.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { isPath, type Content } from "../content.ts";
 import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../values.ts";
 import { createCall, describeMissingPath, isSuccess, markAsRetry, OperationJudge } from "./operations.ts";

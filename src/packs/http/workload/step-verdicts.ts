@@ -1,6 +1,6 @@
 // Turns the ends of a client's steps into records for the rules: violations, and reasons why the run proves nothing.
 import type { NodeEnv } from "../../../system/ports/node.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import { requireMachine } from "../wire.ts";
 import {
   describeExpected,

@@ -2,9 +2,9 @@
 import { z } from "zod";
 import type { NamedHost } from "../../../lab/scenario/check-stack.ts";
 import { durationSchema } from "../../../sim/faults/units.ts";
-import { nearest } from "../../../trace/nearest.ts";
-import type { Plain } from "../../../trace/plain.ts";
-import { formatMilliseconds, parseDuration } from "../../../trace/units.ts";
+import { nearest } from "../../../text/nearest.ts";
+import type { Plain } from "../../../data/plain.ts";
+import { formatMilliseconds, parseDuration } from "../../../text/units.ts";
 import { writeOnceKeysField } from "../../workloads/fields.ts";
 import { isJsonPath, isPath, isRowPath, PATH_TEXT, selectJson } from "../content.ts";
 import {

@@ -1,8 +1,8 @@
 // One client's way to a response: name resolution, kept connections, cookies, redirects and a time limit.
 import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
-import { byCodeUnit } from "../../../trace/plain.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { byCodeUnit } from "../../../data/plain.ts";
+import { formatDuration } from "../../../text/units.ts";
 import { ClientConnection, CLOSED, type NoAnswer } from "../client-connection.ts";
 import { Content } from "../content.ts";
 import { getHeader, type ResponseHead } from "../parser.ts";

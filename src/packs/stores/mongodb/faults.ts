@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineFault } from "../../../sim/faults/define-fault.ts";
-import { watchPoints } from "../../../sim/faults/services.ts";
+import { watchPoints } from "../../../sim/faults/service/services.ts";
 import { durationSchema } from "../../../sim/faults/units.ts";
 import { defineStalls } from "../../../hosts/threaded/stalls.ts";
 

@@ -3,7 +3,7 @@ import type { Chapter, Narrator } from "../../../lab/pack/pack.ts";
 import type { StoryLog } from "../../../lab/pack/story-log.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
-import type { RunResult } from "../../../trace/result.ts";
+import type { RunResult } from "../../../results/result.ts";
 
 /** Errors whose message adds nothing to their name. */
 const PLAIN_ERRORS = ["WriteConflict", "MaxTimeMSExpired", "NotWritablePrimary", "InterruptedDueToReplStateChange"];

@@ -8,8 +8,8 @@ import {
   parseExactNumber,
   readDigits,
   toCanonicalText,
-} from "../../../trace/exact-json.ts";
-import type { Plain } from "../../../trace/plain.ts";
+} from "../../../data/exact-json.ts";
+import type { Plain } from "../../../data/plain.ts";
 import type { SqlResult } from "../sql/client.ts";
 import { decodeUtf8, type Column } from "../sql/values.ts";
 import { findClient } from "./clients.ts";

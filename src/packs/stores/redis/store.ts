@@ -2,7 +2,7 @@
 import type { Store, StoreDump, StoredItem } from "../../../lab/pack/store.ts";
 import type { Image } from "../../../system/programs/redis/persistence/image.ts";
 import type { RedisData } from "../../../system/programs/redis/server.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { decodeUtf8 } from "./call-reader.ts";
 import { findKeyShape } from "./keys.ts";
 

@@ -4,7 +4,7 @@
 // what a write is. The packs then adapt the few statements and errors in which such a session differs from one on a replica.
 import type { PackIncident } from "../../../lab/pack/incident-kind.ts";
 import { defineFault, type DefinedFault, type FaultSchema } from "../../../sim/faults/define-fault.ts";
-import { orderOnce } from "../../../sim/faults/services.ts";
+import { orderOnce } from "../../../sim/faults/service/services.ts";
 
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- It has no fields of its own.
 type NoFields = {};

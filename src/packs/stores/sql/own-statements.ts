@@ -1,5 +1,5 @@
 // Names the statements of Faultline's own components, whose SQL the user has not written.
-import { STATEMENT_START } from "../../../system/components/lock/postgres/lock-statements.ts";
+import { STATEMENT_START } from "../../../components/lock/postgres/lock-statements.ts";
 
 /** The start of each statement, a further part that tells it from others, and its name. The first that fits counts. A record has only 200 characters of a statement. */
 const NAMES = [

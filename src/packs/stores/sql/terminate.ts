@@ -1,6 +1,6 @@
 import { defineFault, type DefinedFault, type FaultSchema } from "../../../sim/faults/define-fault.ts";
 import { nodesOf, type FaultKind } from "../../../sim/faults/fault.ts";
-import { watchPoints } from "../../../sim/faults/services.ts";
+import { watchPoints } from "../../../sim/faults/service/services.ts";
 
 interface Words extends Pick<FaultKind<never>, "since"> {
   /** The server's own way to end a connection. */

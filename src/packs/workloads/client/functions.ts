@@ -1,6 +1,6 @@
 // Finds a client's functions in the forms that modules have: named exports, a default object or class, or the result of `open`.
-import { nearest } from "../../../trace/nearest.ts";
-import { listWords, plural } from "../../../trace/words.ts";
+import { nearest } from "../../../text/nearest.ts";
+import { listWords, plural } from "../../../text/words.ts";
 import { formatSignature, type Kind, type Signature } from "../kind.ts";
 import { ClientError } from "../results.ts";
 

@@ -1,5 +1,5 @@
 // Notices that a sharded store refuses most operations, because the client asks nodes that do not own the key.
-import { formatCount } from "../../../trace/words.ts";
+import { formatCount } from "../../../text/words.ts";
 import type { Completion } from "../kind.ts";
 import { TIMED_OUT } from "./session.ts";
 

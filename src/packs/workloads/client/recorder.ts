@@ -1,7 +1,7 @@
 import type { OperationFacts } from "../../../lab/checkers/history/recorded-operations.ts";
 import type { Clock } from "../../../system/ports/clock.ts";
 import type { Observer } from "../../../system/ports/observer.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { needsWritableSystem, OK, type Caller, type Completion, type Request } from "../kind.ts";
 import { isConnectionError, type Session } from "./session.ts";
 import type { Team } from "./team.ts";

@@ -2,8 +2,8 @@
 import type { ClientModule, OpenedConnections } from "../../../sim/client-module.ts";
 import { assert } from "../../../system/ports/errors.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
-import { formatDuration } from "../../../trace/units.ts";
-import { shorten } from "../../../trace/words.ts";
+import { formatDuration } from "../../../text/units.ts";
+import { shorten } from "../../../text/words.ts";
 import { OK, ONLY_KEY, type Completion, type Kind, type Request } from "../kind.ts";
 import { POINTS } from "../points.ts";
 import { ClientError, isResponse } from "../results.ts";

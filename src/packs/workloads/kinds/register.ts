@@ -1,6 +1,6 @@
 import { splitByKey, type ClientHistory } from "../../../history/client-operation.ts";
 import type { Random } from "../../../system/ports/random.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { writeOnceKeysField } from "../fields.ts";
 import { chance, hasFailedToWrite, OK, REFUSED } from "../kind.ts";
 import type { Attempt, Caller, Generator, GeneratorOptions, Kind, Request, Turn } from "../kind.ts";

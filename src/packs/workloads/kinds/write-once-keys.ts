@@ -5,7 +5,7 @@
 // and read outside the history, and new keys are used only if that *trial* returned the value.
 import { identityOf } from "../../../history/client-operation.ts";
 import type { Random } from "../../../system/ports/random.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import { chance, type Attempt, type Caller, type Request, type Turn } from "../kind.ts";
 import { toScalar } from "../results.ts";
 

@@ -1,6 +1,6 @@
 import { defineChecker } from "../../../lab/checkers/checker.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
-import { formatCount, plural } from "../../../trace/words.ts";
+import { formatCount, plural } from "../../../text/words.ts";
 import { POINTS, programOf } from "../points.ts";
 import { findCommonestError, Tally, type Count, type WorkloadCounts } from "../tally.ts";
 

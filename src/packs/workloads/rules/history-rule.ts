@@ -12,7 +12,7 @@ import { defineView } from "../../../lab/checkers/views/views.ts";
 import type { WorkloadRevision } from "../../../lab/scenario/client-schema.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
-import { plural, shortSeconds } from "../../../trace/words.ts";
+import { plural, shortSeconds } from "../../../text/words.ts";
 import type { FinalReadsEnd } from "../client/final-reads.ts";
 import type { Fields } from "../fields.ts";
 import { POINTS, programOf } from "../points.ts";

@@ -21,9 +21,9 @@ import type {
   StateRecord,
   TraceRecord,
 } from "../../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../../trace/units.ts";
-import type { Violation } from "../../../trace/verdict.ts";
-import { listWords } from "../../../trace/words.ts";
+import { formatDuration, formatSeconds } from "../../../text/units.ts";
+import type { Violation } from "../../../results/verdict.ts";
+import { listWords } from "../../../text/words.ts";
 import { needsWritableSystem } from "../kind.ts";
 import { POINTS } from "../points.ts";
 

@@ -2,7 +2,7 @@ import type { Anomaly } from "../../../history/anomaly.ts";
 import type { ClientHistory } from "../../../history/client-operation.ts";
 import { checkConvergence } from "../../../history/models/convergence.ts";
 import type { Checker } from "../../../lab/checkers/checker.ts";
-import { listWords } from "../../../trace/words.ts";
+import { listWords } from "../../../text/words.ts";
 import type { Kind } from "../kind.ts";
 import { defineHistoryRule, type Judged } from "./history-rule.ts";
 

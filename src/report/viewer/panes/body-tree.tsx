@@ -1,8 +1,8 @@
 // The body of an event as a tree. A click on a field filters the events by its value.
 import type { JSX } from "preact";
-import { formatSeconds } from "../../../trace/units.ts";
-import { visibleText } from "../../../trace/visible-text.ts";
-import { formatCount, plural } from "../../../trace/words.ts";
+import { formatSeconds } from "../../../text/units.ts";
+import { visibleText } from "../../../text/visible-text.ts";
+import { formatCount, plural } from "../../../text/words.ts";
 import { splitEnvelope } from "../../model/envelope.ts";
 import { FoundEvents } from "../event-list.ts";
 import { formatFieldQuery, type Body, type Leaf } from "../run-details.ts";

@@ -1,10 +1,10 @@
 import type { JSX } from "preact";
-import { plural } from "../../../trace/words.ts";
+import { plural } from "../../../text/words.ts";
 import type { RunEvent } from "../run-events.ts";
 import type { RunView } from "../run-view.ts";
 import type { Store } from "../store.ts";
 import { Line, Time } from "./parts.tsx";
-import { visibleText } from "../../../trace/visible-text.ts";
+import { visibleText } from "../../../text/visible-text.ts";
 import type { Reaction } from "../../model/told-model.ts";
 
 const CAUSES_MAX = 5;

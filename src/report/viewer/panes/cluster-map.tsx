@@ -1,8 +1,8 @@
 // The nodes on a ring, with the links that the run uses and the messages that are in flight.
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { visibleText } from "../../../trace/visible-text.ts";
-import { shorten } from "../../../trace/words.ts";
+import { visibleText } from "../../../text/visible-text.ts";
+import { shorten } from "../../../text/words.ts";
 import { LINK_STATES, type LinkState } from "../../../trace/annotations.ts";
 import { findLinksAt, isBlocked, type LinkStates } from "../../model/reachability.ts";
 import { between, connect, HEIGHT, placeMarks, placeNodes, WIDTH, type Point, type Ring } from "../map-layout.ts";

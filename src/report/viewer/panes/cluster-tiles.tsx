@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
-import { visibleText } from "../../../trace/visible-text.ts";
-import { plural, shorten } from "../../../trace/words.ts";
+import { visibleText } from "../../../text/visible-text.ts";
+import { plural, shorten } from "../../../text/words.ts";
 import { groupLetter } from "../../words.ts";
 import { describeNodeAt } from "../cluster-state.ts";
 import type { MapProps } from "./cluster-map.tsx";

@@ -1,7 +1,7 @@
 import type { JSX, TargetedKeyboardEvent } from "preact";
 import { useMemo } from "preact/hooks";
-import { formatSeconds } from "../../../trace/units.ts";
-import { plural } from "../../../trace/words.ts";
+import { formatSeconds } from "../../../text/units.ts";
+import { plural } from "../../../text/words.ts";
 import { bandAt } from "../../model/state-at.ts";
 import { countActiveFaults, listUsedLinks } from "../cluster-state.ts";
 import { NODES_MAX } from "../../model/lane-bands.ts";

@@ -1,8 +1,8 @@
 // The list of events: those of the visible range, or the matches of the filter in the whole run.
 import type { JSX, TargetedEvent, TargetedKeyboardEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { visibleText } from "../../../trace/visible-text.ts";
-import { formatCount, shorten } from "../../../trace/words.ts";
+import { visibleText } from "../../../text/visible-text.ts";
+import { formatCount, shorten } from "../../../text/words.ts";
 import { splitEnvelope } from "../../model/envelope.ts";
 import { stepEvent } from "../actions.ts";
 import { SAME_MARK } from "../diff-words.ts";

@@ -1,7 +1,7 @@
 // The selected event: its body, its causes and effects, its line of code, and the states of its node.
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { visibleText } from "../../../trace/visible-text.ts";
+import { visibleText } from "../../../text/visible-text.ts";
 import { BODIES_BYTES_MAX, type SourceExcerpt } from "../../model/event-details.ts";
 import type { Finding } from "../../model/told-model.ts";
 import { readData } from "../../packed/read-block.ts";

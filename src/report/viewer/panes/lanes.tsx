@@ -1,7 +1,7 @@
 // The lanes of one run: a canvas of the visible part, and a button over each name that folds its tracks.
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { shorten } from "../../../trace/words.ts";
+import { shorten } from "../../../text/words.ts";
 import { drawDivergence } from "../diff-marks.ts";
 import { describeRange } from "../draw-axis.ts";
 import { drawInversions } from "../draw-points.ts";

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { formatCount } from "../../../trace/words.ts";
+import { formatCount } from "../../../text/words.ts";
 import { describeInversions } from "../draw-points.ts";
 import type { Store } from "../store.ts";
 import { Icon, Line, type PaneProps } from "./parts.tsx";

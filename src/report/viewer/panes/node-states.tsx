@@ -1,12 +1,12 @@
 import type { JSX } from "preact";
-import { formatSeconds } from "../../../trace/units.ts";
+import { formatSeconds } from "../../../text/units.ts";
 import { bandAt, stepAt } from "../../model/state-at.ts";
 import { splitKey } from "../../model/state-looks.ts";
 import { momentWords, stateTable } from "../../model/state-table.ts";
 import type { Store } from "../store.ts";
 import { formatOffset } from "../../model/lane-bands.ts";
 import { Line } from "./parts.tsx";
-import { groupBy } from "../../../trace/maps.ts";
+import { groupBy } from "../../../data/maps.ts";
 import { findLinksAt, type NetworkModel } from "../../model/reachability.ts";
 
 /** Every state of one node at the cursor. */

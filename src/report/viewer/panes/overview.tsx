@@ -1,7 +1,7 @@
 // The strip of the whole run: its faults, its leaders and its traffic, under a brush that sets the visible range.
 import type { CSSProperties, JSX } from "preact";
 import { useMemo, useRef } from "preact/hooks";
-import { listWords, plural, shortSeconds } from "../../../trace/words.ts";
+import { listWords, plural, shortSeconds } from "../../../text/words.ts";
 import type { ReportModel } from "../../model/model.ts";
 import { bandsOf, firstAfter } from "../../model/state-at.ts";
 import { RunScale, ticksBy, tickLabel, tickStep } from "../../page/axis.ts";

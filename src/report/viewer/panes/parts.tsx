@@ -1,9 +1,9 @@
 // Small parts that several panes use.
 import type { JSX, RefObject } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { formatSeconds } from "../../../trace/units.ts";
-import { visibleText } from "../../../trace/visible-text.ts";
-import { shorten } from "../../../trace/words.ts";
+import { formatSeconds } from "../../../text/units.ts";
+import { visibleText } from "../../../text/visible-text.ts";
+import { shorten } from "../../../text/words.ts";
 import { ICONS, type IconName } from "../../page/icons.ts";
 import type { Actions } from "../actions.ts";
 import type { Store } from "../store.ts";

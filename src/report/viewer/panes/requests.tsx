@@ -1,8 +1,8 @@
 // The requests of a service, and beside them the steps of the selected one across services.
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { formatSeconds } from "../../../trace/units.ts";
-import { formatCount } from "../../../trace/words.ts";
+import { formatSeconds } from "../../../text/units.ts";
+import { formatCount } from "../../../text/words.ts";
 import { formatTook, GROUPS } from "../../requests/request-table.ts";
 import type { RequestIndex } from "../request-index.ts";
 import type { Store } from "../store.ts";

@@ -32,7 +32,7 @@ import {
   withFaultsAndMoreLoad,
   withMoreLoad,
 } from "../../../runner/faults/cluster-load.ts";
-import type { RunResult } from "../../../trace/result.ts";
+import type { RunResult } from "../../../results/result.ts";
 
 const SECOND: Micros = 1_000_000;
 /** Stands in for the failover of a cluster that has none: the usual time limit of a call between members. */

@@ -1,9 +1,9 @@
 // Turns a move of the nemesis into ordinary faults, once its victims are known.
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
 import { PARTITION } from "../../../runner/faults/cluster-members.ts";

@@ -13,7 +13,7 @@ import type { Phase } from "../../../sim/faults/trigger.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";

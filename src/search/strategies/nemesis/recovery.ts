@@ -6,7 +6,7 @@
 // Some clusters, such as Galera, count their majority among the members that have rejoined. If a minority went away before the victims
 // were seen to be back, the repetition therefore gives them time first.
 import type { Micros } from "../../../trace/record.ts";
-import { formatDuration, formatSeconds } from "../../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../../text/units.ts";
 import { findWorkload, listedRules } from "../../../lab/catalog/lookups.ts";
 import type { RunFindings, RunHooks } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";

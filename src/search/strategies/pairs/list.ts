@@ -1,5 +1,5 @@
 // The list of a scenario: one round of its first workload with requests, with fixed values, alone on its stack.
-import type { Plain } from "../../../trace/plain.ts";
+import type { Plain } from "../../../data/plain.ts";
 import type { ListStep, PinnedRound, RequestList, StepFacts } from "../../../lab/pack/request-list.ts";
 import { isStartOrder } from "../../../lab/scenario/start-order.ts";
 import { recheck } from "../../../runner/plans/generate-plan.ts";

@@ -1,7 +1,7 @@
 // The strategy for the seeds of pairs: it screens a batch with rollbacks, and confirms each alarm in runs of its own.
-import type { RunResult } from "../../../trace/result.ts";
+import type { RunResult } from "../../../results/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
-import type { Verdict } from "../../../trace/verdict.ts";
+import type { Verdict } from "../../../results/verdict.ts";
 import { buildRequestLog, type CallStep, type LoggedRequest } from "../../../explain/request-log.ts";
 import { describeEarlyEnd, analyzeInFreshRuns, type FreshOptions } from "../../../races/run-compared.ts";
 import { runReliably } from "../../../lab/run/run-reliably.ts";
@@ -24,12 +24,12 @@ import { SharedRun, type TaskEnd } from "./shared-run.ts";
 import { PairJudge, type Alarm } from "./pair-judge.ts";
 import { TestCases } from "./test-cases.ts";
 import type { ExperimentRef, PairTask, ListSurvey, PairReport } from "../../../races/pair-model.ts";
-import { maskTexts } from "../../../trace/secrets/secrets.ts";
+import { maskTexts } from "../../../text/secrets/secrets.ts";
 import { createMask } from "../../../lab/secrets/find-secrets.ts";
 import { exitCodeOf } from "../../../lab/run/outcome.ts";
 import { asChecked } from "../../../lab/run/warnings.ts";
-import { listRunWarnings } from "../../../trace/warnings.ts";
-import type { Warning } from "../../../trace/warning-kinds.ts";
+import { listRunWarnings } from "../../../results/warnings.ts";
+import type { Warning } from "../../../results/warning-kinds.ts";
 
 type Options = Pick<TrialOptions, "seed" | "signal">;
 

@@ -1,5 +1,5 @@
 // The survey of a list: its footprints, its noise, the validity of a rollback, and the pairs to try.
-import { hashText } from "../../../trace/hash.ts";
+import { hashText } from "../../../data/hash.ts";
 import { SURVEY_SEED } from "../../../runner/survey/survey.ts";
 import { describeEarlyEnd, moveInTime, type TimedScenario } from "../../../races/run-compared.ts";
 import { runReliably } from "../../../lab/run/run-reliably.ts";

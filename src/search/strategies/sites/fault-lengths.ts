@@ -2,7 +2,7 @@
 import type { SearchFamily, Strength } from "../../../sim/faults/actions.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import { outlast } from "../../../runner/faults/outlast.ts";
 import { isOvertaking, type SearchAction } from "../../../runner/faults/actions.ts";
 import type { RunStrategy } from "./run-strategy.ts";

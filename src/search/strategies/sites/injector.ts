@@ -5,7 +5,7 @@ import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import { leasesView } from "../../../service/leases.ts";
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import { StepLog } from "../../../runner/survey/step-log.ts";

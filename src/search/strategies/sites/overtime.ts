@@ -6,8 +6,8 @@ import { findLongestLimit } from "../../../runner/plans/settling.ts";
 import { findWorkload } from "../../../lab/catalog/lookups.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { RunResult } from "../../../trace/result.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import type { RunResult } from "../../../results/result.ts";
+import { formatDuration } from "../../../text/units.ts";
 import { AFTER_DOUBT } from "./fault-lengths.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
 

@@ -1,4 +1,4 @@
-import { hashText } from "../../../trace/hash.ts";
+import { hashText } from "../../../data/hash.ts";
 import { ActionLimits } from "../../../runner/faults/action-limits.ts";
 import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import type { ScenarioInput } from "../../../lab/scenario/model.ts";

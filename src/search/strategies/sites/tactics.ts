@@ -5,7 +5,7 @@ import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { isSession } from "../../../runner/survey/survey.ts";
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import { HANG_DISK, HOLD_CALLER, RESET_ALL, type SearchAction } from "../../../runner/faults/actions.ts";
 import type { FamilyRun } from "./families.ts";
 import { drawLongestPause, drawLongFault, type LongFault } from "./fault-lengths.ts";

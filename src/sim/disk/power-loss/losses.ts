@@ -1,5 +1,5 @@
 // The losses of a power loss as records, each with the step that would have prevented it.
-import type { Fields } from "../../../trace/plain.ts";
+import type { Fields } from "../../../data/plain.ts";
 import {
   groupByFile,
   isAppend,

@@ -12,7 +12,7 @@
 // files from globs and from static file servers.
 //
 // Module registries and the simulated disk use the node's paths. `loader/node-files.ts` and `files/real-files.ts` cross to the host, whose
-// paths name the compiled scripts and the hashes of a result. Paths that are printed or stored come from `trace/paths.ts`.
+// paths name the compiled scripts and the hashes of a result. Paths that are printed or stored come from `text/paths.ts`.
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, posix, sep } from "node:path";

@@ -5,7 +5,7 @@
 
 import { basename } from "node:path";
 import { inspect } from "node:util";
-import { withSlashes } from "../../../trace/paths.ts";
+import { withSlashes } from "../../../text/paths.ts";
 import { fromSync } from "../api/codecs/jobs.ts";
 import { rememberBcrypt } from "../api/codecs/password-hashes.ts";
 import type { NodeProcess } from "../api/node-process.ts";

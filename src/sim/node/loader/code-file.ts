@@ -8,7 +8,7 @@ import { esCode } from "./es-code.ts";
 import { findPackage } from "./packages.ts";
 import { hasPlainNamespaces } from "./tsconfig-paths.ts";
 import { isTypeScript, unwrapNamespaces, withoutTypes } from "./typescript.ts";
-import { hashSource } from "../../../trace/source-hash.ts";
+import { hashSource } from "../../../data/source-hash.ts";
 
 export type Format = "commonjs" | "module" | "json" | "addon";
 

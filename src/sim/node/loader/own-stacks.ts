@@ -3,7 +3,7 @@
 
 import { relative } from "node:path/posix";
 import { fileURLToPath } from "node:url";
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import { isNearProject, toFileUrl } from "../api/border.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 import type { Shims } from "../patches/calls.ts";

@@ -5,7 +5,7 @@
 //   try { serve(require(controller)); } catch (error) { report(error); }        none: a framework catches the errors of all files
 import { existsSync } from "node:fs";
 import { getLineInfo, tokenizer, tokTypes } from "acorn";
-import { getOrAdd } from "../../../trace/maps.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 import { sandbox } from "../patches/sandbox.ts";
 import { captureFrames, toPath } from "./caller-file.ts";
 import { codeFile } from "./code-file.ts";

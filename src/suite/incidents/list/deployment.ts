@@ -5,9 +5,9 @@
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { nameExtra } from "../../../lab/scenario/nodes.ts";
 import type { SearchedScenario } from "../../../runner/faults/variations.ts";
-import { GRACE } from "../../../sim/faults/outage.ts";
+import { GRACE } from "../../../sim/faults/process/outage.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import { formatLength } from "../incident.ts";
 import { offBeat } from "./lengths.ts";
 import type { Row, Subject } from "./row.ts";

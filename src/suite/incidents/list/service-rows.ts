@@ -1,5 +1,5 @@
 // What happens to a replica of a service: to its leader or the holder of its lock, if it has one.
-import { formatDuration } from "../../../trace/units.ts";
+import { formatDuration } from "../../../text/units.ts";
 import { offBeat } from "./lengths.ts";
 import { REPEATED, type Row } from "./row.ts";
 import type { Service } from "./subjects.ts";

@@ -5,7 +5,7 @@ import type { Scenario } from "../../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../../lab/scenario/nodes.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
 import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../runner/survey/survey.ts";
-import { GRACE } from "../../../sim/faults/outage.ts";
+import { GRACE } from "../../../sim/faults/process/outage.ts";
 import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { ActionLimits } from "../../../runner/faults/action-limits.ts";

@@ -1,7 +1,7 @@
 import type { Caches } from "../../ports/caches.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
-import { ClaimBook, type Claim, type DualLeader } from "../../components/split-brain/claim-book.ts";
+import { ClaimBook, type Claim, type DualLeader } from "../../../components/split-brain/claim-book.ts";
 import type { Election } from "./election.ts";
 
 /** Watches who claims to lead, this node among them, and reports two that do so at a time. */

@@ -1,7 +1,7 @@
 import { LiteFSConfigError } from "../../ports/errors.ts";
 import type { NodeEnv } from "../../ports/node.ts";
-import type { PromotionPolicy } from "../../components/failover/promotion-guard.ts";
-import { votersOf } from "../../components/raft/raft-config.ts";
+import type { PromotionPolicy } from "../../../components/failover/promotion-guard.ts";
+import { votersOf } from "../../../components/raft/raft-config.ts";
 import type { ResolvedHaNodeConfig } from "./config.ts";
 
 /** Settings that depend on each other. */

@@ -1,8 +1,8 @@
 import type { Fields } from "../../ports/transport.ts";
 import type { ConflictResolutionStrategy } from "../../ports/split-brain.ts";
-import type { FoundingGroup } from "../../components/raft/group-config.ts";
-import type { PromotionPolicy } from "../../components/failover/promotion-guard.ts";
-import type { DetectorKind } from "../../components/failure-detector/ping-failure-detector.ts";
+import type { FoundingGroup } from "../../../components/raft/group-config.ts";
+import type { PromotionPolicy } from "../../../components/failover/promotion-guard.ts";
+import type { DetectorKind } from "../../../components/failure-detector/ping-failure-detector.ts";
 import { settingsTaken, type SettingKinds } from "../settings-taken.ts";
 
 /** Writes at replicas under a halt lock. Times are integer ms. */

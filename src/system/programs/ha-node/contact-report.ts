@@ -1,5 +1,5 @@
 import type { NodeEnv } from "../../ports/node.ts";
-import type { SplitBrainDetector } from "../../components/split-brain/split-brain-detector.ts";
+import type { SplitBrainDetector } from "../../../components/split-brain/split-brain-detector.ts";
 
 /** Interval of reports about the peers. */
 const REPORT_MS = 1_000;

@@ -1,7 +1,7 @@
 import type { SplitBrainDetectedError } from "../../ports/errors.ts";
 import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { NodeId } from "../../ports/node.ts";
-import type { RaftNode, RaftOptions } from "../../components/raft/raft-node.ts";
+import type { RaftNode, RaftOptions } from "../../../components/raft/raft-node.ts";
 import type { StoreBackend } from "./store-backend.ts";
 
 /** Election as an `ha-node` uses it. {@link RaftNode} has all of it; the optional members are for elections by votes. */

@@ -1,7 +1,10 @@
 import { NotPrimaryError } from "../../ports/database-errors.ts";
 import type { NodeEnv } from "../../ports/node.ts";
-import { SplitBrainGuard } from "../../components/guard/split-brain-guard.ts";
-import type { SplitBrainCoordinator, SplitBrainEvent } from "../../components/split-brain/split-brain-coordinator.ts";
+import { SplitBrainGuard } from "../../../components/guard/split-brain-guard.ts";
+import type {
+  SplitBrainCoordinator,
+  SplitBrainEvent,
+} from "../../../components/split-brain/split-brain-coordinator.ts";
 import type { KvRequest } from "../kv/protocol.ts";
 import type { GuardedFrontConfig } from "./config.ts";
 import type { WriteAccess } from "./write-access.ts";

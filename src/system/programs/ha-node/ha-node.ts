@@ -1,7 +1,10 @@
 import { DiskError, FailStopError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { Message, Plain } from "../../ports/transport.ts";
-import { SplitBrainCoordinator, type SplitBrainEvent } from "../../components/split-brain/split-brain-coordinator.ts";
+import {
+  SplitBrainCoordinator,
+  type SplitBrainEvent,
+} from "../../../components/split-brain/split-brain-coordinator.ts";
 import { isolationOf, type Isolation } from "../isolation-device/client.ts";
 import type { DatabaseMachine } from "./async-store.ts";
 import { requirePossible } from "./combinations.ts";

@@ -1,11 +1,11 @@
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
-import { HaltHolder } from "../../components/replication/halt-holder.ts";
-import { HaltLock } from "../../components/replication/halt-lock.ts";
-import type { KvChanges } from "../../components/replication/kv-store.ts";
-import type { ReplicatedDatabase } from "../../components/replication/replicated-database.ts";
-import type { ReplicationReplica } from "../../components/replication/replication-replica.ts";
-import type { Transaction } from "../../components/replication/transaction.ts";
+import { HaltHolder } from "../../../components/replication/halt-holder.ts";
+import { HaltLock } from "../../../components/replication/halt-lock.ts";
+import type { KvChanges } from "../../../components/replication/kv-store.ts";
+import type { ReplicatedDatabase } from "../../../components/replication/replicated-database.ts";
+import type { ReplicationReplica } from "../../../components/replication/replication-replica.ts";
+import type { Transaction } from "../../../components/replication/transaction.ts";
 import type { HaltConfig } from "./config.ts";
 import { writeOutcome, type ReplicaWrites, type StoreWrite, type WriteOutcome } from "./store-backend.ts";
 

@@ -4,12 +4,12 @@ import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { Timer, Timers } from "../../ports/timers.ts";
-import type { GroupChange } from "../../components/raft/group-config.ts";
-import type { ChangeOutcome } from "../../components/raft/reconfiguration.ts";
-import type { RaftOptions } from "../../components/raft/raft-node.ts";
-import type { TransferOutcome } from "../../components/raft/transfer.ts";
-import type { LockLease } from "../../components/replication/lock-lease.ts";
-import type { LockLeaser } from "../../components/replication/lock-leaser.ts";
+import type { GroupChange } from "../../../components/raft/group-config.ts";
+import type { ChangeOutcome } from "../../../components/raft/reconfiguration.ts";
+import type { RaftOptions } from "../../../components/raft/raft-node.ts";
+import type { TransferOutcome } from "../../../components/raft/transfer.ts";
+import type { LockLease } from "../../../components/replication/lock-lease.ts";
+import type { LockLeaser } from "../../../components/replication/lock-leaser.ts";
 import type { Election } from "./election.ts";
 
 /** Interval of requests to the store while another node leads, and delay after a failed renewal; values of LiteFS. */

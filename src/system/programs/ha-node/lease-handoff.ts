@@ -2,8 +2,8 @@ import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { Timer, Timers } from "../../ports/timers.ts";
 import type { Message } from "../../ports/transport.ts";
-import type { TransferOutcome } from "../../components/raft/transfer.ts";
-import type { LockLeaser } from "../../components/replication/lock-leaser.ts";
+import type { TransferOutcome } from "../../../components/raft/transfer.ts";
+import type { LockLeaser } from "../../../components/replication/lock-leaser.ts";
 import type { Handover, LeaseElection } from "./lease-election.ts";
 
 /** The primary of `epoch` has stopped writing at `position` and would hand over. Repeated until it is answered. */

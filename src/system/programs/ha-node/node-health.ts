@@ -1,14 +1,14 @@
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
-import { ClockOffset } from "../../components/split-brain/clock-offset.ts";
+import { ClockOffset } from "../../../components/split-brain/clock-offset.ts";
 import {
   clockOffsetSource,
   diskLatencySource,
   diskSpaceSource,
   HealthMonitor,
   replicationLagSource,
-} from "../../components/split-brain/health-monitor.ts";
-import { claimedHealth, PeerHealth } from "../../components/split-brain/peer-health.ts";
-import { TimerLag } from "../../components/split-brain/timer-lag.ts";
+} from "../../../components/split-brain/health-monitor.ts";
+import { claimedHealth, PeerHealth } from "../../../components/split-brain/peer-health.ts";
+import { TimerLag } from "../../../components/split-brain/timer-lag.ts";
 import type { ResolvedHaNodeConfig } from "./config.ts";
 import type { Election } from "./election.ts";
 import type { StoreBackend } from "./store-backend.ts";

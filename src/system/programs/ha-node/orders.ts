@@ -1,6 +1,6 @@
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Message } from "../../ports/transport.ts";
-import type { GroupChange } from "../../components/raft/group-config.ts";
+import type { GroupChange } from "../../../components/raft/group-config.ts";
 import type { Election } from "./election.ts";
 
 /** An operator's order: hand leadership to a voter, by default to the one that has most. */

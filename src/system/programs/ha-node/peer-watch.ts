@@ -1,8 +1,8 @@
 import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
-import { PingFailureDetector } from "../../components/failure-detector/ping-failure-detector.ts";
-import { SplitBrainDetector } from "../../components/split-brain/split-brain-detector.ts";
+import { PingFailureDetector } from "../../../components/failure-detector/ping-failure-detector.ts";
+import { SplitBrainDetector } from "../../../components/split-brain/split-brain-detector.ts";
 import { ClaimWatch } from "./claim-watch.ts";
 import type { ResolvedHaNodeConfig } from "./config.ts";
 import { ContactReport } from "./contact-report.ts";

@@ -1,6 +1,6 @@
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
-import { leaseWaitMs, PromotionGuard } from "../../components/failover/promotion-guard.ts";
-import { raftConfig } from "../../components/raft/raft-config.ts";
+import { leaseWaitMs, PromotionGuard } from "../../../components/failover/promotion-guard.ts";
+import { raftConfig } from "../../../components/raft/raft-config.ts";
 import type { HostIsolationPort } from "../../ports/split-brain.ts";
 import type { ClaimWatch } from "./claim-watch.ts";
 import type { ResolvedHaNodeConfig } from "./config.ts";

@@ -1,14 +1,14 @@
 import { NotPrimaryError } from "../../ports/database-errors.ts";
 import { FailStopError, FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv } from "../../ports/node.ts";
-import type { RaftNode } from "../../components/raft/raft-node.ts";
-import { formatPosition, parsePosition } from "../../components/replication/position.ts";
+import type { RaftNode } from "../../../components/raft/raft-node.ts";
+import { formatPosition, parsePosition } from "../../../components/replication/position.ts";
 import type {
   QuorumDatabase,
   TransactionCommand,
   TransactionResult,
-} from "../../components/replication/quorum-database.ts";
-import { ChangesRefusedError } from "../../components/replication/replication-errors.ts";
+} from "../../../components/replication/quorum-database.ts";
+import { ChangesRefusedError } from "../../../components/replication/replication-errors.ts";
 import type { Plain } from "../../ports/transport.ts";
 import type { Committed, ReplicationFacts, StoreBackend, StoreWrite, WriteOutcome } from "./store-backend.ts";
 

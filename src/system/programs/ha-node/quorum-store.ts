@@ -1,7 +1,7 @@
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Plain } from "../../ports/transport.ts";
-import type { RaftNode } from "../../components/raft/raft-node.ts";
-import type { KvStore, KvWrite } from "../../components/replication/kv-store.ts";
+import type { RaftNode } from "../../../components/raft/raft-node.ts";
+import type { KvStore, KvWrite } from "../../../components/replication/kv-store.ts";
 import type { Committed, StoreBackend, StoreWrite, WriteOutcome } from "./store-backend.ts";
 
 /** {@link StoreBackend} behind the Raft log: a write is done when a majority has it, and reads are the leader's alone. */

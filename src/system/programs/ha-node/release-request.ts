@@ -1,5 +1,5 @@
 import type { NodeEnv } from "../../ports/node.ts";
-import type { SplitBrainState } from "../../components/split-brain/split-brain-coordinator.ts";
+import type { SplitBrainState } from "../../../components/split-brain/split-brain-coordinator.ts";
 import type { Isolation } from "../isolation-device/client.ts";
 import type { Election } from "./election.ts";
 import type { PeerWatch } from "./peer-watch.ts";

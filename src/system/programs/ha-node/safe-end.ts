@@ -1,9 +1,9 @@
 import { FailStopError } from "../../ports/errors.ts";
 import type { NodeEnv } from "../../ports/node.ts";
-import { requireOwner } from "../../components/raft/disk-owner.ts";
-import { ShutdownFlag } from "../../components/split-brain/shutdown-flag.ts";
-import { ResolutionStrategies } from "../../components/split-brain/strategies.ts";
-import type { WriteFence } from "../../components/split-brain/write-fence.ts";
+import { requireOwner } from "../../../components/raft/disk-owner.ts";
+import { ShutdownFlag } from "../../../components/split-brain/shutdown-flag.ts";
+import { ResolutionStrategies } from "../../../components/split-brain/strategies.ts";
+import type { WriteFence } from "../../../components/write-fence/write-fence.ts";
 import type { StoreBackend } from "./store-backend.ts";
 
 /** The strategies of an `ha-node`, and what keeps one that shut itself down from starting again. */

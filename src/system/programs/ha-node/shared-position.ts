@@ -1,7 +1,7 @@
 import type { NodeId } from "../../ports/node.ts";
 import type { Message, Transport } from "../../ports/transport.ts";
-import { parsePosition, type Position } from "../../components/replication/position.ts";
-import type { Ack } from "../../components/replication/replication-messages.ts";
+import { parsePosition, type Position } from "../../../components/replication/position.ts";
+import type { Ack } from "../../../components/replication/replication-messages.ts";
 
 /** Part of a primary's chain that another node also has, according to acknowledgements of replicas. */
 export class SharedPosition {

@@ -2,10 +2,10 @@ import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import { FailStopError } from "../../ports/errors.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
-import type { GroupChange } from "../../components/raft/group-config.ts";
-import type { ChangeOutcome } from "../../components/raft/reconfiguration.ts";
-import type { TransferOutcome } from "../../components/raft/transfer.ts";
-import { STATIC_EPOCH } from "../../components/replication/leaser.ts";
+import type { GroupChange } from "../../../components/raft/group-config.ts";
+import type { ChangeOutcome } from "../../../components/raft/reconfiguration.ts";
+import type { TransferOutcome } from "../../../components/raft/transfer.ts";
+import { STATIC_EPOCH } from "../../../components/replication/leaser.ts";
 import type { Election } from "./election.ts";
 
 /** {@link Election} with one designated primary. It leads whenever it runs, and no other node replaces it. */

@@ -1,7 +1,7 @@
 import type { NodeId } from "../../ports/node.ts";
 import type { Message, Plain } from "../../ports/transport.ts";
-import type { Chain } from "../../components/proxy/proxy-node.ts";
-import type { Position } from "../../components/replication/position.ts";
+import type { Chain } from "../../../components/proxy/proxy-node.ts";
+import type { Position } from "../../../components/replication/position.ts";
 
 /** One write of a client, let in by the gate for the leadership of `epoch`. */
 export interface StoreWrite {

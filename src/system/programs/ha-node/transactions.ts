@@ -1,7 +1,7 @@
 import { DatabaseError, NotPrimaryError, SplitBrainError, StaleEpochError } from "../../ports/database-errors.ts";
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Plain } from "../../ports/transport.ts";
-import type { WriteRefusal } from "../../components/failover/write-gate.ts";
+import type { WriteRefusal } from "../../../components/failover/write-gate.ts";
 import type { Committed, StoreBackend } from "./store-backend.ts";
 import type { WriteAccess } from "./write-access.ts";
 

@@ -1,8 +1,8 @@
 import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { NodeEnv } from "../../ports/node.ts";
-import { FailoverCoordinator } from "../../components/failover/failover-coordinator.ts";
-import { LeaderWatchdog } from "../../components/split-brain/leader-watchdog.ts";
-import { WriteFence } from "../../components/split-brain/write-fence.ts";
+import { FailoverCoordinator } from "../../../components/failover/failover-coordinator.ts";
+import { LeaderWatchdog } from "../../../components/split-brain/leader-watchdog.ts";
+import { WriteFence } from "../../../components/write-fence/write-fence.ts";
 import { writeModeOf } from "./combinations.ts";
 import type { ResolvedHaNodeConfig } from "./config.ts";
 import type { Election } from "./election.ts";

@@ -1,9 +1,9 @@
 import type { NodeEnv } from "../../ports/node.ts";
-import type { FailoverCoordinator } from "../../components/failover/failover-coordinator.ts";
-import { WriteGate, type WriteRefusal } from "../../components/failover/write-gate.ts";
-import type { LeaderWatchdog } from "../../components/split-brain/leader-watchdog.ts";
-import type { SplitBrainCoordinator } from "../../components/split-brain/split-brain-coordinator.ts";
-import type { WriteFence } from "../../components/split-brain/write-fence.ts";
+import type { FailoverCoordinator } from "../../../components/failover/failover-coordinator.ts";
+import { WriteGate, type WriteRefusal } from "../../../components/failover/write-gate.ts";
+import type { LeaderWatchdog } from "../../../components/split-brain/leader-watchdog.ts";
+import type { SplitBrainCoordinator } from "../../../components/split-brain/split-brain-coordinator.ts";
+import type { WriteFence } from "../../../components/write-fence/write-fence.ts";
 import type { WriteMode } from "./combinations.ts";
 import type { Election } from "./election.ts";
 import { InFlight } from "./in-flight.ts";

@@ -1,7 +1,7 @@
-import { HlcClock } from "../../components/hlc/hlc-clock.ts";
-import { DiskOfdJournal } from "../../components/receipts/ofd-journal.ts";
-import { OFD_SUCCESS, parseOfdMode, type OfdMode } from "../../components/receipts/ofd-modes.ts";
-import { OfdRegister, type OfdVerdict } from "../../components/receipts/ofd-register.ts";
+import { HlcClock } from "../../../components/hlc/hlc-clock.ts";
+import { DiskOfdJournal } from "../../../components/receipts/ofd-journal.ts";
+import { OFD_SUCCESS, parseOfdMode, type OfdMode } from "../../../components/receipts/ofd-modes.ts";
+import { OfdRegister, type OfdVerdict } from "../../../components/receipts/ofd-register.ts";
 import { DiskError, FailStopError, FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { OfdReply, OfdRequest } from "./protocol.ts";

@@ -1,7 +1,7 @@
-import { breakerConfig } from "../../components/circuit-breaker/breaker-config.ts";
-import { raftConfig } from "../../components/raft/raft-config.ts";
-import type { AdapterConfig } from "../../components/receipts/adapter.ts";
-import { syncConfig } from "../../components/receipts/sync-config.ts";
+import { breakerConfig } from "../../../components/circuit-breaker/breaker-config.ts";
+import { raftConfig } from "../../../components/raft/raft-config.ts";
+import type { AdapterConfig } from "../../../components/receipts/adapter.ts";
+import { syncConfig } from "../../../components/receipts/sync-config.ts";
 import type { SettingKinds } from "../settings-taken.ts";
 
 /** Nodes of a scenario that an adapter uses unless its settings name others. */

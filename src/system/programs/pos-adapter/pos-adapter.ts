@@ -3,16 +3,16 @@ import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.
 import type { OfdPort } from "../../ports/ofd.ts";
 import type { RedisPort } from "../../ports/redis.ts";
 import type { Message } from "../../ports/transport.ts";
-import { HlcClock } from "../../components/hlc/hlc-clock.ts";
-import { decodeStamp, encodeStamp } from "../../components/hlc/stamp.ts";
-import type { LockPort } from "../../components/lock/lock-port.ts";
-import { RedisLock } from "../../components/lock/redis-lock.ts";
-import { BufferUnavailableError, type ReceiptBuffer } from "../../components/receipts/receipt-buffer.ts";
-import { JournalReceiptBuffer } from "../../components/receipts/journal-receipt-buffer.ts";
-import type { SyncReport } from "../../components/receipts/sync-worker.ts";
+import { HlcClock } from "../../../components/hlc/hlc-clock.ts";
+import { decodeStamp, encodeStamp } from "../../../components/hlc/stamp.ts";
+import type { LockPort } from "../../../components/lock/lock-port.ts";
+import { RedisLock } from "../../../components/lock/redis-lock.ts";
+import { BufferUnavailableError, type ReceiptBuffer } from "../../../components/receipts/receipt-buffer.ts";
+import { JournalReceiptBuffer } from "../../../components/receipts/journal-receipt-buffer.ts";
+import type { SyncReport } from "../../../components/receipts/sync-worker.ts";
 import { SimOfdClient } from "../ofd/client.ts";
 import { redisOf } from "../redis/client.ts";
-import { Adapter } from "../../components/receipts/adapter.ts";
+import { Adapter } from "../../../components/receipts/adapter.ts";
 import {
   MAX_OFFSET_MS_DEFAULT,
   POS_ADAPTER_SETTINGS,

@@ -1,12 +1,12 @@
-import type { LockPort } from "../../components/lock/lock-port.ts";
-import { type LockAnswer, type LockRequest, LockTable } from "../../components/raft/lock-table.ts";
-import { LockProposalError, proposeLock, RaftLock } from "../../components/raft/raft-lock.ts";
-import { RaftNode } from "../../components/raft/raft-node.ts";
-import { ReplicatedReceiptBuffer } from "../../components/receipts/replicated-receipt-buffer.ts";
+import type { LockPort } from "../../../components/lock/lock-port.ts";
+import { type LockAnswer, type LockRequest, LockTable } from "../../../components/raft/lock-table.ts";
+import { LockProposalError, proposeLock, RaftLock } from "../../../components/raft/raft-lock.ts";
+import { RaftNode } from "../../../components/raft/raft-node.ts";
+import { ReplicatedReceiptBuffer } from "../../../components/receipts/replicated-receipt-buffer.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { Timer, Timers } from "../../ports/timers.ts";
 import type { Message, Plain } from "../../ports/transport.ts";
-import { given } from "../../components/receipts/adapter.ts";
+import { given } from "../../../components/receipts/adapter.ts";
 import type { PosAdapterConfig } from "./config.ts";
 
 /** This adapter's member of the group that keeps the shared buffer and, where Redis does not, the lock. */

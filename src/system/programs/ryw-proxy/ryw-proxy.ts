@@ -1,7 +1,7 @@
-import { markShown, type ProxyNode, standingOn } from "../../components/proxy/proxy-node.ts";
-import { FORWARDED_HEADER } from "../../components/proxy/proxy-answer.ts";
-import { type ProxyConfig, resolveProxyConfig } from "../../components/proxy/proxy-config.ts";
-import { ReadYourWritesProxy } from "../../components/proxy/read-your-writes-proxy.ts";
+import { markShown, type ProxyNode, standingOn } from "../../../components/proxy/proxy-node.ts";
+import { FORWARDED_HEADER } from "../../../components/proxy/proxy-answer.ts";
+import { type ProxyConfig, resolveProxyConfig } from "../../../components/proxy/proxy-config.ts";
+import { ReadYourWritesProxy } from "../../../components/proxy/read-your-writes-proxy.ts";
 import { type NodeEnv, nodeId, type NodeId, type Program, type RunningProgram } from "../../ports/node.ts";
 import { type HaNodeConfig, storedHaNodeConfig } from "../ha-node/config.ts";
 import { type HaNodeFacts, startHaNode } from "../ha-node/ha-node.ts";

@@ -1,4 +1,9 @@
-import { formatPosition, isSamePosition, parsePosition, type Position } from "../../components/replication/position.ts";
+import {
+  formatPosition,
+  isSamePosition,
+  parsePosition,
+  type Position,
+} from "../../../components/replication/position.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import { PageHistory } from "./page-history.ts";

@@ -1,5 +1,5 @@
-import { marksOfBase } from "../../components/replication/chain.ts";
-import { formatPosition, parsePosition, START } from "../../components/replication/position.ts";
+import { marksOfBase } from "../../../components/replication/chain.ts";
+import { formatPosition, parsePosition, START } from "../../../components/replication/position.ts";
 import { FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { SqlImage } from "../../ports/sql-file.ts";

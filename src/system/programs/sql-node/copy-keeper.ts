@@ -1,5 +1,5 @@
-import { EpochMarks } from "../../components/replication/chain.ts";
-import { formatPosition } from "../../components/replication/position.ts";
+import { EpochMarks } from "../../../components/replication/chain.ts";
+import { formatPosition } from "../../../components/replication/position.ts";
 import { FailStopError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { Timer } from "../../ports/timers.ts";

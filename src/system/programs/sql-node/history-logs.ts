@@ -1,8 +1,8 @@
 // The logs on a node's disk, at moments when no session runs.
-import { Chain, type EpochMark } from "../../components/replication/chain.ts";
-import { START, type Position } from "../../components/replication/position.ts";
-import { positionBefore } from "../../components/replication/transaction.ts";
-import { TransactionLog } from "../../components/replication/transaction-log.ts";
+import { Chain, type EpochMark } from "../../../components/replication/chain.ts";
+import { START, type Position } from "../../../components/replication/position.ts";
+import { positionBefore } from "../../../components/replication/transaction.ts";
+import { TransactionLog } from "../../../components/replication/transaction-log.ts";
 import type { NodeEnv } from "../../ports/node.ts";
 
 type Ports = Pick<NodeEnv, "id" | "disk">;

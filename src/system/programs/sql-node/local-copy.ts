@@ -1,7 +1,7 @@
-import { isSamePosition, START, type Position } from "../../components/replication/position.ts";
-import { POSITION_TABLE, quote } from "../../components/replication/sql-tables.ts";
-import { readStoredPosition, SqliteStateMachine } from "../../components/replication/sqlite-state-machine.ts";
-import type { Transaction } from "../../components/replication/transaction.ts";
+import { isSamePosition, START, type Position } from "../../../components/replication/position.ts";
+import { POSITION_TABLE, quote } from "../../../components/replication/sql-tables.ts";
+import { readStoredPosition, SqliteStateMachine } from "../../../components/replication/sqlite-state-machine.ts";
+import type { Transaction } from "../../../components/replication/transaction.ts";
 import type { DataFolder } from "../../ports/data-folder.ts";
 import { assert } from "../../ports/errors.ts";
 import type { SqlEngine } from "../../ports/sql-engine.ts";

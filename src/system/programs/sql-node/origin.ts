@@ -1,4 +1,4 @@
-import { parsePosition, START, type Position, formatPosition } from "../../components/replication/position.ts";
+import { parsePosition, START, type Position, formatPosition } from "../../../components/replication/position.ts";
 
 /** Content of a database file, ordered by how much would be lost with it. */
 export const CONTENT = { nothing: 0, tables: 1, rows: 2 } as const;

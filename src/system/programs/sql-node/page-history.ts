@@ -1,4 +1,4 @@
-import { formatPosition, parsePosition, type Position } from "../../components/replication/position.ts";
+import { formatPosition, parsePosition, type Position } from "../../../components/replication/position.ts";
 import type { Report } from "./peer-reports.ts";
 
 /** More transactions than a replica that keeps up can lag. */

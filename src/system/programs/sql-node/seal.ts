@@ -1,4 +1,4 @@
-import { formatPosition, parsePosition, type Position } from "../../components/replication/position.ts";
+import { formatPosition, parsePosition, type Position } from "../../../components/replication/position.ts";
 import type { DataFolder } from "../../ports/data-folder.ts";
 import type { FileSeal } from "../../ports/sql-file.ts";
 import { CONTENT, type Content } from "./origin.ts";

@@ -1,5 +1,5 @@
-import type { Position } from "../../components/replication/position.ts";
-import { IMAGE, isImage, type MachineImages, type Transaction } from "../../components/replication/transaction.ts";
+import type { Position } from "../../../components/replication/position.ts";
+import { IMAGE, isImage, type MachineImages, type Transaction } from "../../../components/replication/transaction.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Plain } from "../../ports/transport.ts";
 import type { DatabaseMachine } from "../ha-node/async-store.ts";

@@ -1,14 +1,14 @@
-import type { GuardCoordinator, GuardPrimary } from "../../components/guard/guard-state.ts";
-import { SplitBrainGuard, type SplitBrainGuardOptions } from "../../components/guard/split-brain-guard.ts";
-import { markShown, type ProxyNode, type Standing, standingOn } from "../../components/proxy/proxy-node.ts";
-import { formatMark, type SessionMark } from "../../components/proxy/session-mark.ts";
-import { WriteTooLargeError } from "../../components/replication/replication-errors.ts";
+import type { GuardCoordinator, GuardPrimary } from "../../../components/guard/guard-state.ts";
+import { SplitBrainGuard, type SplitBrainGuardOptions } from "../../../components/guard/split-brain-guard.ts";
+import { markShown, type ProxyNode, type Standing, standingOn } from "../../../components/proxy/proxy-node.ts";
+import { formatMark, type SessionMark } from "../../../components/proxy/session-mark.ts";
+import { WriteTooLargeError } from "../../../components/replication/replication-errors.ts";
 import {
   readStoredPosition,
   sqlChanges,
   SqliteStateMachine,
   type SqlStatement,
-} from "../../components/replication/sqlite-state-machine.ts";
+} from "../../../components/replication/sqlite-state-machine.ts";
 import { DatabaseError, NotPrimaryError } from "../../ports/database-errors.ts";
 import { FailStopError, FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv, Program, RunningProgram } from "../../ports/node.ts";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { HostedWorld, output, programFiles } from "./hosted-world.ts";
-import { withSlashes } from "../../../../src/trace/paths.ts";
+import { withSlashes } from "../../../../src/text/paths.ts";
 
 describe("a hosted program", () => {
   it("runs a file with what it requires", async () => {

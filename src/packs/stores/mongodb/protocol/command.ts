@@ -2,7 +2,7 @@ import type { Access, RowValues } from "../../../../trace/calls/access.ts";
 import type { CallAnswer, CallRequest, CallSecret, Fate } from "../../../../trace/calls/call.ts";
 import { RequestWithAccesses } from "../../../../trace/calls/use.ts";
 import { truncate } from "../../../../trace/decoder.ts";
-import { formatExactJson } from "../../../../trace/exact-json.ts";
+import { formatExactJson } from "../../../../data/exact-json.ts";
 import { isAdding, listActions, toAccess, type Action } from "./actions.ts";
 import { asDocument, asList, isDocument, type Document } from "./bson.ts";
 import type { WireMessage } from "./messages.ts";

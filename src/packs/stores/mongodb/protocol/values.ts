@@ -3,8 +3,8 @@ import { types } from "node:util";
 import type { RowValues } from "../../../../trace/calls/access.ts";
 import { maskIds } from "../../../../trace/calls/call.ts";
 import { truncate } from "../../../../trace/decoder.ts";
-import { parseExactNumber, readDigits } from "../../../../trace/exact-json.ts";
-import type { Plain } from "../../../../trace/plain.ts";
+import { parseExactNumber, readDigits } from "../../../../data/exact-json.ts";
+import type { Plain } from "../../../../data/plain.ts";
 import { isDocument, loadBson, type Document } from "./bson.ts";
 
 const VALUE_MAX = 200;

@@ -1,5 +1,5 @@
 // Reads the rows in the files of a copy, and writes a file with some of them.
-import type { Plain } from "../../../../trace/plain.ts";
+import type { Plain } from "../../../../data/plain.ts";
 import type { CopiedRow, ParsedCopy } from "../../../../hosts/store-copy.ts";
 import { quoteText } from "../protocol/dialect.ts";
 

@@ -1,7 +1,7 @@
 // The rows of one table: the statements that read them, and those that bring them back.
 import type { StoredItem } from "../../../../lab/pack/store.ts";
-import { parseExactJson, parseExactNumber } from "../../../../trace/exact-json.ts";
-import type { Plain } from "../../../../trace/plain.ts";
+import { parseExactJson, parseExactNumber } from "../../../../data/exact-json.ts";
+import type { Plain } from "../../../../data/plain.ts";
 import type { SqlResult } from "../../sql/client.ts";
 import { decodeUtf8, type ColumnKind } from "../../sql/values.ts";
 import { quoteName, quoteText } from "../protocol/dialect.ts";

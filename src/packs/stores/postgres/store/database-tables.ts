@@ -1,7 +1,7 @@
 // The tables and sequences of one database, read and written by a superuser's session. Only changed rows are transferred.
 import type { StoredItem } from "../../../../lab/pack/store.ts";
-import { parseExactJson } from "../../../../trace/exact-json.ts";
-import type { Plain } from "../../../../trace/plain.ts";
+import { parseExactJson } from "../../../../data/exact-json.ts";
+import type { Plain } from "../../../../data/plain.ts";
 
 /** Runs SQL, and returns the rows of its last query. @throws if the server fails or waits. */
 export type Query = (sql: string) => readonly (readonly string[])[];

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineFault } from "../../../../sim/faults/define-fault.ts";
-import { orderNodes, orderOnce } from "../../../../sim/faults/services.ts";
+import { orderNodes, orderOnce } from "../../../../sim/faults/service/services.ts";
 
 export const redisDemote = defineFault({
   kind: "redis-demote",

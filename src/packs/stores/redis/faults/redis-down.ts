@@ -1,5 +1,5 @@
 import { defineFault } from "../../../../sim/faults/define-fault.ts";
-import { takeNodesDown } from "../../../../sim/faults/outage.ts";
+import { takeNodesDown } from "../../../../sim/faults/process/outage.ts";
 
 export const redisDown = defineFault({
   kind: "redis-down",

@@ -1,5 +1,5 @@
 import { defineFault } from "../../../../sim/faults/define-fault.ts";
-import { orderNodes } from "../../../../sim/faults/services.ts";
+import { orderNodes } from "../../../../sim/faults/service/services.ts";
 
 export const redisLoading = defineFault({
   kind: "redis-loading",

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { defineFault } from "../../../../sim/faults/define-fault.ts";
-import { servicesOf, watchPoints } from "../../../../sim/faults/services.ts";
+import { servicesOf, watchPoints } from "../../../../sim/faults/service/services.ts";
 import { targetSchema } from "../../../../sim/faults/targets.ts";
-import { listWords } from "../../../../trace/words.ts";
+import { listWords } from "../../../../text/words.ts";
 
 export const redisOldPrimary = defineFault({
   kind: "redis-old-primary",

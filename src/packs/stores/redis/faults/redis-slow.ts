@@ -1,5 +1,5 @@
 import { defineFault } from "../../../../sim/faults/define-fault.ts";
-import { orderNodes } from "../../../../sim/faults/services.ts";
+import { orderNodes } from "../../../../sim/faults/service/services.ts";
 import { durationSchema, shareSchema } from "../../../../sim/faults/units.ts";
 
 export const redisSlow = defineFault({

@@ -1,5 +1,5 @@
 import { defineFault } from "../../../../sim/faults/define-fault.ts";
-import { watchPoints } from "../../../../sim/faults/services.ts";
+import { watchPoints } from "../../../../sim/faults/service/services.ts";
 
 export const sentinelFailover = defineFault({
   kind: "sentinel-failover",

@@ -1,6 +1,6 @@
 // Reads the keys in the files of a copy, and writes a file with some of them.
 import type { Image } from "../../../../system/programs/redis/persistence/image.ts";
-import type { Plain } from "../../../../trace/plain.ts";
+import type { Plain } from "../../../../data/plain.ts";
 import type { CopiedRow, ParsedCopy } from "../../../../hosts/store-copy.ts";
 
 /** The expiry by which a later file removes a key. */

@@ -5,7 +5,7 @@
 //
 // Omits: counting semaphores, locks in hashes, and functions. A lock with a quorum of servers has holders, but no rule judges it.
 import { maskIds, type Call, type CallEvent, type CallPhase } from "../../../../trace/calls/call.ts";
-import { getOrAdd } from "../../../../trace/maps.ts";
+import { getOrAdd } from "../../../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../../../trace/record.ts";
 import type { LeaseEvent, LeaseSource, LeaseStep } from "../../../../trace/tasks/lease.ts";
 import { Command, decodeUtf8 } from "../call-reader.ts";

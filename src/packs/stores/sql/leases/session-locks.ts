@@ -1,6 +1,6 @@
 // The named locks of an SQL server. Each belongs to a connection, which may take it several times, and ends with that connection.
 import { nameConnection, type Call, type CallEvent, type CallPhase } from "../../../../trace/calls/call.ts";
-import { getOrAdd } from "../../../../trace/maps.ts";
+import { getOrAdd } from "../../../../data/maps.ts";
 import type { DeliveredRecord, SentRecord, TraceRecord } from "../../../../trace/record.ts";
 import type { LeaseEvent, LeaseSource, LeaseStep } from "../../../../trace/tasks/lease.ts";
 import { SqlStatement } from "../statement.ts";

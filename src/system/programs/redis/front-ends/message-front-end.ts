@@ -1,5 +1,5 @@
-import { EXTEND, FIND_HOLDER, GRANT, RELEASE } from "../../../components/lock/lock-scripts.ts";
-import { PUBLISH } from "../../../components/replication/lease-notes.ts";
+import { EXTEND, FIND_HOLDER, GRANT, RELEASE } from "../../../../components/lock/lock-scripts.ts";
+import { PUBLISH } from "../../../../components/replication/lease-notes.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
 import type { RedisReply } from "../../../ports/redis.ts";
 import { isGroup } from "../commands/command-table.ts";

@@ -1,0 +1,11 @@
+// `faultline/components/failure-detector`: who answered a ping lately, by a fixed timeout, an adaptive one or phi.
+export { PingFailureDetector } from "./ping-failure-detector.ts";
+export type { DetectorKind, PingFailureDetectorOptions } from "./ping-failure-detector.ts";
+export type { Estimator, FailureDetectorPort } from "./failure-detector-port.ts";
+export type { Clock } from "../../system/ports/clock.ts";
+export { nodeId } from "../../system/ports/node-id.ts";
+export type { NodeId } from "../../system/ports/node-id.ts";
+export { silentObserver } from "../../system/ports/observer.ts";
+export type { Observer } from "../../system/ports/observer.ts";
+export type { Timers } from "../../system/ports/timers.ts";
+export type { Message, Plain } from "../../system/ports/transport.ts";

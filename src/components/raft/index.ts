@@ -1,0 +1,27 @@
+// `faultline/components/raft`: one leader a term, and a log that a majority keeps.
+export { RaftNode } from "./raft-node.ts";
+export type { RaftNodeOptions, RaftOptions, RaftRole } from "./raft-node.ts";
+export { raftConfig } from "./raft-config.ts";
+export type { RaftConfig } from "./raft-config.ts";
+export type { FoundingGroup, GroupChange, GroupConfig, Member, MemberKind } from "./group-config.ts";
+export type { ChangeOutcome } from "./reconfiguration.ts";
+export type { TransferOutcome } from "./transfer.ts";
+export { RaftLeaderElection } from "./raft-election-port.ts";
+export type { LogEntry } from "./raft-log.ts";
+export type { Applied, StateMachinePort } from "./state-machine-port.ts";
+export type { Command, ProposalOutcome } from "./leadership.ts";
+export type { Clock } from "../../system/ports/clock.ts";
+export type { Disk } from "../../system/ports/disk.ts";
+export { FailStopError, FaultlineError } from "../../system/ports/errors.ts";
+export type * from "../../system/ports/leader-election.ts";
+export { nodeId } from "../../system/ports/node-id.ts";
+export type { NodeId } from "../../system/ports/node-id.ts";
+export { silentObserver } from "../../system/ports/observer.ts";
+export type { Observer } from "../../system/ports/observer.ts";
+export type { Random } from "../../system/ports/random.ts";
+export type { Timers } from "../../system/ports/timers.ts";
+export type { Message, Plain } from "../../system/ports/transport.ts";
+export { LockTable } from "./lock-table.ts";
+export type { LockAnswer, LockCommand, LockRequest } from "./lock-table.ts";
+export { LockProposalError, proposeLock, RaftLock } from "./raft-lock.ts";
+export type { RaftLockOptions } from "./raft-lock.ts";

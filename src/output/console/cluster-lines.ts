@@ -1,0 +1,60 @@
+import { drawClusterInText } from "../../report/picture/cluster-text.ts";
+import { describeOmitted } from "../../report/words.ts";
+import { CONTEXT_HEADING } from "../../text/words.ts";
+import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
+import { describeCommonLines, listStatusLines, type GroupStatus } from "../../results/node-status.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { joinParts, keepFirst, labelLines, type Part } from "./line-budget.ts";
+import { pc } from "./output.ts";
+
+/** The first screen of the page in text: the headline, the picture, the sentences, the code and the output. */
+export function formatClusterExplanation(explanation: ClusterExplanation): string[] {
+  return [`${pc.red("✗")} ${pc.bold(explanation.headline)}`, "", ...joinParts(listClusterParts(explanation))];
+}
+
+/** All that follows the headline. */
+export function listClusterParts(explanation: ClusterExplanation): Part[] {
+  const { steps, context = [], stack = [], code, printed } = explanation;
+  const width = Math.max(...[...steps, ...context].map(({ time }) => formatSeconds(time).length));
+  const sentences = steps.map(
+    ({ time, text, isBad }, i) =>
+      `${i + 1}  ${pc.dim(formatSeconds(time).padStart(width))}  ${isBad ? pc.red(text) : text}`,
+  );
+  const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+  const omitted = describeOmitted(explanation);
+  const others = context.map(({ time, text }) => `   ${formatSeconds(time).padStart(width)}  ${text}`);
+  const background = others.length === 0 ? [] : [`${CONTEXT_HEADING}:`, ...others].map((line) => pc.dim(line));
+  const places = code.map(({ file, line, role }) => `${file}:${line}  ${pc.dim(role)}`);
+  const output = printed.map(({ time, node, text }) => `${formatSeconds(time)}  ${node}  ${text}`);
+  return [
+    { paragraph: "picture", rank: "picture", lines: indent(drawClusterInText(explanation)) },
+    { paragraph: "steps", lines: indent([...sentences, ...(omitted === undefined ? [] : [pc.dim(omitted)])]) },
+    { paragraph: "steps", rank: "context", linesMin: 2, ...keepFirst(indent(background)) },
+    { paragraph: "evidence", rank: "stack", linesMin: 3, ...keepFirst(labelLines("stack", stack)) },
+    { paragraph: "evidence", rank: "code", ...keepFirst(labelLines("code", places)) },
+    {
+      paragraph: "evidence",
+      rank: "output",
+      linesMin: 2,
+      lines: labelLines("printed", output),
+      shorten: (count) => labelLines("printed", output.slice(-count)),
+    },
+  ];
+}
+
+/** The lines in which the members of a group differed just before the violation. */
+export function formatStatus(status: GroupStatus): string[] {
+  const names = status.rows.map(({ nodes }) => nodes.join(", "));
+  const width = Math.max(...names.map(({ length }) => length));
+  const rows = status.rows.flatMap((row, i) =>
+    listStatusLines(row, status).map(
+      (line, place) => `    ${(place === 0 ? (names[i] ?? "") : "").padEnd(width)}  ${line}`,
+    ),
+  );
+  const common = describeCommonLines(status);
+  return [
+    `  Status of ${status.group} at ${formatSeconds(status.time)}  ${pc.dim(status.command)}`,
+    ...rows,
+    ...(common === undefined ? [] : [pc.dim(`    ${common}`)]),
+  ];
+}

@@ -1,0 +1,87 @@
+// The console's lines about the cluster of a search: what the survey found, and what the nemesis tried.
+import type { LeaderEvidence } from "../../topology/leadership.ts";
+import { formatCount, listWords, plural, shortSeconds } from "../../text/words.ts";
+import type { ClusterSurvey } from "../../runner/survey/survey.ts";
+import { describeTactic, listTacticNames } from "../../search/strategies/nemesis/tactics.ts";
+import type { SweptScenario } from "../../search/sweep/plan.ts";
+import type { RunStatistics } from "../../search/sweep/statistics.ts";
+import { list } from "../../sim/faults/words.ts";
+import { pc } from "./output.ts";
+
+const NODES_SHOWN = 7;
+
+const LEADERS: Readonly<Record<LeaderEvidence, string>> = {
+  role: "The leader is the node with that role.",
+  acknowledgements: "The leader is taken to be the node that acknowledges writes.",
+  messages: "The leader is taken to be the node with the most messages.",
+};
+
+/** Says which nodes form the cluster, and how the search recognises their leader. */
+export function describeCluster({ survey }: SweptScenario): string[] {
+  const { peers = [], standing, evidence, failover } = survey?.cluster ?? {};
+  if (peers.length < 2) return [];
+  const replaced =
+    failover === undefined
+      ? "No other node replaced it while it was cut off."
+      : `Replacing it took ${shortSeconds(failover)}.`;
+  const leader = evidence === undefined ? "No node seems to lead." : `${LEADERS[evidence]} ${replaced}`;
+  // Services that call each other get a share of the same tactics, but are no cluster.
+  const subject =
+    standing === "part"
+      ? `Some runs try the tactics for a cluster on ${nameNodes(peers)}.`
+      : `${nameNodes(peers)} form a cluster.`;
+  return [pc.dim(`  ${subject} ${leader}`)];
+}
+
+/** Says which servers have long-lived clients, and which of them the search does not end. */
+export function describeSessions({ survey }: SweptScenario): string[] {
+  if (survey?.sessions === undefined) return [];
+  const { servers, clients, onlyCopies } = survey.sessions;
+  const lines = [`${list(servers)} ${servers.length > 1 ? "have" : "has"} long-lived clients: ${list(clients)}.`];
+  if (onlyCopies.length > 0)
+    lines.push(
+      `No fault ends ${list(onlyCopies)}, whose data is only in memory. explore: { allow: [data-loss] } lifts that limit.`,
+    );
+  return lines.map((line) => `  ${pc.dim(line)}`);
+}
+
+/** The episodes of each tactic, the tactics that tested nothing, and the faults that the nemesis held back. */
+export function formatTactics(
+  { survey }: SweptScenario,
+  { tactics = {}, tacticEffects = {} }: RunStatistics,
+): string[] {
+  const names = listTacticNames(Object.keys({ ...tactics, ...tacticEffects }));
+  const tried = names.filter((name) => Object.hasOwn(tactics, name));
+  const idle = names.filter((name) => tacticEffects[name] === 0);
+  if (survey?.cluster === undefined || tried.length + idle.length === 0) return [];
+  const head = "tried";
+  const list = (title: string, listed: readonly string[]): string[] =>
+    listed.length === 0
+      ? []
+      : [`  ${pc.yellow("!")} ${plural(listed.length, "tactic")} ${title}: ${listed.map(describeTactic).join("; ")}.`];
+  return [
+    ...(tried.length === 0 ? [] : [pc.dim(`  ${head}  tactic`)]),
+    ...tried.map((name) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${describeTactic(name)}`),
+    ...list(
+      "never took effect",
+      idle.filter((name) => tried.includes(name)),
+    ),
+    ...list(
+      "never ran",
+      idle.filter((name) => !tried.includes(name)),
+    ),
+    ...describeMemory(survey.cluster),
+  ];
+}
+
+function describeMemory({ peers, durable }: ClusterSurvey): string[] {
+  const forgetful = peers.filter((node) => !durable.includes(node));
+  if (forgetful.length < 2) return [];
+  const limit = "The search never kills a majority of them at once, unless explore.allow has data-loss.";
+  return [`  ${pc.yellow("!")} ${nameNodes(forgetful)} wrote no file. ${limit}`];
+}
+
+function nameNodes(nodes: readonly string[]): string {
+  const more = nodes.length - NODES_SHOWN;
+  return listWords(more > 1 ? [...nodes.slice(0, NODES_SHOWN), `${more} more`] : nodes);
+}

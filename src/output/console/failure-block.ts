@@ -1,0 +1,178 @@
+// The one block in which the console tells why a run failed: its headline, its rule and time, its steps and its evidence.
+import { findError } from "../../results/findings.ts";
+import {
+  describeViolation,
+  findFailureMoment,
+  findMainVerdict,
+  findServiceExplanation,
+  findTitle,
+} from "../../results/headline.ts";
+import type { Micros, RecordId } from "../../trace/record.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Verdict, Violation } from "../../results/verdict.ts";
+import { anomalyLines } from "./anomaly-lines.ts";
+import { formatStatus, listClusterParts } from "./cluster-lines.ts";
+import { listComparisonParts } from "./comparison-lines.ts";
+import { listExplanationParts } from "./explanation-lines.ts";
+import { formatPrinted } from "./failure-lines.ts";
+import { keepFirst, labelLines, type Part } from "./line-budget.ts";
+import { pc } from "./output.ts";
+import { formatWeakerRules, listWeakerRules } from "./weaker-rules.ts";
+import { whyLines } from "./why-lines.ts";
+
+/** Frames of a stack that are shown; the result has more. */
+export const FRAMES_SHOWN = 8;
+
+export interface ShownRun {
+  readonly result: RunResult;
+  readonly reportPath?: string | undefined;
+  /** The records, if they were kept; they explain why a rule was broken. */
+  readonly trace?: Trace | undefined;
+  /** Leaves nothing out, and gives every rule a line. */
+  readonly isVerbose?: boolean;
+}
+
+/**
+ * @param options.hasTitle  The caller has printed the headline, and has its own exit code.
+ * @returns nothing unless a rule is violated.
+ */
+export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part[] {
+  const { result, trace } = run;
+  const verdict = findMainVerdict(result);
+  const violation = verdict?.violation;
+  if (verdict === undefined || violation === undefined) return [];
+  const cluster = result.clusterExplanation;
+  const service = findServiceExplanation(result);
+  const headline = findTitle(result) ?? describeViolation(verdict, result);
+  const moment = findFailureMoment(result) ?? violation;
+  const rule = `  ${verdict.checker} failed  t=${formatSeconds(moment.time).replace(" ", "")}`;
+  // A name may fit only one of the ways in which its rule fails.
+  const promise = verdict.title === verdict.checker ? "" : `  ${pc.dim(`rule: ${verdict.title}`)}`;
+  const head = [`${pc.red("✗")} ${pc.bold(headline)}`, `${rule}  ${pc.dim(`exit ${result.exitCode}`)}${promise}`];
+  const { comparison } = violation;
+  const isExplained = cluster !== undefined || service !== undefined || comparison !== undefined;
+  const causes = isExplained || trace === undefined ? [] : whyLines(result, trace, violation);
+  return [
+    { paragraph: "head", lines: hasTitle ? [rule + promise] : head },
+    ...(comparison === undefined ? listStatementParts(run, violation, headline) : []),
+    { paragraph: "head", rank: "steps", ...keepFirst(causes) },
+    ...(cluster === undefined ? [] : listClusterParts(cluster)),
+    ...(service === undefined ? [] : listExplanationParts(service)),
+    ...(comparison === undefined ? listEvidenceParts(result, violation) : listComparisonParts(comparison, service)),
+    {
+      paragraph: "evidence",
+      lines: [...labelLines("hint", [violation.hint ?? []].flat()), ...formatLink(run, moment)],
+    },
+    { paragraph: "evidence", rank: "other failures", linesMin: 1, ...keepFirst(formatOtherFailures(run, verdict)) },
+    { paragraph: "status", rank: "status", ...keepFirst((result.status ?? []).flatMap(formatStatus)) },
+  ];
+}
+
+/** The rule's own words, as far as the headline and the steps do not have them. */
+function listStatementParts({ result, isVerbose = false }: ShownRun, violation: Violation, headline: string): Part[] {
+  const { anomaly, crash, steps } = violation;
+  const cluster = result.clusterExplanation;
+  const message = anomaly?.headline ?? violation.message;
+  const words = message.replace(/\.$/, "").toLowerCase();
+  const isQuoted = [headline, ...(cluster?.steps.map(({ text }) => text) ?? [])].some((text) =>
+    text.toLowerCase().includes(words),
+  );
+  const isCrash = crash !== undefined && violation.expected.startsWith("exit code 0");
+  const isRetold =
+    cluster === undefined
+      ? isCrash && crash.signature !== undefined && headline.includes(crash.message)
+      : steps !== undefined || isCrash;
+  const statement = isVerbose || !(isQuoted || isRetold) ? [`  ${message}`] : [];
+  const operations = anomaly === undefined ? [] : anomalyLines(anomaly).map((line) => `    ${line}`);
+  // An error says itself what was expected and observed.
+  const isError = findError(result, violation) !== undefined || isCrash;
+  const isOfService = findServiceExplanation(result) !== undefined;
+  const isRepeated = isOfService && !isVerbose && message.includes(violation.observed);
+  // The steps of a cluster have the operations of an anomaly, but not the edges of its cycle.
+  const areInSteps = cluster !== undefined && anomaly !== undefined;
+  return [
+    { paragraph: "head", rank: "message", linesMin: 1, ...keepFirst(statement) },
+    areInSteps && anomaly.cycle === undefined
+      ? { paragraph: "head", rank: "details", lines: operations }
+      : { paragraph: "head", rank: "values", ...keepFirst(operations) },
+    {
+      paragraph: "head",
+      rank: areInSteps || isOfService ? "details" : "values",
+      lines: isError || isRepeated ? [] : formatValues(violation),
+    },
+  ];
+}
+
+function formatValues({ expected, observed }: Violation): string[] {
+  return `  expected ${expected}\n  observed ${observed}`.split("\n");
+}
+
+/** The stack and the last output, unless the explanation of a cluster has chosen them. */
+function listEvidenceParts(result: RunResult, violation: Violation): Part[] {
+  const cluster = result.clusterExplanation;
+  const hasChosen = cluster !== undefined && (violation.anomaly !== undefined || cluster.printed.length > 0);
+  // The last lines of a process that has printed its stack are that stack.
+  const printed = hasChosen || violation.crash?.stack[0] !== undefined ? [] : (violation.lines ?? []);
+  const shorten = (count: number): string[] => {
+    const byWeight = printed.toSorted((a, b) => Number(a.isCause ?? false) - Number(b.isCause ?? false));
+    const kept = byWeight.slice(-count);
+    return formatPrinted({ lines: printed.filter((line) => kept.includes(line)) }).map((line) => `  ${line}`);
+  };
+  const stack = cluster?.stack?.[0] === undefined ? formatStack(result, violation) : [];
+  return [
+    { paragraph: "evidence", rank: "stack", linesMin: 3, ...keepFirst(stack) },
+    { paragraph: "evidence", rank: "output", lines: shorten(printed.length), shorten },
+  ];
+}
+
+function formatStack(result: RunResult, violation: Violation): string[] {
+  const frames = findError(result, violation)?.stack ?? violation.crash?.stack ?? [];
+  return labelLines(
+    "stack",
+    frames.slice(0, FRAMES_SHOWN).map((frame) => frame.trim()),
+  );
+}
+
+/** The rules that fail beside the main one mostly follow from it, so each has one line. */
+function formatOtherFailures(run: ShownRun, main: Verdict): string[] {
+  const { result, isVerbose = false } = run;
+  const violated = result.verdicts.filter(({ violation }) => violation !== undefined).map(({ checker }) => checker);
+  const weaker = listWeakerRules(violated).filter((rule) => rule !== main.checker);
+  const lines = result.verdicts.flatMap((verdict) => {
+    const { checker, violation } = verdict;
+    if (violation === undefined || verdict === main || weaker.includes(checker)) return [];
+    const { anomaly, message } = violation;
+    const [first = "", ...rest] = (anomaly?.headline ?? message).split("\n");
+    const line = `${checker} failed: ${first}`;
+    if (!isVerbose) return [line];
+    const evidence = [...(anomaly === undefined ? [] : anomalyLines(anomaly)), ...formatPrinted(violation)];
+    return [
+      line,
+      ...rest,
+      ...formatValues(violation),
+      ...formatStack(result, violation),
+      ...evidence.map((text) => `  ${text}`),
+      ...formatLink(run, violation),
+    ];
+  });
+  return labelLines("also", [...lines, ...formatWeakerRules(weaker)]);
+}
+
+/** Where in the report a moment is. The page opens at its failure, so only a verbose console links to it. */
+export function formatLink({ reportPath, isVerbose }: ShownRun, place: Parameters<typeof reportLink>[1]): string[] {
+  return isVerbose === true && reportPath?.endsWith(".html") === true ? [`  see ${reportLink(reportPath, place)}`] : [];
+}
+
+/**
+ * A link to a moment of a written page, with what is chosen there: as the page itself writes links.
+ *
+ * @param record  −1 for none.
+ */
+export function reportLink(
+  page: string,
+  { time, record }: { readonly time: Micros; readonly record: RecordId },
+): string {
+  return `${page}#t=${String(time)}${record < 0 ? "" : `&sel=e${String(record)}`}`;
+}

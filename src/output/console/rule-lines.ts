@@ -1,0 +1,82 @@
+// The rules of a run or a sweep in the terminal. Those that passed share one line, unless the reporter is `verbose`.
+import { plural } from "../../text/words.ts";
+import { pc } from "./output.ts";
+
+export interface RuleRow {
+  readonly name: string;
+  readonly state: "held" | "violated" | "undecided" | "idle";
+  /** The facts after its name, such as `checked 12 times`. */
+  readonly detail: string;
+  readonly warnings?: readonly string[];
+  /** The parts of its promise that it could not check. */
+  readonly unchecked?: readonly string[];
+  /** What it has inferred about the programs. */
+  readonly learned?: readonly string[];
+}
+
+/** More rules than this are only counted. */
+const NAMED_MAX = 4;
+
+const MARKS: Readonly<Record<RuleRow["state"], () => string>> = {
+  held: () => pc.green("✓"),
+  violated: () => pc.red("✗"),
+  undecided: () => pc.yellow("?"),
+  idle: () => pc.dim("–"),
+};
+
+export function formatRuleLines(rows: readonly RuleRow[], { isVerbose }: { readonly isVerbose: boolean }): string[] {
+  const listed = isVerbose ? rows : rows.filter(({ state }) => state === "violated" || state === "undecided");
+  const width = Math.max(0, ...listed.map(({ name }) => name.length));
+  const lines = listed.map(
+    ({ name, state, detail, warnings = [] }) =>
+      `  ${state === "held" && warnings.length > 0 ? pc.yellow("!") : MARKS[state]()} ${name.padEnd(width)}  ${pc.dim(detail)}`,
+  );
+  const warnings = rows.flatMap(({ name, warnings = [] }) =>
+    warnings.map((warning) => formatWarningLine(name, warning)),
+  );
+  const learned = rows.flatMap(({ name, learned: facts = [] }) =>
+    facts.map((fact) => `  ${MARKS.idle()} ${pc.dim(`${name} learned that ${fact}`)}`),
+  );
+  return [
+    ...lines,
+    ...(isVerbose ? [] : summarize(rows)),
+    ...learned,
+    ...formatUnchecked(rows, isVerbose),
+    ...warnings,
+  ];
+}
+
+/** @param label  The name of its rule, or its kind. */
+export function formatWarningLine(label: string, text: string): string {
+  return `  ${pc.yellow("! warning")} ${label}: ${text}`;
+}
+
+function formatUnchecked(rows: readonly RuleRow[], isVerbose: boolean): string[] {
+  const parts = rows.flatMap(({ name, unchecked = [] }) => unchecked.map((part) => `${name} did not check ${part}`));
+  const shown = isVerbose || parts.length <= NAMED_MAX ? parts : parts.slice(0, NAMED_MAX - 1);
+  const more = parts.length - shown.length;
+  const rest = more === 0 ? [] : [`${more} more parts were not checked; --reporter verbose lists them`];
+  return [...shown, ...rest].map((line) => `  ${MARKS.idle()} ${pc.dim(line)}`);
+}
+
+/** `✓ 42 rules passed, and 6 had nothing to check`, with the names where they are few. */
+function summarize(rows: readonly RuleRow[]): string[] {
+  // A rule with a warning has its own line, and has not simply passed.
+  const quiet = rows.filter(({ warnings = [] }) => warnings.length === 0);
+  const held = quiet.filter(({ state }) => state === "held");
+  const idle = quiet.filter(({ state }) => state === "idle");
+  const parts: string[] = [];
+  if (held.length > 0) parts.push(`${plural(held.length, "rule")} passed${listNames(held)}`);
+  if (idle.length > 0) {
+    const count = held.length > 0 ? String(idle.length) : plural(idle.length, "rule");
+    parts.push(`${count} had nothing to check${listNames(idle)}`);
+  }
+  if (parts.length === 0) return [];
+  const hasUnnamed = held.length > NAMED_MAX || idle.length > NAMED_MAX;
+  const hint = hasUnnamed ? `  ${pc.dim("--reporter verbose lists them")}` : "";
+  return [`  ${MARKS[held.length > 0 ? "held" : "idle"]()} ${parts.join(", and ")}${hint}`];
+}
+
+function listNames(rows: readonly RuleRow[]): string {
+  return rows.length > NAMED_MAX ? "" : ` (${rows.map(({ name }) => name).join(", ")})`;
+}

@@ -1,0 +1,103 @@
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { decodeRecords, findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { pc } from "./output.ts";
+import { recordText } from "../../report/text-trace.ts";
+import type { TraceRecord } from "../../trace/record.ts";
+import { decodeRecord, truncate, type Decoder } from "../../trace/decoder.ts";
+import type { RunResult } from "../../results/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { plural } from "../../text/words.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { whySlice } from "../../results/why/slice.ts";
+import type { WhyRecord, WhyRole, WhySlice } from "../../results/why/why-slice.ts";
+
+/** Number of records that the console shows for each role; the report has the rest. */
+const SHOWN: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
+const TEXT_MAX = 72;
+
+/** Why a rule was broken, in a few lines: the faults, the last messages that were missing, and what decided. */
+export function whyLines(result: RunResult, trace: Trace, violation: Violation): string[] {
+  const { decoders } = findRunCatalog(result);
+  const { mask, maskValues } = findSecrets({ result, trace });
+  const decoded = decodeRecords({ result, trace });
+  const slice = whySlice(trace, violation);
+  const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
+  const shown = (Object.keys(SHOWN) as WhyRole[])
+    .flatMap((role) => lastOf(records, role, violation.record))
+    .sort((a, b) => a.index - b.index);
+  const unlinked = new Set(slice.faults.filter(({ isOnTheWay }) => !isOnTheWay).map(({ id }) => id));
+  const isContext = ({ index }: WhyRecord): boolean => {
+    const record = trace.record(index);
+    return record.kind === "fault" && unlinked.has(record.fault);
+  };
+  const format = (label: string, list: readonly WhyRecord[]): string[] =>
+    list.map(
+      ({ index, because }, i) =>
+        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${truncate(mask(textOf(decoded, index, decoders)), TEXT_MAX)}  ${pc.dim(maskValues(because))}`,
+    );
+  const lines = [
+    ...format("context", shown.filter(isContext)),
+    ...format(
+      "because",
+      shown.filter((one) => !isContext(one)),
+    ),
+  ];
+  const rest = slice.records.length - shown.length;
+  return rest === 0 || lines.length === 0
+    ? lines
+    : [...lines, pc.dim(`           ${plural(rest, "more event")} led to the failure; the report lists them`)];
+}
+
+/** This timer precedes every natural exit, so it explains none. */
+function isEndOfEventLoop(record: TraceRecord): boolean {
+  return record.kind === "timer" && record.name === "event loop is empty";
+}
+
+/** Where a fault was in force when the rule was broken, those that had ended are left to the report. */
+function withoutPast(trace: Trace, { records, faults }: WhySlice): readonly WhyRecord[] {
+  if (faults.every(({ isPast }) => isPast)) return records;
+  const past = new Set(faults.filter(({ isPast }) => isPast).map(({ id }) => id));
+  return records.filter(({ role, index }) => {
+    const record = role === "fault" ? trace.record(index) : undefined;
+    return record?.kind !== "fault" || !past.has(record.fault);
+  });
+}
+
+/** The last record of a role. For a fault it is the start record. The violation itself is printed above. */
+function lastOf(records: readonly WhyRecord[], role: WhyRole, violating: number): readonly WhyRecord[] {
+  const count = SHOWN[role];
+  const all = records.filter((one) => one.role === role && one.index !== violating);
+  return count === 0 ? [] : all.slice(-count);
+}
+
+/** A message as its ends read it. The reason of a loss stands beside it already. */
+function describeMessage(trace: Trace, record: TraceRecord, decoders: readonly Decoder[]): string | undefined {
+  const decoded = decodeRecord(decoders, trace, record);
+  switch (record.kind) {
+    case "sent":
+      return decoded && `${record.node} -> ${record.to} ${decoded.text}`;
+    case "delivered":
+      return `${record.node} receives ${decoded?.text ?? record.type} from ${record.from}`;
+    case "duplicated":
+      return `${record.node} receives ${record.type} from ${record.from} once more`;
+    case "dropped":
+      return decoded?.kind === "connect"
+        ? `${record.from} cannot connect to ${record.node}`
+        : `${record.node} misses ${decoded?.text ?? record.type} from ${record.from}`;
+    default:
+      return undefined;
+  }
+}
+
+function textOf(trace: Trace, index: number, decoders: readonly Decoder[]): string {
+  const record = trace.record(index);
+  if (record.kind === "fault") {
+    const kind = record.fields["kind"];
+    if (typeof kind !== "string") return `fault ${record.fault} ${record.phase}`;
+    // A fault without an id is named after its kind.
+    return record.fault.startsWith(kind) ? `fault ${record.fault}` : `fault ${record.fault} (${kind})`;
+  }
+  // The time stands before it already.
+  return describeMessage(trace, record, decoders) ?? recordText(record).replace(/^\S+ /, "");
+}

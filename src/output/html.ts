@@ -1,0 +1,110 @@
+// The page of many runs, for `run`, `corpus`, `sweep`, `explore` and `merge` alike.
+import {
+  countAll,
+  sumCounts,
+  type SuiteFailure,
+  type SuiteModel,
+  type RunLink,
+  type SuiteScenario,
+} from "../report/suite/suite-model.ts";
+import { renderSuite } from "../report/suite/suite-page.ts";
+import { addStatistics, EMPTY_STATISTICS } from "../search/sweep/statistics.ts";
+import { groupBy } from "../data/maps.ts";
+import { relative } from "../text/paths.ts";
+import { listFacts } from "./page-facts.ts";
+import type { CommandResults, TestFailure, TestIncidents, TestNote, TestResult } from "./results/test-result.ts";
+
+interface PageOptions {
+  /** The folder that the page will be in. Its links start there. */
+  readonly folder: string;
+  /** The page quotes nothing that a program sent or printed. */
+  readonly isBare?: boolean | undefined;
+}
+
+export function formatPage(results: CommandResults, { folder, isBare = false }: PageOptions): string {
+  return renderSuite(buildPage(results, folder), { isBare });
+}
+
+export function buildPage(results: CommandResults, folder: string): SuiteModel {
+  const { tests, sweep } = results;
+  const failures = mergeEntries(tests.flatMap((test) => test.failures));
+  const notes = mergeEntries(tests.flatMap((test) => test.notes)).map((note) => ({
+    ...note,
+    run: note.run && link(note.run, folder),
+  }));
+  const failureIndexes = new Map(failures.map(({ id }, index) => [id, index]));
+  return {
+    ...(sweep ?? describeFixedTests(results)),
+    failures: failures.map((failure): SuiteFailure => ({ ...failure, run: link(failure.run, folder) })),
+    notes: ["inconclusive", "warned"].flatMap((verdict) => notes.filter((note) => note.verdict === verdict)),
+    scenarios: groupByScenario(tests).map((own) => describeScenario(own, { folder, failureIndexes })),
+  };
+}
+
+/** The head of the page for tests that are no sweep. A suite counts as its rows. */
+function describeFixedTests({
+  tests,
+  planned,
+}: CommandResults): Pick<SuiteModel, "kind" | "seeds" | "planned" | "caveat"> {
+  const suites = tests.filter(({ kind }) => kind === "suite");
+  const isUnchecked =
+    tests.length > 0 && tests.every(({ run, counts }) => run?.hasJudged === false && counts.passed > 0);
+  return {
+    kind: "suite",
+    seeds: [...new Set(tests.flatMap(({ run }) => run?.seed ?? []))].join(),
+    planned: planned - suites.length + countAll(sumCounts(suites)),
+    caveat: isUnchecked ? "Nothing was checked" : undefined,
+  };
+}
+
+function mergeEntries<Entry extends TestFailure | TestNote>(entries: readonly Entry[]): Entry[] {
+  const merged = new Map<string, Entry>();
+  for (const entry of entries) {
+    const first = merged.get(entry.id);
+    merged.set(entry.id, first === undefined ? entry : { ...first, count: first.count + entry.count });
+  }
+  return [...merged.values()].sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+}
+
+/** The single runs of a scenario share one line of the grid, below all other tests. Two files may use one name. */
+function groupByScenario(tests: readonly TestResult[]): TestResult[][] {
+  const runs = tests.filter(({ kind }) => kind === "run");
+  return [
+    ...tests.filter(({ kind }) => kind !== "run").map((test) => [test]),
+    ...groupBy(runs, ({ file = "", scenario }) => `${file} ${scenario}`).values(),
+  ];
+}
+
+function describeScenario(
+  tests: readonly TestResult[],
+  { folder, failureIndexes }: { readonly folder: string; readonly failureIndexes: ReadonlyMap<string, number> },
+): SuiteScenario {
+  const { scenario, swept, incidents } = tests[0] as TestResult;
+  const cells = tests
+    .flatMap((test) => test.cells)
+    .map((cell) => ({ ...link(cell, folder), failure: failureIndexes.get(cell.failure ?? "") }));
+  const statistics = tests.map((test) => test.statistics ?? EMPTY_STATISTICS).reduce((a, b) => addStatistics(a, b));
+  return {
+    name: scenario,
+    counts: sumCounts(tests),
+    cells,
+    ...listFacts(statistics, swept),
+    ...(incidents && { incidents: describeIncidents(incidents, folder) }),
+  };
+}
+
+function describeIncidents({ table, checkedOnly, advice }: TestIncidents, folder: string): TestIncidents["table"] {
+  return {
+    ...table,
+    rows: table.rows.map((row) => ({
+      ...row,
+      run: row.run && link(row.run, folder),
+      sameFailure: row.sameFailure && link(row.sameFailure, folder),
+    })),
+    notes: [...table.notes, ...(checkedOnly === undefined ? [] : [checkedOnly]), ...advice],
+  };
+}
+
+function link<Run extends Pick<RunLink, "report">>(run: Run, folder: string): Run {
+  return run.report === undefined ? run : { ...run, report: relative(folder, run.report) };
+}

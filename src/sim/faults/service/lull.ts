@@ -1,0 +1,27 @@
+import { defineFault } from "../define-fault.ts";
+import { sendStandingCommand } from "./services.ts";
+
+export const lull = defineFault({
+  kind: "lull",
+  since: "0.10",
+  family: "services",
+  about:
+    "Lets the clients of each `http` workload rest, as at night, so that connections become idle. They begin no round while it lasts, and that time is no [downtime](metrics.md). Other clients go on.",
+  touches: "A client that got the order.",
+  examples: ["{ kind: lull, at: 5s, for: 5m }"],
+  on: "own-fields",
+  start: ({ cluster, touch }) =>
+    cluster.nodes
+      .filter(({ role }) => role === "client")
+      .map((client) => {
+        const lull = { type: "workload.lull", isResting: true };
+        const { end, isTaken } = sendStandingCommand(client, lull, { ...lull, isResting: false });
+        if (isTaken) touch();
+        return end;
+      }),
+  disturbs: () => ({ whom: "everybody", stopsLoad: true }),
+  harm: "delays",
+  begins: () => "The clients rest.",
+  ends: () => "The clients send requests again.",
+  draws: "It breaks nothing by itself, and only prepares an `idle-drop`.",
+});
