@@ -109,8 +109,9 @@ function readTable(path: string): CostTable | undefined {
 
 function readSuite({ rows, margins }: SuiteResult): CostTable {
   const costs = rows.flatMap(({ name, cost, known, failedAt, worst }): [string, Cost][] => {
-    if (cost !== undefined) return [[name, cost]];
-    const fails = failedAt === undefined ? undefined : worst?.failureIds;
+    if (failedAt === undefined) return cost === undefined ? [] : [[name, cost]];
+    // The metrics of a few timings cannot be compared with those of all.
+    const fails = worst?.failureIds;
     return fails === undefined ? [] : [[name, { fails: [...new Set([...known, ...fails])], metrics: {} }]];
   });
   return {

@@ -3,8 +3,9 @@ import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { groupBy } from "../data/maps.ts";
+import { plural } from "../text/words.ts";
 import { compareCosts, type Comparison } from "./compare.ts";
-import { isRevisedSince, REVISION, type Revision } from "./revisions.ts";
+import { isAddedSince, type Revision } from "./revisions.ts";
 import { measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import { findWorst } from "./worst-timing.ts";
@@ -44,22 +45,17 @@ interface SortedFailures {
 export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context: RowContext): RowResult {
   const { accepted, margins, isStrict, isUpdate, requiresAccepted = false } = context;
   const old = accepted?.get(row.name);
-  // Further timings only refine the costs. The accepted results have not met their failures, and `--update` could not accept those.
+  // Further timings only refine the costs.
+  const further = all.slice(row.timings);
   const outcomes = all.slice(0, row.timings);
   const judged = decideVerdict(row, outcomes);
   const failures = sortFailures(outcomes, old);
   const refusals = outcomes.flatMap(({ exitCode }) => exitCode ?? []);
   const isMeasured = outcomes.length === row.timings && isDecided(judged) && refusals.length === 0;
-  const cost = isMeasured
-    ? measureCost(row, outcomes.filter(isDecided), all.slice(row.timings).filter(isDecided))
-    : undefined;
+  const cost = isMeasured ? measureCost(row, outcomes.filter(isDecided), further.filter(isDecided)) : undefined;
 
   const comparison = compareRow({ row, outcomes, judged, failures, cost }, context);
   const { change, differences = [], regressions = [], worseFailures = [], notices = [] } = comparison;
-  const isRevised =
-    accepted !== undefined &&
-    (isRevisedSince(row, findRevision(old, accepted), context.revisions) ||
-      isJudgedMoreStrictly(outcomes, judged, findRevision(old, accepted)));
   const isUnaccepted = requiresAccepted && old === undefined && isDecided(judged);
   const acceptable = worstExitCode([
     failures.fresh.length > 0 || (isStrict && failures.all.length > 0) ? FAILED : 0,
@@ -68,11 +64,12 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
   ]);
   const undecided = judged.verdict === "inconclusive" ? INCONCLUSIVE : 0;
   const exitCode = worstExitCode([...refusals, undecided, isUpdate ? 0 : acceptable]);
-  const isExcused = isRevised && !isUpdate && exitCode !== 0;
+  const isExcused = !isUpdate && exitCode !== 0 && passedBeforeUpgrade(row, all, context);
   const warnings = [
     ...listIds(failures.strays).map(
       (id) => `At one timing, it has a failure that only another row has accepted: ${id}`,
     ),
+    ...describeFurtherFailures(further, old),
     ...(isExcused ? ["Faultline has added or changed this incident since the last update, so it only warns."] : []),
   ];
 
@@ -90,7 +87,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
     ...(endsEarly && { failedAt: outcomes.length }),
     worst,
     workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
-    cost,
+    cost: endsEarly && refusals.length === 0 ? measureCost(row, outcomes.filter(isDecided)) : cost,
     change,
     differences,
     ...(regressions.length > 0 && { regressions }),
@@ -126,16 +123,26 @@ function hasGrownCost(row: PlannedRow, outcomes: readonly TimingOutcome[], { acc
   return regressions.some(({ after }) => after.isOpen !== true);
 }
 
-/** True if each timing with the row's verdict had a milder verdict in this revision. */
-function isJudgedMoreStrictly(outcomes: readonly TimingOutcome[], { verdict }: Verdict, revision: number): boolean {
-  const deciding = outcomes.filter((outcome) => outcome.verdict === verdict);
-  return deciding.length > 0 && deciding.every(({ sinceRevision = 0 }) => sinceRevision > revision);
+/** True if the release that wrote the accepted results would pass the row, or did not have it. */
+function passedBeforeUpgrade(row: PlannedRow, all: readonly TimingOutcome[], context: RowContext): boolean {
+  const { accepted, revisions } = context;
+  if (accepted !== undefined && isAddedSince(row, accepted, revisions)) return true;
+  if (all.every(({ former }) => former === undefined)) return false;
+  const formerOutcomes = all.map((outcome) => outcome.former ?? outcome);
+  return judgeRow(row, formerOutcomes, context).exitCode === 0;
 }
 
-/** That of the row, or for a new row the oldest of the file. */
-function findRevision(old: Cost | undefined, accepted: Accepted): number {
-  const rows = old === undefined ? [...accepted.values()] : [old];
-  return Math.min(REVISION, ...rows.map(({ revision = 0 }) => revision));
+/** The accepted results have not met the further timings, and `--update` could not accept their failures. So those only warn. */
+function describeFurtherFailures(further: readonly TimingOutcome[], old: Cost | undefined): string[] {
+  const seen = further.flatMap(({ verdict, failures, reason = "the run failed", seed }) => {
+    if (verdict !== "failed") return [];
+    const unknown = failures.filter(({ known }) => !known.some((id) => old?.fails.includes(id)));
+    return (failures.length === 0 ? [reason] : listIds(unknown)).map((failure) => ({ failure, seed }));
+  });
+  return [...groupBy(seen, ({ failure }) => failure)].map(([failure, own]) => {
+    const seeds = own.map(({ seed }) => seed).join(", ");
+    return `It fails at ${plural(own.length, "further timing")}: ${failure}. To repeat that, use --seed with: ${seeds}`;
+  });
 }
 
 interface JudgedTimings {

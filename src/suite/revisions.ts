@@ -1,15 +1,25 @@
 // What each release of Faultline has changed about the rows of a suite. An upgrade alone must not turn a build red, so accepted results
-// store the revision that measured them, and whatever has changed since then only warns until `--update`.
+// store the revision that measured them, and whatever was added since then only warns until `--update`. Nor must it turn a red
+// build green, so a failure that the old release would have found too is never excused.
+import type { NodeGroup } from "../lab/scenario/nodes.ts";
 import { matchesName } from "./incidents/choose-incidents.ts";
-import type { Cost, PlannedRow } from "./suite.ts";
+import type { Accepted, Cost, PlannedRow } from "./suite.ts";
+
+/** A new default for nodes. */
+export interface NodeChange {
+  /** The names of the rows that it changes, in which `*` is any text. */
+  readonly rows: string;
+  /** The settings that give a group its former behaviour; `undefined` if the change does not concern the group. */
+  readonly undo: (group: NodeGroup) => Partial<Pick<NodeGroup, "service" | "surge">> | undefined;
+}
 
 export interface Revision {
   /** The metrics that it adds, or whose definition or timing it changes. */
   readonly metrics: readonly string[];
-  /** The names of the built-in incidents that it adds or changes, in which `*` is any text. */
+  /** The names of the built-in incidents that it adds, in which `*` is any text. */
   readonly incidents: readonly string[];
-  /** True if it changes every row of a scenario in which a service runs as a command. */
-  readonly changesCommandServices?: true;
+  /** How it changes existing rows. See `former-timing.ts`. */
+  readonly nodeChanges?: readonly NodeChange[];
   /** True if its incidents no longer wait for a whole turn of the slowest job. */
   readonly beginsSooner?: true;
 }
@@ -19,14 +29,19 @@ export const REVISIONS: readonly Revision[] = [
   {
     metrics: ["downtime", "recovery", "wait", "extra-delay", "failed-calls", "handover", "overlap"],
     incidents: [
-      "* is deployed",
       "* is cut from *",
       "* is paused briefly",
       "* never answers some calls",
       "a clock of * jumps and is corrected",
       "clients give up",
     ],
-    changesCommandServices: true,
+    nodeChanges: [
+      { rows: "*", undo: ({ service }) => (service === true ? { service: false } : undefined) },
+      {
+        rows: "* is deployed",
+        undo: ({ run, surge }) => (run !== undefined && surge === undefined ? { surge: false } : undefined),
+      },
+    ],
   },
   { metrics: [], incidents: [], beginsSooner: true },
 ];
@@ -43,14 +58,22 @@ export function waitsWholeTurn({ revision = 0 }: Cost): boolean {
   return REVISIONS.slice(revision).some(({ beginsSooner }) => beginsSooner);
 }
 
-/** True for a row that was added or changed after this revision. */
-export function isRevisedSince(
-  { name, faults, hasCommandService }: PlannedRow,
-  revision: number,
-  revisions = REVISIONS,
-): boolean {
-  const later = revisions.slice(revision);
-  if (hasCommandService && later.some(({ changesCommandServices }) => changesCommandServices)) return true;
-  const patterns = later.flatMap(({ incidents }) => incidents);
-  return faults === undefined && patterns.some((pattern) => matchesName(name, pattern));
+/** The revision that has measured a row, or for a new row the oldest of the file. */
+export function findRevision(name: string, accepted: Accepted | undefined): number {
+  const old = accepted?.get(name);
+  const rows = old === undefined ? [...(accepted?.values() ?? [])] : [old];
+  return Math.min(REVISION, ...rows.map(({ revision = 0 }) => revision));
+}
+
+/** True for a built-in incident that the release of the accepted results did not have. */
+export function isAddedSince({ name, faults }: PlannedRow, accepted: Accepted, revisions = REVISIONS): boolean {
+  if (faults !== undefined || accepted.has(name)) return false;
+  const patterns = revisions.slice(findRevision(name, accepted)).flatMap(({ incidents }) => incidents);
+  return patterns.some((pattern) => matchesName(name, pattern));
+}
+
+/** The changes of a row after this revision. */
+export function listNodeChanges(name: string, revision: number): NodeChange[] {
+  const changes = REVISIONS.slice(revision).flatMap(({ nodeChanges = [] }) => nodeChanges);
+  return changes.filter(({ rows }) => matchesName(name, rows));
 }

@@ -15,6 +15,7 @@ import { nearest } from "../text/nearest.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../results/result.ts";
 import type { WorkCount } from "../results/work-counts.ts";
+import { findFormerOutcome, type JudgedTiming } from "./former-timing.ts";
 import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 import { playTiming, playWritten } from "./incidents/incident-run.ts";
@@ -34,6 +35,8 @@ export interface TimingJob {
   readonly known: readonly string[];
   /** True if the row has an accepted result. A failure is then no reason to leave it out. */
   readonly isAccepted?: boolean;
+  /** That of the accepted results with which the row will be compared. */
+  readonly revision?: number | undefined;
   /** The failures of the row's earlier timings, which need no second proof. */
   readonly confirmed: readonly { readonly rule: string; readonly id: string }[];
   /** The same for lost and repeated work. */
@@ -42,8 +45,7 @@ export interface TimingJob {
   readonly identified?: readonly { readonly key: string; readonly failures: readonly IdentifiedFailure[] }[];
 }
 
-export interface PlayedTiming {
-  readonly outcome: TimingOutcome;
+export interface PlayedTiming extends JudgedTiming {
   /** The run as an ordinary scenario. */
   readonly written: ScenarioInput;
   /** The files of the project that it has loaded, without those of packages. */
@@ -95,6 +97,18 @@ export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): Do
 }
 
 async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
+  const { row, revision } = job;
+  const played = await playAndJudge(loaded, job, watch);
+  if (revision === undefined || watch.signal.aborted) return played;
+  const former = await findFormerOutcome(loaded, played, {
+    row,
+    revision,
+    play: (scenario, survey) => playAndJudge(scenario, { ...job, survey }, watch),
+  });
+  return former === undefined ? played : { ...played, outcome: { ...played.outcome, former } };
+}
+
+async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
   const { row, timing, survey, known, confirmed, confirmedCounts, identified = [] } = job;
   const { signal } = watch;
   const base = row.name === WRITTEN_ROW ? undefined : findIncidentBase(loaded, survey as Survey);
@@ -123,6 +137,9 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch
   const outcome: TimingOutcome = { ...judgeTiming(run, advised), failures: [], judged };
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
     outcome: { ...outcome, ...more },
+    stricterRules: result.verdicts.flatMap(({ checker, violation }) =>
+      violation?.facts?.["isUnexplainedWait"] === true ? checker : [],
+    ),
     written: written.input,
     files: Object.keys(result.files ?? {}).filter((file) => !file.includes("node_modules/")),
     ...(base === undefined && timing === 1 && { result }),
@@ -137,7 +154,7 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch
   const failed = { ...finish({ failures }), failureKey };
   if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
   if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
-    return runTiming(loaded, { ...job, confirmed: [] }, watch);
+    return playAndJudge(loaded, { ...job, confirmed: [] }, watch);
   if (base !== undefined) {
     const ofLoad = await runExclusively(() => blameLoad(run.trial, base, options));
     return ofLoad === undefined ? failed : finish(ofLoad);

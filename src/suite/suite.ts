@@ -121,6 +121,8 @@ export interface TimingOutcome extends IncidentOutcome {
   readonly judged: readonly string[];
   /** Of a failure that cannot be accepted, such as an error of the run: its exit code. */
   readonly exitCode?: number;
+  /** Its outcome without what Faultline has added since the results were accepted. Absent if there is no such addition. */
+  readonly former?: TimingOutcome;
 }
 
 /** `incomparable`: the load or the faults have changed, or a metric is no longer measured. `gone` includes a row that is no longer exercised. */
@@ -134,14 +136,15 @@ export interface RowResult extends PlannedRow {
   readonly ran: number;
   /** Set if `--quick` has left out timings. `timings` is then the size of the sample, and the row has no `cost`. */
   readonly isSample?: true;
+  /** Of the timings that have run. */
   readonly failed: number;
-  /** Set if a new failure at this timing has ended the row early. The row then has no `cost`. */
+  /** Set if a new failure at this timing has ended the row early. Its `cost` is then that of the timings so far. */
   readonly failedAt?: number;
   /** The timing that shows the row best: a new failure, or what has become worse, or the highest cost. */
   readonly worst?: WorstTiming | undefined;
   /** The work that any timing has lost or repeated. */
   readonly workCounts?: IncidentOutcome["workCounts"];
-  /** Absent unless all timings have run and decided it. */
+  /** Absent unless its timings have decided it: all of them, or those up to `failedAt`. */
   readonly cost?: Cost | undefined;
   /** Against the accepted results; absent without those. */
   readonly change?: Change | undefined;

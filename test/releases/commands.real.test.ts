@@ -57,10 +57,19 @@ const RELEASES = [
     search: "explore-lossy",
     merged: { failures: [{ seed: "incident.pay-refuses-connections.1" }], groups: [{ count: 1 }] },
   },
+  {
+    version: "0.11.0",
+    regressionCase: "lossy-seed-1-leads-to",
+    search: "explore-lossy",
+    merged: { groups: [{ count: 2 }] },
+  },
 ];
 
 /** These take seconds each, or run in another test of the gate too. */
-const LONG_PROGRAMS = ["shop", "lossy", "over-limit", "new-faults", "sticky"].map((name) => `0.10.0/${name}.yaml`);
+const LONG_PROGRAMS = [
+  ...["shop", "lossy", "over-limit", "new-faults", "sticky"].map((name) => `0.10.0/${name}.yaml`),
+  ...["shop", "lossy", "new-faults", "new-rows", "waits"].map((name) => `0.11.0/${name}.yaml`),
+];
 
 describe.each(RELEASES)("the release $version", ({ version, regressionCase, search, merged }) => {
   const release = join(import.meta.dirname, version);
@@ -121,15 +130,18 @@ it("finds the lost vote in a cluster that 0.5.0 could search", async () => {
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 
-it.each(["0.9.0/sweeps/explore-brittle", "0.10.0/sweeps/explore-lossy", "0.10.0/sweeps/sweep-tight"])(
-  "prints the rows that %s stored",
-  async (stored) => {
-    const search = join(import.meta.dirname, stored);
-    const { stdout } = await faultlineWarm(folder.path, ["merge", search]);
-    const rows = readFileSync(join(search, "incidents.txt"), "utf8").trim().split("\n");
-    for (const row of rows) expect(stdout).toMatch(new RegExp(row));
-  },
-);
+it.each([
+  "0.9.0/sweeps/explore-brittle",
+  "0.10.0/sweeps/explore-lossy",
+  "0.10.0/sweeps/sweep-tight",
+  "0.11.0/sweeps/explore-lossy",
+  "0.11.0/sweeps/sweep-tight",
+])("prints the rows that %s stored", async (stored) => {
+  const search = join(import.meta.dirname, stored);
+  const { stdout } = await faultlineWarm(folder.path, ["merge", search]);
+  const rows = readFileSync(join(search, "incidents.txt"), "utf8").trim().split("\n");
+  for (const row of rows) expect(stdout).toMatch(new RegExp(row));
+});
 
 it.each([
   ["0.7.0", "failover.test.mjs", 2],
@@ -141,11 +153,11 @@ it.each([
   expect(text).toMatch(new RegExp(`pass ${tests}$`, "m"));
 });
 
-describe("the suites of 0.10.0", () => {
+describe.each(["0.10.0", "0.11.0"])("the suites of %s", (version) => {
   const project = testFolder();
   beforeAll(() => {
     for (const part of ["programs", "suites"])
-      cpSync(join(import.meta.dirname, "0.10.0", part), join(project.path, part), { recursive: true });
+      cpSync(join(import.meta.dirname, version, part), join(project.path, part), { recursive: true });
     // Its script looks for the package in its own folder.
     const modules = join(project.path, "programs/node_modules");
     mkdirSync(modules);

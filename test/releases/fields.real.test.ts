@@ -30,8 +30,14 @@ it("has runs of every release to compare", () => {
 
 it.each(RUNS)("the result of $run still has every field that $release wrote", async ({ stored, file }) => {
   const seed = String(stored["seed"]);
-  await faultlineWarm(folder.path, ["run", file, "--seed", seed]);
-  const today = readJson(folder.path, "reports", `${String(stored["scenarioName"])}-${seed}`, "result.json");
+  // Only a suite writes the run of a row that got worse.
+  const isWorse = "regression" in stored;
+  const choice = isWorse ? ["--grep", "written faults", "--workers", "1"] : ["--seed", seed];
+  await faultlineWarm(folder.path, ["run", file, ...choice]);
+  const prefix = `${String(stored["scenarioName"])}-`;
+  const reports = readdirSync(join(folder.path, "reports"));
+  const name = isWorse ? reports.find((own) => own.startsWith(`${prefix}worse-`))! : prefix + seed;
+  const today = readJson(folder.path, "reports", name, "result.json");
   // Only a search knows from which file it shrank a finding.
   expect(listLostFields(stored, { shrunkFrom: "", ...today })).toEqual([]);
 });

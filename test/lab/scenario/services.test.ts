@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { inferCommandServices } from "../../../src/lab/scenario/services.ts";
-import { isRevisedSince, REVISION } from "../../../src/suite/revisions.ts";
 import { workResumes } from "../../../src/packs/component-rules/effects/work-resumes.ts";
 
 const WORKER = { name: "w", count: 2, command: ["python3", "./w.py"] };
@@ -37,11 +36,4 @@ it("takes an API and its caller for services, although they run one program", ()
       SUITE,
     ),
   ).toEqual([0, 1]);
-});
-
-it("excuses the rows of a command that were accepted before commands were analysed", () => {
-  const row = { name: "mine", title: "mine", target: "", timings: 1, faults: "kill" };
-  expect(isRevisedSince({ ...row, hasCommandService: true }, 0)).toBe(true);
-  expect(isRevisedSince({ ...row, hasCommandService: true }, REVISION)).toBe(false);
-  expect(isRevisedSince(row, 0)).toBe(false);
 });

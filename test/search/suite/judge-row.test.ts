@@ -159,6 +159,15 @@ describe("a narrow result", () => {
     expect(judge([...eight(usage(4.5)), ...eight(usage(4.5))], accepted).change).toBe("worse");
     expect(judge([...eight(usage(4.5)), ...eight(usage(3))], accepted).change).toBe("same");
   });
+
+  it("warns of the failures of its further timings, with their seeds", () => {
+    const failures = [{ rule: "no-uncaught-exception", id: "no-uncaught-exception: w", known: [] }];
+    const crashes = ["9", "10", "11"].map((seed) => ({ ...usage(3), verdict: "failed" as const, failures, seed }));
+    expect(judge([...eight(usage(4.5)), ...eight(usage(3), crashes)], accepted)).toMatchObject({
+      exitCode: 0,
+      warnings: [expect.stringMatching(/3 further timings: no-uncaught-exception: w\..*9, 10, 11$/)],
+    });
+  });
 });
 
 it("a further replica may add its share to the metric of a component, and no more", () => {
@@ -242,9 +251,18 @@ describe("an upgrade", () => {
   });
 
   it("only warns of a failure that the older version did not call one", () => {
-    const stricter = eight({ ...stalled([]), sinceRevision: 1 });
+    const stricter = eight({ ...stalled([]), former: usage(3) });
     expect(judge(stricter, version1(ROW.name))).toMatchObject({ exitCode: 0, warnings: [expect.any(String)] });
-    expect(judge(stricter, accept(eight(usage(3)))).exitCode).toBe(1);
+  });
+
+  it("fails a row of which the older version would have failed one timing", () => {
+    const outcomes = eight({ ...stalled([]), former: usage(3) }, [{ ...stalled([]), former: stalled([]) }]);
+    expect(judge(outcomes, version1(ROW.name)).exitCode).toBe(1);
+  });
+
+  it("fails a row that the older version had, whatever its name", () => {
+    const revisions = [{ ...REVISIONS[0]!, incidents: ["* is down"] }];
+    expect(judge(eight(stalled([])), version1(ROW.name), { context: { revisions } }).exitCode).toBe(1);
   });
 });
 
@@ -306,6 +324,10 @@ describe("a failure before the last timing", () => {
     expect(judge(outcomes, healthy)).toMatchObject({ failedAt: 3, change: "worse", exitCode: 1 });
   });
 
+  it("leaves the row its list of failures", () => {
+    expect(judge([usage(3), stalled([])], healthy)).toMatchObject({ ran: 2, failed: 1, cost: { fails: [STALL] } });
+  });
+
   it("ends the row at an outage without an end", () => {
     expect(countNeededTimings(ROW, [stalled([])], context(healthy))).toBe(1);
   });
@@ -330,8 +352,7 @@ describe("a failure before the last timing", () => {
   });
 
   it("does not end a row that only warns because its incident has changed", () => {
-    const revisions = [...REVISIONS, { metrics: [], incidents: [ROW.name] }];
-    expect(countNeededTimings(ROW, [stalled([])], context(healthy, { revisions }))).toBe(8);
+    expect(countNeededTimings(ROW, [{ ...stalled([]), former: usage(3) }], context(healthy))).toBe(8);
   });
 });
 
