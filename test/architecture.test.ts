@@ -150,12 +150,44 @@ describe("the lab and the folders above it", () => {
     ["search/shrink/x.ts", "../sweep/y.ts"],
     ["hosts/command/x.ts", "../threaded/y.ts"],
     ["hosts/process/x.ts", "../command/y.ts"],
+    ["components/write-fence/x.ts", "../split-brain/y.ts"],
+    ["components/lock/x.ts", "../../system/programs/y.ts"],
+    ["components/lock/x.ts", "../../text/y.ts"],
+    ["data/x.ts", "../text/y.ts"],
+    ["text/x.ts", "../trace/y.ts"],
+    ["trace/x.ts", "../results/y.ts"],
+    ["results/x.ts", "../sim/y.ts"],
   ])("keeps %s from importing %s, even a type", (file, path) => {
     expect(forbiddenImports(plant({ [file]: `import type { Y } from "${path}";` }))).toHaveLength(1);
   });
 
   it("keeps adopt from importing the command line", () => {
     expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../output/console/output.ts";' }))).toHaveLength(1);
+  });
+});
+
+describe("the faults", () => {
+  const files = [...sources()].filter(([file]) => file.startsWith("sim/faults/"));
+  const findFamily = (file: string): string | undefined => /^sim\/faults\/(\w+)\//.exec(file)?.[1];
+
+  it("are each in the folder of their family", () => {
+    const folders = { network: "network", clocks: "clock", processes: "process", disks: "disk", services: "service" };
+    const kinds = files.flatMap(([file, text]) => {
+      const family = /^ {2}family: "(\w+)"/m.exec(text)?.[1] as keyof typeof folders | undefined;
+      return family === undefined ? [] : { file, folder: folders[family] };
+    });
+    expect(kinds.length).toBeGreaterThan(50);
+    expect(kinds.filter(({ file, folder }) => findFamily(file) !== folder)).toEqual([]);
+  });
+
+  it("import no other family, except that a crash also acts on the disk", () => {
+    const crossings = files.flatMap(([file, text]) => {
+      const families = new Set(
+        [file, ...namesFrom(file, text).map(({ from }) => from)].flatMap((one) => findFamily(one) ?? []),
+      );
+      return findFamily(file) !== undefined && families.size > 1 ? file : [];
+    });
+    expect(crossings).toEqual(["sim/faults/process/crash.ts"]);
   });
 });
 

@@ -7,7 +7,7 @@ import { recheck } from "../../src/runner/plans/generate-plan.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { expectFirstScreen } from "../explain/first-screen.ts";
 import { runFile, type Ran } from "../packs/http/stack.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 import { FIRST_SCREENS } from "./first-screens.ts";
 
 const BROKEN_RULES = {

@@ -11,7 +11,7 @@ import { SystemClock } from "../../src/system/defaults/system-clock.ts";
 import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
-import { GuardWorld } from "../system/guard/guard-world.ts";
+import { GuardWorld } from "../components/guard/guard-world.ts";
 import { appKinds, listening, type AppKind } from "./guard-apps.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-apps-"));

@@ -5,7 +5,7 @@ import { StaticLeaser } from "../../src/components/replication/leaser.ts";
 import { FaultlineError } from "../../src/system/ports/errors.ts";
 import { nodeId, type NodeEnv, type NodeId } from "../../src/system/ports/node.ts";
 import { TestWorld } from "../sim/world.ts";
-import { LeaseGroup } from "../system/replication/lease-world.ts";
+import { LeaseGroup } from "../components/replication/lease-world.ts";
 import { describeLeaser, type LeasersUnderTest } from "./leaser.contract.ts";
 
 const IDS = ["n1", "n2", "n3"] as const;

@@ -5,7 +5,7 @@ import { nodeId, type NodeEnv } from "../../src/system/ports/node.ts";
 import type { Transport } from "../../src/system/ports/transport.ts";
 import { SimRedisClient } from "../../src/system/programs/redis/client.ts";
 import { redisServer } from "../../src/system/programs/redis/server.ts";
-import { LockMember } from "../system/raft/raft-lock-world.ts";
+import { LockMember } from "../components/raft/raft-lock-world.ts";
 import { describeLock, type WithLocks } from "./lock.contract.ts";
 import { simWorld } from "./sim-world.ts";
 import { sleep, type Body } from "./world.ts";

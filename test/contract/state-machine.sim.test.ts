@@ -1,5 +1,5 @@
 import { KvStateMachine } from "../../src/components/replication/kv-store.ts";
-import { kv } from "../system/replication/replication-world.ts";
+import { kv } from "../components/replication/replication-world.ts";
 import { describeStateMachine } from "./state-machine.contract.ts";
 
 describeStateMachine("keys and values in memory", (body) =>

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findPostgres } from "../../src/packs/stores/postgres/host/programs.ts";
 import { testFolder } from "../e2e/run-cli.ts";
-import { runWithDatabase } from "../packs/postgres/database.ts";
+import { runWithDatabase } from "../packs/stores/postgres/database.ts";
 import { startServer } from "./postgres-server.ts";
 
 const NAME = `my-shop's "db"`;

@@ -1,7 +1,7 @@
 // The same clients against PostgreSQL on this machine's TCP, and against PostgreSQL in the simulator.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runWithDatabase } from "../packs/postgres/database.ts";
+import { runWithDatabase } from "../packs/stores/postgres/database.ts";
 import { hasNamespace, startServer } from "./postgres-server.ts";
 
 const SCRIPT = join(import.meta.dirname, "postgres-cases.mjs");

@@ -7,7 +7,7 @@ import { requireLiveSupport } from "../hosts/live/support.ts";
 import { reservePort } from "../ports.mjs";
 import { readersFolder } from "./readers-folder.ts";
 import { commandsOf, missingLine, type Snippet } from "./snippets.ts";
-import { HAS_ETCD, hasServer } from "../packs/threaded/installed.ts";
+import { HAS_ETCD, hasServer } from "../hosts/threaded/installed.ts";
 
 const { folder, snippets, of } = readersFolder();
 afterAll(() => rmSync(folder, { recursive: true }));

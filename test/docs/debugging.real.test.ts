@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { testFolder } from "../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 import { installCopy } from "./installed-copy.ts";
 import { snippetsOf } from "./snippets.ts";
 

@@ -4,7 +4,7 @@ import { symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { readText } from "../read-text.mjs";
-import { createFolder } from "../search/suite/folder.ts";
+import { createFolder } from "../suite/folder.ts";
 import { applyDiff } from "./apply-diff.ts";
 import { installCopy } from "./installed-copy.ts";
 import { missingLine, snippetsOf } from "./snippets.ts";

@@ -4,7 +4,7 @@ import { beforeAll, expect, it, type TestContext } from "vitest";
 import { startServer } from "../differential/postgres-server.ts";
 import { isUnreachable, pack, run } from "../e2e/npm.ts";
 import { testFolder } from "../e2e/run-cli.ts";
-import { hasServer } from "../packs/threaded/installed.ts";
+import { hasServer } from "../hosts/threaded/installed.ts";
 import { applyDiff } from "./apply-diff.ts";
 import { INSTALL, missingLine, pages, snippetsOf, TUTORIALS, type Snippet } from "./snippets.ts";
 

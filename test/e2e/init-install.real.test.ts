@@ -1,7 +1,7 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { junitProblems } from "../cli/reporters/junit-schema.ts";
+import { junitProblems } from "../output/junit-schema.ts";
 import { RedisServer } from "../contract/redis-server.ts";
 import { snippetsOf } from "../docs/snippets.ts";
 import { copyFixture, emptyProject, install, isUnreachable, pack, run, type Ended } from "./npm.ts";

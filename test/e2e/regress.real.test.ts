@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { junitProblems } from "../cli/reporters/junit-schema.ts";
+import { junitProblems } from "../output/junit-schema.ts";
 import { BULLY, oneProgram } from "./programs.ts";
 import { testFolder } from "./run-cli.ts";
 

@@ -5,7 +5,7 @@ import { runScenario } from "../../src/index.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { findMainVerdict } from "../../src/results/headline.ts";
-import { createScenario, load } from "../recovery/scenarios.ts";
+import { createScenario, load } from "../service/recovery/scenarios.ts";
 
 function service(SHAPE: string, keys: object = {}) {
   return { name: "w", run: join(import.meta.dirname, "fixtures/blame.mjs"), env: { SHAPE, ID: "{id}" }, ...keys };

@@ -13,7 +13,7 @@ import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { isInference, type ClusterExplanation } from "../../src/results/cluster-explanation.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 import { listMarks } from "./first-screen.ts";
 
 const FOLDER = "./test/clusters";

@@ -14,7 +14,7 @@ import { runScenario } from "../../src/runner/run-scenario.ts";
 import { groupFailures, listHeadlines } from "../../src/search/findings/groups.ts";
 import { createJudgedFailure } from "../../src/runner/failures/signatures.ts";
 import { fingerprintOf } from "../../src/runner/failures/failure.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-summaries-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -9,7 +9,7 @@ import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { runScenario, toLoadedScenario } from "../../src/runner/run-scenario.ts";
 import { judgeViolations } from "../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 import { listMarks } from "./first-screen.ts";
 import { longCount } from "../long-count.ts";
 

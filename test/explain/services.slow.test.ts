@@ -10,7 +10,7 @@ import { renderOverview } from "../../src/report/picture/svg-overview.ts";
 import { loadSvgRenderer } from "../../src/report/picture/svg-renderer.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { whySlice } from "../../src/results/why/slice.ts";
-import { createScenario, createScripted } from "../recovery/scenarios.ts";
+import { createScenario, createScripted } from "../service/recovery/scenarios.ts";
 
 const ERRORS = { kind: "stub-errors", at: "4500ms", for: "1s" };
 const CRASH = { kind: "crash", node: "redis", at: "4500ms", for: "1s" };

@@ -5,7 +5,7 @@ import { findGoal } from "../../src/search/confirm/goal.ts";
 import { judgeViolations } from "../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
 import { project } from "../lab/stack/project.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 
 const { load, run } = project({
   "server.sh": `

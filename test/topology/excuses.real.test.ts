@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { testFolder } from "../e2e/run-cli.ts";
 import { runGuests } from "../packs/command/guests.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 
 const folder = testFolder();
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { sweepJsonl, sweepText } from "../../src/output/sweep-reporters.ts";
-import { sweepJunit } from "../cli/reporters/formats.ts";
+import { sweepJunit } from "../output/formats.ts";
 import { runScenario, sweepScenario } from "../../src/index.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";
 import { faultlineInProcess } from "../e2e/in-process.ts";

@@ -1,8 +1,8 @@
 // The nodes that `init` writes are run with the real tools. Each service listens only if it finds the row that its tool was to insert.
 import { expect, it } from "vitest";
 import { isUnreachable, linkPackages } from "../../e2e/npm.ts";
-import { IS_SUPPORTED } from "../../packs/threaded/installed.ts";
-import { createFolder } from "../../search/suite/folder.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
+import { createFolder } from "../../suite/folder.ts";
 import { writeFiles } from "./run-init.ts";
 
 const CREATE = '"CREATE TABLE users (name text)"';

@@ -22,7 +22,7 @@ import { findPostgres } from "../../../src/packs/stores/postgres/host/programs.t
 import { startServer } from "../../differential/postgres-server.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { reservePort } from "../../ports.mjs";
-import { findServer, hasServer } from "../../packs/threaded/installed.ts";
+import { findServer, hasServer } from "../../hosts/threaded/installed.ts";
 import { writeFiles, type Files } from "../init/run-init.ts";
 
 const root = testFolder().path;

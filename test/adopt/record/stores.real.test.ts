@@ -4,7 +4,7 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { expect, it, vi } from "vitest";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { findServer, hasServer } from "../../packs/threaded/installed.ts";
+import { findServer, hasServer } from "../../hosts/threaded/installed.ts";
 import { writeFiles, type Files } from "../init/run-init.ts";
 
 const root = testFolder().path;

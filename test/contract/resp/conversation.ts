@@ -101,7 +101,7 @@ async function talkToReal({ config = {}, lines }: Conversation, progress: readon
   const folder = mkdtempSync(join(tmpdir(), "redis-"));
   const flags = Object.entries(config).flatMap(([name, value]) => [`--${name}`, ...value.split(" ")]);
   // Under its default, `everysec`, Redis holds writes back while a sync is slow, so a kill on a busy disk loses them.
-  // The load of this machine's disk is unknown; `packs/redis/server.real.test.ts` compares that on a simulated one.
+  // The load of this machine's disk is unknown; `packs/stores/redis/server.real.test.ts` compares that on a simulated one.
   const atOnce = config["appendonly"] === "yes" ? ["--appendfsync", "no"] : [];
   const server = await RedisServer.start(["--dir", folder, "--hz", "100", ...atOnce, ...flags]);
   const peers = new Map<string, Peer & { socket: Socket }>();

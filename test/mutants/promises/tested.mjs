@@ -1,6 +1,6 @@
 // Promises of code that only a live node runs, or whose breach random plans do not reach or no record shows. A test catches the bug of each: see ../judges.mjs.
 const GUARDED = "test/contract/guarded-database.live.test.ts";
-const GUARD = "test/system/guard/split-brain-guard.test.ts";
+const GUARD = "test/components/guard/split-brain-guard.test.ts";
 const VOTE = "test/system/programs/copy-vote.test.ts";
 
 export const tested = [
@@ -91,7 +91,7 @@ export const tested = [
     file: "components/split-brain/leader-watchdog.ts",
     find: "this.#options.isQuorumAcked()",
     replace: "true",
-    test: "test/system/split-brain/leader-watchdog.test.ts",
+    test: "test/components/split-brain/leader-watchdog.test.ts",
     name: "fed while a quorum acknowledges it",
   },
   {
@@ -100,7 +100,7 @@ export const tested = [
     file: "components/raft/raft-node.ts",
     find: "stored.votedFor",
     replace: '""',
-    test: "test/system/raft/raft-paper.test.ts",
+    test: "test/components/raft/raft-paper.test.ts",
     name: "gives no second vote",
   },
   {
@@ -109,7 +109,7 @@ export const tested = [
     file: "components/raft/election.ts",
     find: "transfer > state.revoked",
     replace: "true",
-    test: "test/system/raft/transfer.slow.test.ts",
+    test: "test/components/raft/transfer.slow.test.ts",
     name: "was told that an order is void",
   },
   {
@@ -118,7 +118,7 @@ export const tested = [
     file: "components/write-fence/write-fence.ts",
     find: "closings !== this.#closings",
     replace: "false",
-    test: "test/system/split-brain/fence-on-failing-disk.test.ts",
+    test: "test/components/write-fence/fence-on-failing-disk.test.ts",
     name: "only after a refused restore",
   },
   {
@@ -127,7 +127,7 @@ export const tested = [
     file: "components/split-brain/claim-book.ts",
     find: "claim.term < termOf(known)",
     replace: "false",
-    test: "test/system/split-brain/claim-book.test.ts",
+    test: "test/components/split-brain/claim-book.test.ts",
     name: "ignores a late claim",
   },
   {
@@ -136,7 +136,7 @@ export const tested = [
     file: "components/replication/replication-replica.ts",
     find: "from !== this.#primary || message.epoch !== this.#epoch",
     replace: "false",
-    test: "test/system/replication/replication.slow.test.ts",
+    test: "test/components/replication/replication.slow.test.ts",
     name: "takes no message of another primary",
   },
   {
@@ -172,7 +172,7 @@ export const tested = [
     file: "components/lock/lock-client.ts",
     find: "this.#granter.release(key, token)",
     replace: "Promise.resolve()",
-    test: "test/system/lock/redis-lock.test.ts",
+    test: "test/components/lock/redis-lock.test.ts",
     name: "whose answers were all lost",
   },
   {
@@ -181,7 +181,7 @@ export const tested = [
     file: "components/replication/replication-source.ts",
     find: "this.#now() - stream.progressAtMs >= RESEND_MS",
     replace: "false",
-    test: "test/system/replication/replication.slow.test.ts",
+    test: "test/components/replication/replication.slow.test.ts",
     name: "sends the last transaction again",
   },
   {
@@ -190,7 +190,7 @@ export const tested = [
     file: "components/receipts/sync-worker.ts",
     find: 'code !== "OFD_UNAVAILABLE"',
     replace: "true",
-    test: "test/system/receipts/sync-worker.test.ts",
+    test: "test/components/receipts/sync-worker.test.ts",
     name: "cannot be reached is asked again",
   },
   {
@@ -199,7 +199,7 @@ export const tested = [
     file: "components/lock/granted-lock.ts",
     find: "!this.#isOver && this.#options.clock.monotonic() >= this.#untilMs",
     replace: "false",
-    test: "test/system/lock/redis-lock.test.ts",
+    test: "test/components/lock/redis-lock.test.ts",
     name: "is lost after a pause of twice its TTL",
   },
 ];

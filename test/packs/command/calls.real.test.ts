@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { COMMAND, listCompilerArguments } from "../../../src/hosts/native-build.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { buildGuest, runGuests } from "./guests.ts";
 
 const folder = testFolder();

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { CONSTANTS, OPTIONS } from "../../../src/hosts/command/constant-names.ts";
 import { COMMAND, listBuilds } from "../../../src/hosts/native-build.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { buildGuest, runGuests, type GuestRun } from "./guests.ts";
 
 const folder = testFolder();

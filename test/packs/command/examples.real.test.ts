@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { faultline } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 
 const run = (name: string, ...flags: string[]): ReturnType<typeof faultline> =>
   faultline(".", ["run", `examples/commands/${name}.yaml`, "--no-report", ...flags]);

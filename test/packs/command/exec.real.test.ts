@@ -1,7 +1,7 @@
 // Further processes on a node, through the fault `exec`.
 import { describe, expect, it } from "vitest";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { runGuests } from "./guests.ts";
 
 const folder = testFolder();

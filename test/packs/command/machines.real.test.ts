@@ -6,7 +6,7 @@ import { withStaggeredBoots } from "../../../src/runner/plans/generate-plan.ts";
 import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
 import { asFound } from "../../../src/search/findings/shrunk-file.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { runGuests } from "./guests.ts";
 
 const folder = testFolder();

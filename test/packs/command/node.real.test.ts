@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { beforeAll, describe, expect, it, vi } from "vitest";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { buildGuest, runGuests, type GuestRun } from "./guests.ts";
 
 const folder = testFolder();

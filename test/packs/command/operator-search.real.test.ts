@@ -8,7 +8,7 @@ import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-se
 import { trySeed } from "../../../src/search/strategies/seed.ts";
 import { searchPlans } from "../../../src/search/search-plans.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 
 const folder = testFolder();
 const HAS_PYTHON = spawnSync("python3", ["-c", "import sys; sys.exit(sys.version_info < (3, 9))"]).status === 0;

@@ -1,7 +1,7 @@
 // The operator of a group, with shell lines in place of servers.
 import { describe, expect, it } from "vitest";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { runGuests, type GuestRun } from "./guests.ts";
 
 const folder = testFolder();

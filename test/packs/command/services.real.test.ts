@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { createFolder } from "../../search/suite/folder.ts";
-import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { createFolder } from "../../suite/folder.ts";
+import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 
 const HAS_SQLITE = Number.parseInt(process.versions.node, 10) >= 24;
 const ends = (code: number, text: RegExp) => ({ code, text: expect.stringMatching(text) });

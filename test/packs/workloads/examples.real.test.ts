@@ -5,7 +5,7 @@ import { buildPageContent } from "../../../src/report/model/page-content.ts";
 import { renderHtml } from "../../../src/report/page/html.ts";
 import { expectFirstScreen, listMarks } from "../../explain/first-screen.ts";
 import { runFile, type Ran } from "../http/stack.ts";
-import { HAS_ETCD, hasServer } from "../threaded/installed.ts";
+import { HAS_ETCD, hasServer } from "../../hosts/threaded/installed.ts";
 import { findAnomaly, findVerdict } from "./run.ts";
 
 const FOLDER = "examples/workloads";

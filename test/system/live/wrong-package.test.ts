@@ -5,7 +5,7 @@ import { honoGuard } from "../../../src/system/live/hono-guard.ts";
 import { IoRedisClient, type IoRedisLike } from "../../../src/system/live/ioredis-client.ts";
 import { installedVersion } from "../../../src/system/live/wrong-package.ts";
 import { nodeProblem, NODE_VERSIONS } from "../../../src/system/ports/node-version.ts";
-import { GuardWorld } from "../guard/guard-world.ts";
+import { GuardWorld } from "../../components/guard/guard-world.ts";
 
 describe("a package that the project brings in another version", () => {
   it("is named with what is installed, what is needed and the next step", () => {

@@ -5,7 +5,7 @@ import type { HaNodeConfig } from "../../../src/system/programs/ha-node/config.t
 import { startHaNode, type HaNodeFacts } from "../../../src/system/programs/ha-node/ha-node.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";
-import { kv } from "../replication/replication-world.ts";
+import { kv } from "../../components/replication/replication-world.ts";
 
 const IDS = ["n1", "n2", "n3"];
 const DESIGNATED: HaNodeConfig = { durability: "async", election: "static", primary: "n1" };

@@ -77,7 +77,7 @@ function plainLeaders(bug, listFaults) {
     const replica = (name, more) => ({
       name: s.node(name),
       restart: "always",
-      ...s.file("recovery/programs/leader.mjs", { ...env, ...more }),
+      ...s.file("service/recovery/programs/leader.mjs", { ...env, ...more }),
     });
     return {
       nodes: [

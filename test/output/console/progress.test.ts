@@ -1,0 +1,33 @@
+import { expect, it, onTestFinished, vi } from "vitest";
+import { announceFailure, StatusLine } from "../../../src/output/console/progress.ts";
+import type { RunResult } from "../../../src/results/result.ts";
+
+function announce(verdicts: readonly object[], { isTTY }: { readonly isTTY: boolean }) {
+  vi.useFakeTimers({ toFake: ["Date"] }).stubEnv("CI", undefined);
+  onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
+  const written: string[] = [];
+  const stream = { isTTY, columns: 200, write: (text: string) => written.push(text) };
+  const result = { scenarioName: "shop", seed: "7", scenario: {}, verdicts } as unknown as RunResult;
+  return { written, onTime: announceFailure(result, new StatusLine(stream as unknown as NodeJS.WriteStream)) };
+}
+
+const HOLDS = { checker: "recovers" };
+const CRASH = { checker: "no-failed-exit", violation: { time: 1 } };
+const DAMAGE = { checker: "finally", violation: { time: 2 } };
+
+it("shows every failed rule at once on a terminal, since the headline may be about a later one", () => {
+  const { written } = announce([HOLDS, CRASH, DAMAGE], { isTTY: true });
+  expect(written).toEqual(["\r\u001b[2Kshop seed 7: no-failed-exit and finally failed; looking for the cause"]);
+});
+
+it("writes the verdict to a log only if its explanation takes long", () => {
+  const { written, onTime } = announce([DAMAGE], { isTTY: false });
+  onTime?.(1_000_000);
+  vi.advanceTimersByTime(5_000);
+  onTime?.(2_000_000);
+  expect(written).toEqual(["shop seed 7: finally failed; looking for the cause, at 2.000 s of a further run\n"]);
+});
+
+it("announces nothing for a run that passes", () => {
+  expect(announce([HOLDS], { isTTY: true })).toEqual({ written: [], onTime: undefined });
+});

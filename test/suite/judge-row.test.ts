@@ -1,0 +1,366 @@
+// What a change of a row comes to, from its timings through the file of accepted results.
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { formatAccepted, parseAccepted } from "../../src/suite/accepted-file.ts";
+import { countNeededTimings, judgeRow } from "../../src/suite/judge-row.ts";
+import { REVISIONS } from "../../src/suite/revisions.ts";
+import { updateCost } from "../../src/suite/row-cost.ts";
+import type { Accepted, TimingOutcome } from "../../src/suite/suite.ts";
+import { measureByWork } from "../../src/results/metrics.ts";
+import { groupByCause } from "../../src/suite/causes.ts";
+import { linkTimelines } from "../../src/suite/timelines.ts";
+import { RowRun } from "../../src/suite/run-rows.ts";
+
+const STALL = "work-resumes: w -> billing POST /usage";
+const MARGINS = { own: {}, requestRate: 10 };
+const ROW = { name: "billing is down", title: "billing is down", target: "billing", timings: 8 };
+
+/** A timing with the seconds of downtime of each kind of work. */
+function timing(down: Record<string, number>, more: object = {}): TimingOutcome {
+  const parts = Object.entries(down).map(([work, seconds]) => [work, { value: seconds * 1e6, gap: 1e6 }] as const);
+  const metrics = parts.length === 0 ? {} : { downtime: measureByWork("us", parts) };
+  return { verdict: "passed", seed: "1", failures: [], judged: [], metrics, ...more };
+}
+
+const stalled = (known = [STALL]) =>
+  timing(
+    {},
+    {
+      verdict: "failed",
+      failures: [{ rule: "work-resumes", id: STALL, known }],
+      metrics: { downtime: measureByWork("us", [["POST /usage to billing", { value: 1_300e6, isOpen: true }]]) },
+    },
+  );
+const usage = (seconds: number) => timing({ "POST /usage to billing": seconds });
+const eight = (outcome: TimingOutcome, first: TimingOutcome[] = []) => [
+  ...first,
+  ...Array<TimingOutcome>(8 - first.length).fill(outcome),
+];
+
+function judge(outcomes: TimingOutcome[], accepted?: Accepted, { row = {}, context = {} } = {}) {
+  return judgeRow({ ...ROW, ...row }, outcomes, {
+    accepted,
+    margins: MARGINS,
+    isStrict: false,
+    isUpdate: false,
+    ...context,
+  });
+}
+
+function accept(outcomes: TimingOutcome[], row = {}): Accepted {
+  const cost = updateCost(undefined, judge(outcomes, undefined, { row }).cost!, { hasMoved: true, margins: MARGINS });
+  return parseAccepted(formatAccepted(new Map([[ROW.name, cost]])), "a.accepted");
+}
+
+describe("kinds of work", () => {
+  const accepted = accept(eight(timing({ "POST /usage to billing": 3, "GET /plans to billing": 0 })));
+
+  it("lists a new job, and still compares the old work", () => {
+    const withJob = (seconds: number) =>
+      judge(
+        eight(timing({ "POST /usage to billing": seconds, "GET /plans to billing": 0, "PUT /report to mail": 60 })),
+        accepted,
+      );
+    expect(withJob(3)).toMatchObject({ exitCode: 0, notices: [expect.stringMatching(/^New work.*PUT \/report/)] });
+    expect(withJob(9).differences).toEqual(["downtime 3 s → 9 s (+200%) for POST /usage to billing"]);
+  });
+
+  it("knows that work which the file does not list in a row has cost nothing there", () => {
+    expect(formatAccepted(accepted).split("rows:")[1]).not.toContain("/plans");
+    const row = judge(eight(timing({ "POST /usage to billing": 3, "GET /plans to billing": 2 })), accepted);
+    expect(row.regressions).toMatchObject([{ metric: "downtime", work: "GET /plans to billing" }]);
+  });
+
+  it("lets a time move by one gap, if the rhythm of the work has changed", () => {
+    const at = (seconds: number, gap: number) =>
+      eight(
+        timing(
+          {},
+          { metrics: { downtime: measureByWork("us", [["POST /a", { value: seconds * 1e6, gap: gap * 1e6 }]]) } },
+        ),
+      );
+    const before = accept(at(2, 4));
+    expect(judge(at(6, 4), before).change).toBe("worse");
+    expect(judge(at(6, 5), before).change).toBe("same");
+    expect(judge(at(9, 5), before).change).toBe("worse");
+  });
+
+  it("follows a rename", () => {
+    const row = judge(eight(timing({ "POST /v2/usage to billing": 9, "GET /plans to billing": 0 })), accepted);
+    expect(row).toMatchObject({ change: "worse", notices: [expect.stringMatching(/taken to be the renamed/)] });
+  });
+
+  it("lists a removal, and is inconclusive without any of its work", () => {
+    expect(judge(eight(usage(3)), accepted)).toMatchObject({
+      exitCode: 0,
+      notices: ["No longer measured: GET /plans to billing."],
+    });
+    expect(judge(eight(timing({})), accepted)).toMatchObject({ change: "incomparable", exitCode: 3 });
+  });
+
+  it("still compares a row whose workload has another step", () => {
+    const before = accept(eight(usage(3)), { load: "http 2/s, 1 client, POST, retries 2" });
+    expect(judge(eight(usage(9)), before, { row: { load: "http 2/s, 1 client, GET POST×2, retries 2" } }).change).toBe(
+      "worse",
+    );
+    expect(judge(eight(usage(9)), before, { row: { load: "http 4/s, 1 client, POST, retries 2" } }).change).toBe(
+      "incomparable",
+    );
+  });
+});
+
+it("lets a time of random work move by as much as its gaps vary", () => {
+  const at = (seconds: number, jitter?: number) =>
+    eight(
+      timing(
+        {},
+        {
+          metrics: {
+            downtime: measureByWork("us", [
+              ["POST /a", { value: seconds * 1e6, gap: 40e6, ...(jitter && { jitter }) }],
+            ]),
+          },
+        },
+      ),
+    );
+  const accepted = accept(at(6));
+  expect(judge(at(25), accepted).change).toBe("worse");
+  expect(judge(at(25, 30e6), accepted).change).toBe("same");
+  expect(judge(at(45, 30e6), accepted).change).toBe("worse");
+});
+
+it("counts a longer recovery only with a longer downtime", () => {
+  const cost = (seconds: number) => measureByWork("us", [["POST /a", { value: seconds * 1e6 }]]);
+  const at = (downtime: number, recovery: number) =>
+    eight(timing({}, { metrics: { downtime: cost(downtime), recovery: cost(recovery) } }));
+  expect(judge(at(60, 4), accept(at(60, 0))).change).toBe("same");
+  expect(judge(at(64, 4), accept(at(60, 0))).regressions).toMatchObject([{ metric: "recovery" }]);
+});
+
+it("reports rows with the same work and metric together, from the worst", () => {
+  const accepted = accept(eight(timing({ "POST /a": 1, "POST /b": 1 })));
+  const row = (name: string, a: number, b: number) => ({
+    ...judge(eight(timing({ "POST /a": a, "POST /b": b })), accepted),
+    name,
+  });
+  const rows = [row("mild", 9, 1), row("same", 1, 1), row("other", 1, 20), row("worst", 50, 1)];
+  expect(groupByCause(rows).map((group) => group.map(({ name }) => name))).toEqual([["worst", "mild"], ["other"]]);
+});
+
+describe("a narrow result", () => {
+  const accepted = accept(eight(usage(3)));
+  const context = { accepted, margins: MARGINS, isStrict: false, isUpdate: false };
+
+  it("gets as many timings again, unlike a clear one", () => {
+    expect([3.5, 4.5, 9].map((seconds) => countNeededTimings(ROW, eight(usage(seconds)), context))).toEqual([8, 16, 8]);
+  });
+
+  it("is worse only if the further timings confirm it", () => {
+    expect(judge([...eight(usage(4.5)), ...eight(usage(4.5))], accepted).change).toBe("worse");
+    expect(judge([...eight(usage(4.5)), ...eight(usage(3))], accepted).change).toBe("same");
+  });
+
+  it("warns of the failures of its further timings, with their seeds", () => {
+    const failures = [{ rule: "no-uncaught-exception", id: "no-uncaught-exception: w", known: [] }];
+    const crashes = ["9", "10", "11"].map((seed) => ({ ...usage(3), verdict: "failed" as const, failures, seed }));
+    expect(judge([...eight(usage(4.5)), ...eight(usage(3), crashes)], accepted)).toMatchObject({
+      exitCode: 0,
+      warnings: [expect.stringMatching(/3 further timings: no-uncaught-exception: w\..*9, 10, 11$/)],
+    });
+  });
+});
+
+it("a further replica may add its share to the metric of a component, and no more", () => {
+  const calls = (value: number) => eight(timing({}, { metrics: { "failed-calls": { value, unit: "count" } } }));
+  const accepted = accept(calls(34), { nodes: { w: 2 } });
+  const at = (value: number, w: number) => judge(calls(value), accepted, { row: { nodes: { w } } });
+  expect(at(51, 2).change).toBe("worse");
+  expect(at(51, 3)).toMatchObject({ change: "same", notices: ["The replicas of w changed from 2 to 3."] });
+  expect(at(90, 3).differences).toEqual(["failed-calls 34 → 90 (+165%)"]);
+});
+
+describe("failures", () => {
+  it("that only another row has accepted warn at one timing, and are worse at two", () => {
+    const accepted = accept(eight(usage(3)));
+    expect(judge(eight(usage(3), [stalled()]), accepted)).toMatchObject({
+      exitCode: 0,
+      warnings: [expect.stringContaining(STALL)],
+    });
+    expect(judge(eight(usage(3), [stalled(), stalled()]), accepted)).toMatchObject({ exitCode: 1, change: "worse" });
+  });
+
+  it("are worse once they have spread to half of the timings more", () => {
+    const accepted = accept(eight(usage(3), [stalled([])]));
+    const at = (count: number) => judge(eight(usage(3), Array<TimingOutcome>(count).fill(stalled())), accepted);
+    expect(at(4).change).toBe("same");
+    expect(at(5).differences).toEqual([`known failure at 5 of 8 timings, and at 1 of 8 before: ${STALL}`]);
+  });
+
+  it("never make a cost look lower", () => {
+    const accepted = accept(eight(usage(0), [usage(60), usage(60), usage(60), usage(60)]));
+    const row = judge(eight(usage(0), Array<TimingOutcome>(4).fill(stalled([]))), accepted);
+    expect(row.differences).toEqual([`new failure: ${STALL}`]);
+  });
+});
+
+it("a row shows the failing timing that has lost most", () => {
+  const losing = (value: number) => ({ ...stalled([]), metrics: { lost: { value, unit: "count" as const } } });
+  expect(judge(eight(losing(1), [losing(1), losing(10)])).worst).toMatchObject({ timing: 2 });
+});
+
+it.each([
+  [{ margin: "downtime 1h" }, "The margins changed from the default to downtime 1h."],
+  [{ checks: "all" }, "The checks changed from the default to all."],
+  [{ timings: 2 }, "The timings changed from 8 to 2."],
+  [{ faults: "reset at 1s" }, 'The faults changed from "none" to "reset at 1s".'],
+])("says that %j is new", (row, notice) => {
+  const outcomes = eight(usage(3)).slice(0, "timings" in row ? 2 : 8);
+  expect(judge(outcomes, accept(eight(usage(3))), { row }).notices).toEqual([notice]);
+});
+
+it("a row without an accepted result is inconclusive if those are required", () => {
+  const context = { requiresAccepted: true };
+  expect(judge(eight(usage(3)), undefined, { context }).exitCode).toBe(3);
+  expect(judge(eight(usage(3)), new Map(), { context }).exitCode).toBe(3);
+  expect(judge(eight(usage(3)), accept(eight(usage(3))), { context }).exitCode).toBe(0);
+});
+
+describe("an upgrade", () => {
+  const version1 = (name: string) =>
+    parseAccepted(
+      `version: 1\nrows:\n  ${name}:\n    fails: ["${STALL}"]\n    metrics: { downtime: [1s, 1s, 1s] }`,
+      "a",
+    );
+
+  it("keeps the known failures of version 1, and does not compare a redefined metric", () => {
+    expect(judge(eight(usage(20), [stalled(), stalled()]), version1(ROW.name))).toMatchObject({
+      exitCode: 0,
+      notices: [expect.stringMatching(/not compared: downtime\.$/)],
+    });
+  });
+
+  it("only warns of an incident that was added since", () => {
+    const failing = eight(stalled([]));
+    const revisions = [{ ...REVISIONS[0]!, incidents: ["* is down"] }];
+    expect(judge(failing, version1("other")).exitCode).toBe(1);
+    expect(judge(failing, version1("other"), { context: { revisions } })).toMatchObject({
+      exitCode: 0,
+      warnings: [expect.any(String)],
+    });
+    expect(judge(failing, accept(eight(usage(3))), { context: { revisions } }).exitCode).toBe(1);
+  });
+
+  it("only warns of a failure that the older version did not call one", () => {
+    const stricter = eight({ ...stalled([]), former: usage(3) });
+    expect(judge(stricter, version1(ROW.name))).toMatchObject({ exitCode: 0, warnings: [expect.any(String)] });
+  });
+
+  it("fails a row of which the older version would have failed one timing", () => {
+    const outcomes = eight({ ...stalled([]), former: usage(3) }, [{ ...stalled([]), former: stalled([]) }]);
+    expect(judge(outcomes, version1(ROW.name)).exitCode).toBe(1);
+  });
+
+  it("fails a row that the older version had, whatever its name", () => {
+    const revisions = [{ ...REVISIONS[0]!, incidents: ["* is down"] }];
+    expect(judge(eight(stalled([])), version1(ROW.name), { context: { revisions } }).exitCode).toBe(1);
+  });
+});
+
+it("the file gives each row back its work, its zeros and its settings, whatever the other rows have", () => {
+  const work = fc.constantFrom("POST /a", "007", "a: b #c", "fails", "x".repeat(1_100), 'SELECT "a" FROM b to db');
+  const row = fc.tuple(
+    fc.dictionary(work, fc.nat(3), { minKeys: 1 }),
+    fc.constantFrom({}, { margin: "lost 1" }, { checks: "all" }),
+  );
+  fc.assert(
+    fc.property(fc.array(row, { minLength: 1, maxLength: 4 }), (rows) => {
+      const costs = rows.map(([down, settings]) => judge(eight(timing(down)), undefined, { row: settings }).cost!);
+      const text = formatAccepted(new Map(costs.map((cost, i) => [`row ${i}`, cost])));
+      const read = [...parseAccepted(text, "a").values()];
+      expect(read).toEqual(costs.map((cost) => ({ ...cost, metrics: {} })));
+      expect(formatAccepted(parseAccepted(text, "a"))).toBe(text);
+    }),
+    { numRuns: 30 },
+  );
+});
+
+describe("--quick", () => {
+  const accepted = accept(eight(usage(0), [usage(10)]));
+
+  it.each([
+    ["stays within its range", [usage(0), usage(0), usage(10)], [1, 3]],
+    ["leaves its range at once", [usage(30)], [1, 2, 3, 4, 5, 6, 7, 8]],
+    ["leaves its range at timing 3", [usage(0), usage(0), usage(30)], [1, 3, 2, 3, 4, 5, 6, 7, 8]],
+    ["has a known failure", [stalled()], [1, 2, 3, 4, 5, 6, 7, 8]],
+    ["has a new failure", [stalled([])], [1]],
+    ["has a new failure at timing 3", [usage(0), usage(0), stalled([])], [1, 3, 2, 3]],
+  ])("chooses the timings of a row that %s", async (_, first, expected) => {
+    const asked: number[] = [];
+    const doJob = async (_type: string, job: { timing: number }) => {
+      asked.push(job.timing);
+      return { outcome: { ...eight(usage(0), first)[job.timing - 1], seed: String(job.timing) } };
+    };
+    const row = new RowRun(ROW, { accepted, margins: MARGINS, isQuick: true, doJob } as never);
+    while (!row.isDone) await row.runNext();
+    expect(asked).toEqual(expected);
+    expect(row.judge().worst).toMatchObject({ timing: first.length, seed: String(first.length) });
+  });
+});
+
+describe("a failure before the last timing", () => {
+  const context = (accepted?: Accepted, more = {}) => ({
+    accepted,
+    margins: MARGINS,
+    isStrict: false,
+    isUpdate: false,
+    ...more,
+  });
+  const healthy = accept(eight(usage(3)));
+
+  it("ends the row if no row has accepted it", () => {
+    const outcomes = [usage(3), usage(3), stalled([])];
+    expect(countNeededTimings(ROW, outcomes, context())).toBe(3);
+    expect(countNeededTimings(ROW, outcomes, context(healthy))).toBe(3);
+    expect(judge(outcomes, healthy)).toMatchObject({ failedAt: 3, change: "worse", exitCode: 1 });
+  });
+
+  it("leaves the row its list of failures", () => {
+    expect(judge([usage(3), stalled([])], healthy)).toMatchObject({ ran: 2, failed: 1, cost: { fails: [STALL] } });
+  });
+
+  it("ends the row at an outage without an end", () => {
+    expect(countNeededTimings(ROW, [stalled([])], context(healthy))).toBe(1);
+  });
+
+  it("does not end a row whose cost has grown too, so that the build says by how much", () => {
+    const failed = { ...usage(20), verdict: "failed" as const, failures: stalled([]).failures };
+    expect(countNeededTimings(ROW, [failed], context(healthy))).toBe(8);
+    expect(judge(eight(usage(20), [failed]), healthy).differences).toEqual([
+      `new failure: ${STALL}`,
+      "downtime 3 s → 20 s (+567%) for POST /usage to billing",
+    ]);
+  });
+
+  it("does not end the row under --update", () => {
+    expect(countNeededTimings(ROW, [stalled([])], context(healthy, { isUpdate: true }))).toBe(8);
+  });
+
+  it("does not end the row if another row has accepted it, since its timings are counted", () => {
+    const outcomes = [stalled(), stalled()];
+    expect(judge(outcomes, healthy).exitCode).toBe(1);
+    expect(countNeededTimings(ROW, outcomes, context(healthy))).toBe(8);
+  });
+
+  it("does not end a row that only warns because its incident has changed", () => {
+    expect(countNeededTimings(ROW, [{ ...stalled([]), former: usage(3) }], context(healthy))).toBe(8);
+  });
+});
+
+it("gives one timeline to the first row with each failure", () => {
+  const row = (name: string, ...ids: string[]) => {
+    const failures = ids.map((id) => ({ rule: "work-resumes", id, known: [] }));
+    return { ...judge([timing({}, { verdict: "failed", failures })]), name, report: `${name}.html` };
+  };
+  const linked = linkTimelines([row("a", "x"), row("b", "x", "y"), row("c", "y"), row("d", "x")]);
+  expect(linked.map(({ report, sameFailureAs }) => report ?? sameFailureAs)).toEqual(["a.html", "b.html", "b", "a"]);
+});

@@ -1,0 +1,32 @@
+import { expect, it } from "vitest";
+import { runRows } from "../../src/suite/run-rows.ts";
+
+/** @param counts  The timings that each row needs, by its name. */
+function createRows(counts: Record<string, number>, log: string[]) {
+  const rows = Object.entries(counts).map(([name, count]) => ({
+    name,
+    outcomes: [] as object[],
+    get isDone() {
+      return this.outcomes.length === count;
+    },
+    async runNext() {
+      log.push(`${name}${this.outcomes.push({})}`);
+      return true;
+    },
+  }));
+  const explain = async (row: object) => void log.push(`explain ${(row as { name: string }).name}`);
+  return { rows: rows as never, explain };
+}
+
+it("runs the first timing of every row, then explains the rows that have ended, and then finishes one row after another", async () => {
+  const log: string[] = [];
+  const { rows, explain } = createRows({ a: 3, b: 1, c: 2 }, log);
+  await runRows(rows, { workers: 1, explain });
+  expect(log).toEqual(["a1", "b1", "c1", "explain b", "a2", "a3", "explain a", "c2", "explain c"]);
+});
+
+it("starts no further timing when it is told to stop", async () => {
+  const log: string[] = [];
+  await runRows(createRows({ a: 2, b: 2, c: 2 }, log).rows, { workers: 1, onTiming: () => log.length < 2 });
+  expect(log).toEqual(["a1", "b1"]);
+});
