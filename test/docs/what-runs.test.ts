@@ -61,7 +61,7 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
   tls: [`${API}/tls/tls.test.ts`],
   https: [`${API}/tls/tls.test.ts`],
   "process.binding": [RUNTIME],
-  "heap statistics": [`${API}/facts/runtime-facts.test.ts`, "getHeapStatistics"],
+  "heap statistics": [`${API}/runtime-facts.test.ts`, "getHeapStatistics"],
   "active handles": [RUNTIME, "_getActiveHandles"],
 };
 
