@@ -18,9 +18,13 @@ import { relative } from "../text/paths.ts";
 import type { Blame, Regression } from "../results/regression.ts";
 import { formatDuration } from "../text/units.ts";
 import type { VerbSettings } from "./config/settings.ts";
+import { endNow } from "./ending.ts";
 import { readStored } from "./stored-run.ts";
 import { findWorkerOptions } from "./survey-worker.ts";
 import type { VersionAnswer, VersionJob } from "./version-jobs.ts";
+
+/** What a shell reports for SIGHUP. */
+const HANGUP_EXIT_CODE = 129;
 
 export interface BaseChoice {
   readonly ref: string;
@@ -38,12 +42,18 @@ export async function blameSuites(suites: readonly SuiteRun[], options: SessionO
   const session = new BlameSession(suites, options);
   // A second Ctrl-C ends the process at once.
   process.once("exit", session.removeFiles);
+  process.once("SIGHUP", endAtHangup);
   try {
     for (const suite of suites) for (const run of suite.listWorstRows()) await session.blame(suite, run);
   } finally {
     await session.close();
-    process.off("exit", session.removeFiles);
+    process.off("exit", session.removeFiles).off("SIGHUP", endAtHangup);
   }
+}
+
+/** Without a listener, a closed terminal would end the process without the event `exit`, and leave the files behind. */
+function endAtHangup(): void {
+  endNow(HANGUP_EXIT_CODE);
 }
 
 class BlameSession {

@@ -2,17 +2,22 @@
 //
 // The loader caches code by its path. So the copy gets another name for each version, which costs nothing even in a large project,
 // while the packages are links to those of the working tree and stay loaded.
-import { spawn } from "node:child_process";
+//
+// A build may write anywhere in the copy. So while it runs, no link leads from the copy into the working tree, or to a file outside.
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import { tmpdir } from "node:os";
-import { basename, delimiter, dirname, isAbsolute, join, relative, sep } from "node:path";
+import { basename, delimiter, dirname, join, normalize, relative, resolve, sep } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { findInside, isLink, PrivateFolder, readEntry } from "./private-folder.ts";
 import type { Repository } from "./repository.ts";
 
 const OUTPUT_KEPT = 16_384;
 /** Programs read these although git ignores them. */
 const ENV_FILE = /^\.env\b|\.env$/;
+/** git sets these for its hooks. They would lead the git commands of a build to the user's repository. */
+const GIT_PLACES = /^GIT_(?:DIR|COMMON_DIR|WORK_TREE|INDEX_FILE)$/;
+const IS_WINDOWS = process.platform === "win32";
 
 /** The content of files by their paths from the root; `undefined` for a file that must not exist. */
 export type Contents = ReadonlyMap<string, Buffer | undefined>;
@@ -25,14 +30,19 @@ export interface Build {
 
 export class TrialTree {
   readonly #repository: Repository;
-  readonly #temporary = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "faultline-base-")));
-  #folder = join(this.#temporary, "base");
+  readonly #temporary = new PrivateFolder();
+  #folder = join(this.#temporary.path, "base");
   /** What the base has in each file that was overwritten. */
   readonly #originals = new Map<string, Buffer | undefined>();
+  /** The files of the base. */
+  #committed: ReadonlySet<string> = new Set();
+  /** The files of all versions, and the folders above them. */
+  #versioned: ReadonlySet<string> = new Set();
   #packageFolders: readonly string[] = [];
-  /** Links between places of the copy. Windows stores them with absolute paths, so they are renewed with its name. */
-  readonly #innerLinks = new Map<string, string>();
+  /** Links between folders of the copy. Windows stores them with absolute paths, so they are renewed with its name. */
+  readonly #junctions = new Map<string, string>();
   #packages: "none" | "linked" | "copied" = "none";
+  #builder: ChildProcess | undefined;
 
   constructor(repository: Repository) {
     this.#repository = repository;
@@ -41,21 +51,26 @@ export class TrialTree {
   unpack(): void {
     const repository = this.#repository;
     const { root } = repository;
-    repository.unpack(this.#folder);
+    repository.unpack(this.#temporary.claim(this.#folder));
+    const sources = repository.listSources().map((file) => normalize(file));
+    this.#committed = new Set(repository.listCommitted().map((file) => normalize(file)));
+    this.#versioned = new Set([...this.#committed, ...sources].flatMap((file) => [file, ...listParents(file)]));
+
+    for (const path of this.#committed)
+      if (isLink(join(this.#folder, path))) this.#provideLink(path, fs.readlinkSync(join(this.#folder, path)));
     const unversioned = [
       ...repository.listSubmodules(),
       ...repository.listIgnored().filter((file) => ENV_FILE.test(basename(file))),
     ];
-    for (const path of unversioned.filter((own) => fs.existsSync(join(root, own))))
-      fs.cpSync(join(root, path), join(this.#folder, path), {
-        recursive: true,
-        filter: (own) => basename(own) !== ".git",
-      });
-    const manifests = repository.listSources().filter((file) => basename(file) === "package.json");
+    for (const path of unversioned)
+      if (fs.existsSync(join(root, path)) && !this.#hasFileAbove(path)) this.#copy(normalize(path));
+
+    const manifests = sources.filter((file) => basename(file) === "package.json" && !isInPackages(file));
     const folders = new Set([".", relative(root, fs.realpathSync(".")) || ".", ...manifests.map(dirname)]);
     this.#packageFolders = [...folders].map((folder) => join(folder, "node_modules"));
     const outer = listPackageFolders(dirname(root)).find((folder) => fs.existsSync(folder));
-    if (outer !== undefined) fs.symlinkSync(outer, join(this.#temporary, "node_modules"), "junction");
+    if (outer !== undefined)
+      fs.symlinkSync(outer, this.#temporary.claim(join(this.#temporary.path, "node_modules")), "junction");
   }
 
   /** The place in the copy of a real path in the working tree. */
@@ -69,21 +84,25 @@ export class TrialTree {
 
   /** Makes the copy the base with these files. @param name  Equal names must mean equal contents. */
   switchTo(name: string, contents: Contents): void {
-    const folder = join(this.#temporary, name);
+    const folder = join(this.#temporary.path, name);
     if (folder === this.#folder) return;
-    fs.renameSync(this.#folder, folder);
+    this.#temporary.rename(this.#folder, folder);
     this.#folder = folder;
-    for (const [path, target] of this.#innerLinks) this.#linkInside(path, target);
+    for (const [path, target] of this.#junctions) if (isLink(join(folder, path))) this.#linkInside(path, target);
     for (const file of contents.keys()) this.#originals.set(file, this.readBase(file));
-    for (const [file, original] of this.#originals) {
-      const bytes = contents.has(file) ? contents.get(file) : original;
-      const path = join(folder, file);
-      const stats = [join(this.#repository.root, file), path].map((own) => fs.statSync(own, { throwIfNoEntry: false }));
-      // A write would follow a link out of the copy.
-      fs.rmSync(path, { force: true });
-      if (bytes === undefined) continue;
-      fs.mkdirSync(dirname(path), { recursive: true });
-      fs.writeFileSync(path, bytes, { mode: (stats[0] ?? stats[1])?.mode });
+
+    const files = [...this.#originals].map(([file, original]) => ({
+      file,
+      bytes: contents.has(file) ? contents.get(file) : original,
+      mode: readMode(join(this.#repository.root, file)) ?? readMode(join(folder, file)),
+      isNew: original === undefined,
+    }));
+    for (const { file } of files)
+      if (readEntry(join(folder, file))?.isDirectory() === false) this.#temporary.remove(join(folder, file));
+    // If a change replaces the file `notes` by `notes/a`, a version may have only the hunk that adds. The base then keeps its place.
+    for (const { file, bytes, mode } of files.sort((a, b) => Number(a.isNew) - Number(b.isNew))) {
+      if (bytes === undefined || this.#hasFileAbove(file) || hasFiles(join(folder, file))) continue;
+      fs.writeFileSync(this.#claim(file), bytes, { mode });
     }
   }
 
@@ -97,9 +116,13 @@ export class TrialTree {
     signal.throwIfAborted();
     const cwd = this.locate(folder);
     const tools = listPackageFolders(cwd).map((packages) => join(packages, ".bin"));
-    const env = { ...process.env, PATH: [...tools, process.env["PATH"]].join(delimiter) };
-    const hasGroup = process.platform !== "win32";
-    const child = spawn(command, { cwd, env, shell: true, detached: hasGroup, stdio: ["ignore", "pipe", "pipe"] });
+    const env = {
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !GIT_PLACES.test(name))),
+      PATH: [...tools, process.env["PATH"]].join(delimiter),
+      GIT_CEILING_DIRECTORIES: this.#temporary.path,
+    };
+    const child = spawn(command, { cwd, env, shell: true, detached: !IS_WINDOWS, stdio: ["ignore", "pipe", "pipe"] });
+    this.#builder = child;
     let output = "";
     for (const stream of [child.stdout, child.stderr])
       stream.on("data", (chunk: Buffer) => (output = (output + chunk.toString()).slice(-OUTPUT_KEPT)));
@@ -107,8 +130,7 @@ export class TrialTree {
       const [code] = (await once(child, "close", { signal })) as [number | null];
       return code === 0 ? undefined : stripVTControlCharacters(output).replaceAll(cwd + sep, "");
     } finally {
-      const isRunning = child.exitCode === null && child.signalCode === null;
-      if (isRunning && child.pid !== undefined) process.kill(hasGroup ? -child.pid : child.pid, "SIGKILL");
+      this.#stopBuild();
     }
   }
 
@@ -116,48 +138,130 @@ export class TrialTree {
   providePackages(how: "linked" | "copied"): void {
     if (how === this.#packages) return;
     this.#packages = how;
-    this.#innerLinks.clear();
-    for (const folder of this.#packageFolders) {
-      if (!fs.existsSync(join(this.#repository.root, folder))) continue;
-      fs.rmSync(join(this.#folder, folder), { recursive: true, force: true });
-      this.#provideFolder(folder);
-    }
-  }
-
-  #provideFolder(folder: string): void {
-    const { root } = this.#repository;
-    fs.mkdirSync(join(this.#folder, folder), { recursive: true });
-    for (const name of fs.readdirSync(join(root, folder))) {
-      const path = join(folder, name);
-      if (name === ".cache" || !fs.existsSync(join(root, path))) continue;
-      const real = fs.realpathSync(join(root, path));
-      const target = relative(root, real);
-      const isInside = !target.startsWith("..") && !isAbsolute(target);
-      const isWorkspace = isInside && !target.split(sep).includes("node_modules");
-      const isCopied = isInside && this.#packages === "copied";
-      if (name.startsWith("@")) this.#provideFolder(path);
-      else if (isWorkspace || (isCopied && target !== path)) this.#linkInside(path, target);
-      else if (isCopied || !fs.statSync(real).isDirectory())
-        fs.cpSync(real, join(this.#folder, path), { recursive: true, verbatimSymlinks: true });
-      else fs.symlinkSync(real, join(this.#folder, path), "junction");
-    }
-  }
-
-  #linkInside(path: string, target: string): void {
-    const link = join(this.#folder, path);
-    if (fs.lstatSync(link, { throwIfNoEntry: false }) !== undefined) fs.unlinkSync(link);
-    fs.symlinkSync(relative(dirname(link), join(this.#folder, target)), link, "junction");
-    this.#innerLinks.set(path, target);
+    for (const folder of this.#packageFolders)
+      if (fs.existsSync(join(this.#repository.root, folder)) && !this.#hasFileAbove(folder))
+        this.#provideFolder(folder);
   }
 
   remove(): void {
-    fs.rmSync(this.#temporary, { recursive: true, force: true, maxRetries: 3 });
+    this.#stopBuild();
+    this.#temporary.destroy();
+  }
+
+  #stopBuild(): void {
+    const { pid, exitCode, signalCode } = this.#builder ?? {};
+    this.#builder = undefined;
+    if (pid !== undefined && exitCode === null && signalCode === null) process.kill(IS_WINDOWS ? pid : -pid, "SIGKILL");
+  }
+
+  /** The files that git has in a package, such as a vendored one, stay those of the version. The working tree adds the rest. */
+  #provideFolder(folder: string): void {
+    const { root } = this.#repository;
+    const own = join(this.#folder, folder);
+    if (readEntry(own)?.isDirectory() !== true) fs.mkdirSync(this.#claim(folder));
+    for (const name of fs.readdirSync(own))
+      if (!this.#versioned.has(join(folder, name))) this.#temporary.remove(join(own, name));
+
+    for (const name of fs.readdirSync(join(root, folder))) {
+      const path = join(folder, name);
+      if (name === ".cache" || this.#committed.has(path) || !fs.existsSync(join(root, path))) continue;
+      const isFolder = readEntry(join(root, path))?.isDirectory() === true;
+      if (name.startsWith("@") || (isFolder && this.#versioned.has(path))) this.#provideFolder(path);
+      else this.#providePackage(path);
+    }
+  }
+
+  #providePackage(path: string): void {
+    const { root } = this.#repository;
+    const real = fs.realpathSync(join(root, path));
+    const target = findInside(root, real);
+    const isCopied = target !== undefined && this.#packages === "copied";
+    if (!fs.statSync(real).isDirectory()) fs.copyFileSync(real, this.#claim(path));
+    else if (target !== undefined && target !== path && (isCopied || !isInPackages(target)))
+      this.#linkInside(path, target);
+    else if (isCopied) this.#copy(path);
+    else fs.symlinkSync(real, this.#claim(path), "junction");
+  }
+
+  /** Copies a file, a link or a folder of the working tree. */
+  #copy(path: string): void {
+    const { root } = this.#repository;
+    const links: string[] = [];
+    const filter = (source: string): boolean => {
+      if (!isLink(source)) return basename(source) !== ".git";
+      // On Windows, the path has the prefix `\\?\`.
+      links.push(relative(root, source.replace(/^\\\\\?\\/, "")));
+      return false;
+    };
+    if (filter(join(root, path))) fs.cpSync(join(root, path), this.#claim(path), { recursive: true, filter });
+    for (const link of links) this.#provideLink(link, fs.readlinkSync(join(root, link)));
+  }
+
+  /**
+   * A link to a place that the copy has leads there. A link to any other file becomes a copy of that file. A folder outside the working
+   * tree may be of any size and need its neighbours, so it stays linked.
+   */
+  #provideLink(path: string, text: string): void {
+    const { root } = this.#repository;
+    const named = resolve(root, dirname(path), text);
+    const real = fs.existsSync(named) ? fs.realpathSync(named) : undefined;
+    const target = findInside(root, named) ?? (real === undefined ? undefined : findInside(root, real));
+    const isFile = real !== undefined && fs.statSync(real).isFile();
+    if (target !== undefined && (!isFile || this.#isInCopy(target))) this.#linkInside(path, target);
+    else if (real === undefined) this.#temporary.remove(join(this.#folder, path));
+    else if (isFile) fs.copyFileSync(real, this.#claim(path));
+    else fs.symlinkSync(real, this.#claim(path), "junction");
+  }
+
+  /** True if the path, or a link or a submodule above it, is a part of some version or of the packages. */
+  #isInCopy(path: string): boolean {
+    const isWhole = (folder: string): boolean => this.#committed.has(folder);
+    return this.#versioned.has(path) || isInPackages(path) || listParents(path).some(isWhole);
+  }
+
+  #linkInside(path: string, target: string): void {
+    const isJunction = IS_WINDOWS && readMode(join(this.#repository.root, target)) === undefined;
+    const link = this.#claim(path);
+    fs.symlinkSync(relative(dirname(link), join(this.#folder, target)) || ".", link, isJunction ? "junction" : "file");
+    if (isJunction) this.#junctions.set(path, target);
+  }
+
+  /** True if the copy has a file in the place of a folder above the path. */
+  #hasFileAbove(path: string): boolean {
+    return listParents(path).some((folder) => readMode(join(this.#folder, folder)) !== undefined);
+  }
+
+  #claim(path: string): string {
+    return this.#temporary.claim(join(this.#folder, path));
   }
 }
 
 /** @returns `undefined` if there is no such regular file. */
 export function readFile(path: string): Buffer | undefined {
-  return fs.existsSync(path) && fs.statSync(path).isFile() ? fs.readFileSync(path) : undefined;
+  return readMode(path) === undefined ? undefined : fs.readFileSync(path);
+}
+
+/** @returns `undefined` if there is no such regular file. */
+function readMode(path: string): number | undefined {
+  const stats = fs.existsSync(path) ? fs.statSync(path) : undefined;
+  return stats?.isFile() === true ? stats.mode : undefined;
+}
+
+/** False for a folder that has only empty folders. */
+function hasFiles(path: string): boolean {
+  const entry = readEntry(path);
+  if (entry?.isDirectory() !== true) return entry !== undefined;
+  return fs.readdirSync(path).some((name) => hasFiles(join(path, name)));
+}
+
+function isInPackages(path: string): boolean {
+  return path.split(sep).includes("node_modules");
+}
+
+/** The folders above a relative path. */
+function listParents(path: string): string[] {
+  const parent = dirname(path);
+  return parent === "." ? [] : [parent, ...listParents(parent)];
 }
 
 /** The `node_modules` of a folder, and of each folder above it. */

@@ -135,6 +135,19 @@ describe("run --base", () => {
     );
   });
 
+  it("removes its folder when the terminal closes during a build", async () => {
+    const { path, env, slowDown, write } = createBranch("bank is unreachable");
+    slowDown();
+    write("tmp/.keep", "");
+    const child = spawn(process.execPath, [CLI, "run", "rates.yaml", "--base", "main", "--no-report"], {
+      cwd: path,
+      env: { ...env, TMPDIR: join(path, "tmp"), FAULTLINE_BUILD: "kill -HUP $PPID; sleep 40" },
+      stdio: "ignore",
+    });
+    expect(await once(child, "close")).toEqual([129, null]);
+    expect(readdirSync(join(path, "tmp")).join()).not.toContain("faultline-base");
+  });
+
   it("keeps the verdict, and says why it blames nothing", async () => {
     const { path, env, slowDown, blame, commit, edit, shell, write } = createBranch("bank is unreachable");
     slowDown();
