@@ -96,6 +96,37 @@ describe.each(Object.entries(WRITERS))("the %s", (_, createWriter) => {
     expect(await countRows(table)).toEqual({ keys: 1, markers: 0 });
   });
 
+  it.each([
+    ["a constraint", "ALTER TABLE a.T ADD CHECK (T::text NOT LIKE '%used by%')", "violates check constraint"],
+    ["a view", "ALTER TABLE a.T RENAME TO T_rows; CREATE VIEW a.T AS SELECT * FROM a.T_rows", "not a plain table"],
+  ])("leaves out a marker because of %s, and warns once", async (_, migration, reason) => {
+    const table = nameTable();
+    const warnings = watchWarnings();
+    await createWriter(openIn("a"), table)();
+    await ask(migration.replace(/\bT(?=\b|_)/g, table));
+    for (const path of ["b,a", "c,a"]) await createWriter(openIn(path), table)();
+    expect(await countRows(`a.${table}`)).toEqual({ keys: 3, markers: 0 });
+    expect(warnings).toEqual([expect.stringMatching(`leaves no marker in a.${table}: .*${reason}.* copy the rows`)]);
+  });
+
+  it("does not wait for a marker that is not committed, and leaves its own later", async () => {
+    const table = nameTable();
+    const warnings = watchWarnings();
+    await createWriter(openIn("a"), table)();
+    await createWriter(openIn("b,a"), table)();
+    const isMarker = "stored::text LIKE '%used by schema%'";
+    await ask(`CREATE TABLE a.${table}_marker AS SELECT * FROM a.${table} AS stored WHERE ${isMarker};
+      DELETE FROM a.${table} AS stored WHERE ${isMarker}`);
+    const obstacle = openPg({ port: server.port, max: 1, idleTimeoutMillis: 0 });
+    await obstacle.query(`BEGIN; INSERT INTO a.${table} SELECT * FROM a.${table}_marker`);
+    const write = createWriter(openIn("b,a"), table);
+    await write();
+    await obstacle.query("ROLLBACK");
+    await write();
+    expect((await countRows(`a.${table}`)).markers).toBe(1);
+    expect(warnings).toEqual([]);
+  });
+
   it("creates one table for first clients with different paths", async () => {
     const table = nameTable();
     await Promise.all(["a", "b", "c"].map((schema) => createWriter(openIn(schema), table)()));
@@ -214,7 +245,51 @@ it("serves the tenants of one adapter whose roles may use only their own schema"
   for (current of pools) expect(await lock.acquire("job")).toEqual({ outcome: "busy" });
 });
 
+it.each([0, 1])("serves 40 connections in turn whose paths differ, with %i older tables elsewhere", async (older) => {
+  const table = nameTable();
+  watchWarnings();
+  const createFor = (schema: string) =>
+    new PostgresLock({ pool: openIn("a"), table: `${schema}.${table}`, timeoutMs: 20_000 });
+  for (const schema of [...(older === 1 ? ["c"] : []), "a"]) await createFor(schema).findHolder("job");
+  const pools = Array.from({ length: 40 }, (_, index) => openIn(`tenant${index},a`));
+  let statements = 0;
+  const pool = async (text: string, values: string[]) =>
+    (await pools[statements++ % pools.length]!.query<object>(text, values)).rows;
+  const lock = new PostgresLock({ pool, table, timeoutMs: 20_000 });
+  for (let token = 1n; token <= 12n; token++) {
+    const held = granted(await lock.acquire("job"));
+    expect(held.fencing).toBe(token);
+    expect(await held.release()).toBe("released");
+  }
+  // Each request has a grant, a marker and a release. The first also has the lookup, its own marker and the server's clock.
+  expect(statements).toBeLessThanOrEqual(3 * 12 + 4 + older);
+  expect((await countRows(`a.${table}`)).markers).toBeGreaterThanOrEqual(12);
+});
+
 describe("a guard", () => {
+  it("keeps the lock_timeout of the transaction in which it leaves a marker", async () => {
+    const table = nameTable();
+    await check(new SqlFencingGuard({ name: "a", table }), openIn("a"), 1);
+    const pool = openIn("b,a");
+    await pool.query("BEGIN; SET LOCAL lock_timeout = '7s'");
+    await new SqlFencingGuard({ name: "a", table }).check(pool, 1);
+    expect((await pool.query("SHOW lock_timeout")).rows).toEqual([{ lock_timeout: "7s" }]);
+    await pool.query("COMMIT");
+    expect((await countRows(`a.${table}`)).markers).toBe(1);
+  });
+
+  it("continues from a former table that forbids the token 0", async () => {
+    const table = nameTable();
+    watchWarnings();
+    const guard = new SqlFencingGuard({ name: "a", table });
+    await check(guard, openIn("a"), 1);
+    await ask(`ALTER TABLE a.${table} ADD CHECK (token > 0)`);
+    const pool = openIn("b,a");
+    await check(guard, pool, 5);
+    await copyDefinition(table);
+    await expect(check(guard, pool, 4)).rejects.toBeInstanceOf(StaleTokenError);
+  });
+
   it.each(["READ COMMITTED", "REPEATABLE READ"])(
     "refuses a token that was overtaken in a new table during its check, under %s",
     async (level) => {

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { isGuardStatement } from "../../src/packs/component-rules/effects/activity.ts";
 import { Command } from "../../src/packs/stores/redis/call-reader.ts";
 import { SqlStatement } from "../../src/packs/stores/sql/statement.ts";
 import {
@@ -43,6 +44,18 @@ it("names the statements with which a component finds and creates its table", as
   expect(summaries).toEqual(
     ["lookup", "lookup", "lookup", "set-up", "set-up"].map((name) => `Faultline's table ${name}`),
   );
+});
+
+it("tells the block that writes a marker from a block of the user", async () => {
+  const statements = [new SqlStatement("DO 'BEGIN DELETE FROM jobs; END'")];
+  const query = (sql: string) => {
+    statements.push(new SqlStatement(sql));
+    return Promise.resolve([{ attempts: "{}" }]);
+  };
+  const marker = { ...MARKER, isInUserTransaction: true };
+  const table = { name: "tokens", columns: "key text", component: "SqlFencingGuard", marker };
+  await addMarker(query, table, { table: "a.tokens", schemaName: "b" });
+  expect(statements.map(isGuardStatement)).toEqual([false, true, true]);
 });
 
 it("takes the lookups of a table for reads", async () => {

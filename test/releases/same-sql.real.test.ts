@@ -33,6 +33,50 @@ const LAYOUTS = {
   "tenants that leave a shared schema": { pathOf: (tenant) => `${tenant},public`, migrates: "late" },
 } satisfies Record<string, Layout>;
 
+/** What an administrator has done to the database. The tables are then those of a migration. */
+interface Conditions {
+  /** The statements that follow the creation of a table. */
+  readonly alter?: (table: string, kind: TableKind) => string;
+  readonly isolation?: string;
+  /** Whether the role lacks {@link REVOKED}. */
+  readonly isRestricted?: boolean;
+  /** Whether some marker is left out, so that a migration has to copy the rows. */
+  readonly movesByHand?: boolean;
+}
+
+const NUMBERS = { locks: "token", tokens: "token", epochs: "epoch" };
+const COLUMN_NAMES = { locks: "key, owner, token, expires_at", tokens: "name, key, token", epochs: "epoch, server" };
+const REVOKED = [
+  "SELECT ON pg_stat_activity",
+  "EXECUTE ON FUNCTION pg_stat_get_activity, pg_relation_size(regclass)",
+  "USAGE ON LANGUAGE plpgsql",
+];
+
+const CONDITIONS = {
+  "the documented tables": {},
+  "positive numbers": {
+    alter: (table, kind) => `ALTER TABLE ${table} ADD CHECK (${NUMBERS[kind]} > 0)`,
+    movesByHand: true,
+  },
+  "a deferred foreign key": {
+    alter: (table, kind) =>
+      kind === "tokens" ? `ALTER TABLE ${table} ADD FOREIGN KEY (name) REFERENCES resources INITIALLY DEFERRED` : "",
+    movesByHand: true,
+  },
+  "grants on columns": {
+    alter: (table, kind) => `REVOKE SELECT, UPDATE ON ${table} FROM app;
+      GRANT SELECT (${COLUMN_NAMES[kind]}), UPDATE (${COLUMN_NAMES[kind]}) ON ${table} TO app`,
+  },
+  views: {
+    alter: (table) => `ALTER TABLE ${table} RENAME TO ${table.split(".")[1]}_rows;
+      CREATE VIEW ${table} AS SELECT * FROM ${table}_rows`,
+    movesByHand: true,
+  },
+  "REPEATABLE READ": { isolation: "repeatable read" },
+  SERIALIZABLE: { isolation: "serializable", movesByHand: true },
+  "revoked functions": { isRestricted: true, movesByHand: true },
+} satisfies Record<string, Conditions>;
+
 const CLIENTS = ["pg", "postgres", "an adapter", "one adapter for all tenants"] as const;
 const ACTIONS = [
   "acquire",
@@ -47,7 +91,7 @@ const ACTIONS = [
 ] as const;
 
 interface Step {
-  readonly action: (typeof ACTIONS)[number];
+  readonly action: (typeof ACTIONS)[number] | "firstChecks";
   readonly tenant: Tenant;
   /** Whether a replica takes the step that has just started, or the one that has been running all along. */
   readonly isNew: boolean;
@@ -57,6 +101,8 @@ interface Step {
 
 interface Setup {
   readonly layout: Layout;
+  /** Without them, the clients are superusers. */
+  readonly conditions?: Conditions | undefined;
   readonly client: (typeof CLIENTS)[number];
   readonly poolSize: number;
 }
@@ -66,6 +112,7 @@ const TABLES = {
   tokens: "name text, key text, token numeric(20) NOT NULL, PRIMARY KEY (name, key)",
   epochs: "epoch integer PRIMARY KEY, server text NOT NULL UNIQUE",
 };
+type TableKind = keyof typeof TABLES;
 /** No grant expires, and no request times out. */
 const LONG = { ttlMs: 600_000, autoExtend: false };
 const WAIT_MS = 60_000;
@@ -87,6 +134,11 @@ beforeAll(async () => {
   server = await startServer({}, false);
   admin = new pg.Pool(connection());
   for (const tenant of TENANTS) await admin.query(`CREATE SCHEMA ${tenant}`);
+  await admin.query(`CREATE ROLE app LOGIN; CREATE ROLE restricted LOGIN;
+    GRANT USAGE ON SCHEMA ${TENANTS.join(", ")} TO public;
+    ALTER DEFAULT PRIVILEGES GRANT SELECT, INSERT, UPDATE ON TABLES TO app, restricted;
+    CREATE TABLE resources (name text PRIMARY KEY); INSERT INTO resources VALUES ('payouts')`);
+  for (const right of REVOKED) await admin.query(`REVOKE ${right} FROM public; GRANT ${right} TO app`);
 });
 afterAll(async () => {
   await admin.end();
@@ -107,14 +159,29 @@ class Connections {
   constructor(setup: Setup) {
     this.#setup = setup;
     for (const tenant of TENANTS) {
-      const path = setup.layout.pathOf(tenant);
-      const settings = { ...connection(), max: setup.poolSize };
+      const { options, ...settings } = { ...this.#configure(tenant), max: setup.poolSize };
       this.#pools.set(
         tenant,
-        new pg.Pool({ ...settings, options: `-c search_path=${path}` }).on("error", () => {}),
+        new pg.Pool({ ...settings, options }).on("error", () => {}),
       );
-      this.#postgresPools.set(tenant, postgres({ ...settings, connection: { search_path: path }, onnotice() {} }));
+      this.#postgresPools.set(tenant, postgres({ ...settings, connection: { options }, onnotice() {} }));
     }
+  }
+
+  #configure(tenant: Tenant) {
+    const { layout, conditions } = this.#setup;
+    const isolation = (conditions?.isolation ?? "read committed").replace(" ", "\\ ");
+    const options = `-c search_path=${layout.pathOf(tenant)} -c default_transaction_isolation=${isolation}`;
+    const role = conditions?.isRestricted === true ? "restricted" : "app";
+    return { ...connection(), ...(conditions && { user: role }), options };
+  }
+
+  /** Begins a transaction outside the pools, takes its snapshot, and lets it fail instead of waiting for another. */
+  async begin(tenant: Tenant): Promise<pg.Client> {
+    const client = new pg.Client(this.#configure(tenant));
+    await client.connect();
+    await client.query("BEGIN; SET LOCAL lock_timeout = 200; SELECT 1");
+    return client;
   }
 
   open(tenant: Tenant): SqlClient {
@@ -172,6 +239,7 @@ class Fleet {
   readonly #keys = new Map<string, KeyState>();
   /** For each path, the epochs of the servers in the order in which they were met. */
   readonly #epochs = new Map<string, Map<string, number>>();
+  readonly #migrated = new Set<Tenant>();
   #replicas = 0;
   #names = 0;
 
@@ -235,6 +303,24 @@ class Fleet {
     return true;
   }
 
+  /** Three transactions overlap, each with a key of its own. The second checks before the first commits, and the third after that. */
+  async firstChecks(_: Replica, { tenant }: Step): Promise<boolean> {
+    const begin = (): Promise<pg.Client> => this.#connections.begin(tenant);
+    const [first, second, third] = await Promise.all([begin(), begin(), begin()]);
+    const { guard } = this.#startReplica(tenant, false);
+    const check = (client: pg.Client): Promise<void> => guard.check(client, 1n, `order ${++this.#names}`);
+    try {
+      await check(first);
+      await check(second);
+      await first.query("COMMIT");
+      await check(third);
+      for (const client of [second, third]) expect((await client.query("COMMIT")).command).toBe("COMMIT");
+      return true;
+    } finally {
+      await Promise.all([first.end(), second.end(), third.end()]);
+    }
+  }
+
   async epoch({ book }: Replica, { tenant }: Step): Promise<boolean> {
     const path = this.#setup.layout.pathOf(tenant);
     const known = this.#epochs.get(path) ?? new Map<string, number>();
@@ -262,16 +348,27 @@ class Fleet {
   }
 
   async #migrate(tenant: Tenant): Promise<void> {
-    const statements = Object.entries(TABLES).map(
-      ([table, columns]) => `CREATE TABLE IF NOT EXISTS ${tenant}.${this.#prefix}_${table} (${columns})`,
-    );
-    await admin.query(statements.join("; "));
+    if (this.#migrated.has(tenant)) return;
+    this.#migrated.add(tenant);
+    await this.#createTables(tenant);
+    const { layout, conditions } = this.#setup;
+    if (layout.migrates !== "late" || conditions?.movesByHand !== true) return;
+    this.#running.clear();
+    for (const name of Object.keys(TABLES).map((kind) => `${this.#prefix}_${kind}`))
+      await admin.query(`INSERT INTO ${tenant}.${name} SELECT * FROM public.${name}`);
   }
 
   /** In a shared schema, the tables exist before any tenant has one. */
-  async createSharedTables(): Promise<void> {
-    for (const [table, columns] of Object.entries(TABLES))
-      await admin.query(`CREATE TABLE public.${this.#prefix}_${table} (${columns})`);
+  createSharedTables(): Promise<void> {
+    return this.#createTables("public");
+  }
+
+  async #createTables(schema: string): Promise<void> {
+    const statements = (Object.keys(TABLES) as TableKind[]).map((kind) => {
+      const table = `${schema}.${this.#prefix}_${kind}`;
+      return `CREATE TABLE IF NOT EXISTS ${table} (${TABLES[kind]}); ${this.#setup.conditions?.alter?.(table, kind) ?? ""}`;
+    });
+    await admin.query(statements.join("; "));
   }
 
   #findReplica({ tenant, isNew }: Step): Replica {
@@ -282,10 +379,10 @@ class Fleet {
     return replica;
   }
 
-  #startReplica(tenant: Tenant): Replica {
+  #startReplica(tenant: Tenant, mayBeConcurrent = true): Replica {
     const { PostgresLock, SqlFencingGuard, SqlEpochBook } = this.#releases[this.#replicas++ % this.#releases.length]!;
     const client = this.#connections.open(tenant);
-    const concurrent = this.#replicas % 2 === 0;
+    const concurrent = mayBeConcurrent && this.#replicas % 2 === 0;
     return {
       lock: new PostgresLock({ pool: client, table: `${this.#prefix}_locks`, timeoutMs: WAIT_MS }),
       guard: new SqlFencingGuard({ name: "payouts", table: `${this.#prefix}_tokens`, concurrent }),
@@ -316,17 +413,20 @@ function nameKey({ tenant, isCommon }: Step): string {
 }
 
 async function compareReleases(setup: Setup, steps: readonly Step[]): Promise<void> {
-  const { layout } = setup;
+  const { layout, conditions } = setup;
   const connections = new Connections(setup);
   const createFleet = (...releases: Release[]): Fleet => new Fleet(releases, setup, connections);
   const checkout = createFleet(CURRENT);
   const released = RELEASED.map((release) => createFleet(release));
-  // A rolling upgrade, in which the replicas of all releases share their tables.
-  const mixed = layout.migrates === "never" ? [createFleet(CURRENT, ...RELEASED)] : [];
+  // A rolling upgrade, in which the replicas of all releases share their tables. 0.11.0 fails for a restricted role.
+  const mixed =
+    layout.migrates === "never" && conditions?.isRestricted !== true ? [createFleet(CURRENT, ...RELEASED)] : [];
   const all = [checkout, ...released, ...mixed];
   const safeReleases = new Set(released);
   try {
-    if (layout.pathOf("acme").endsWith(",public")) for (const fleet of all) await fleet.createSharedTables();
+    const path = layout.pathOf("acme");
+    if (path.endsWith(",public") || (path === "public" && conditions !== undefined))
+      for (const fleet of all) await fleet.createSharedTables();
     for (const step of steps) {
       let someReleaseSucceeds = false;
       for (const fleet of safeReleases) {
@@ -361,10 +461,23 @@ const EXAMPLE = parseSteps(
   ...["extend globex", "release globex", "acquire globex", "acquire globex new", "check acme", "burst acme"],
 );
 
-function compareSequences(layout: Layout, numRuns: number): Promise<void> {
+/** Each action meets a shared table first, and then a new one. */
+const FIRST_USES = parseSteps(
+  ...["firstChecks globex", "firstChecks acme", "check globex", "acquire globex", "epoch globex", "findHolder globex"],
+  ...["migrate globex", "acquire globex new", "checkStale globex new", "epoch globex new", "firstChecks globex"],
+  ...["extend globex", "release globex", "acquire globex", "check globex", "burst initech"],
+);
+
+function compareSequences(layout: Layout, numRuns: number, conditions?: Conditions): Promise<void> {
   watchWarnings();
   const step = fc.record<Step>({
-    action: fc.constantFrom(...ACTIONS, "acquire", "check", "checkStale"),
+    action: fc.constantFrom(
+      ...ACTIONS,
+      "acquire",
+      "check",
+      "checkStale",
+      ...(conditions ? (["firstChecks"] as const) : []),
+    ),
     tenant: fc.constantFrom(...TENANTS, "globex"),
     isNew: fc.boolean(),
     isCommon: fc.boolean(),
@@ -373,9 +486,13 @@ function compareSequences(layout: Layout, numRuns: number): Promise<void> {
     fc.constantFrom(...CLIENTS),
     fc.constantFrom(1, 3, 12),
     fc.array(step, { minLength: 20, maxLength: 40, size: "max" }),
-    (client, poolSize, steps) => compareReleases({ layout, client, poolSize }, steps),
+    (client, poolSize, steps) => compareReleases({ layout, conditions, client, poolSize }, steps),
   );
-  return fc.assert(property, { numRuns, examples: [["one adapter for all tenants", 12, EXAMPLE]], endOnFailure: true });
+  return fc.assert(property, {
+    numRuns,
+    examples: [["one adapter for all tenants", 12, conditions ? FIRST_USES : EXAMPLE]],
+    endOnFailure: true,
+  });
 }
 
 for (const [name, layout] of Object.entries<Layout>(LAYOUTS)) {
@@ -383,4 +500,17 @@ for (const [name, layout] of Object.entries<Layout>(LAYOUTS)) {
   it(`${title}, in 3 sequences`, () => compareSequences(layout, 3));
   const count = longCount({ release: 15, full: 100 });
   it(`${title}, in ${count} sequences`, { tags: "release", timeout: 1_800_000 }, () => compareSequences(layout, count));
+}
+
+for (const [name, conditions] of Object.entries<Conditions>(CONDITIONS)) {
+  const title = `is safe, and grants and accepts what an earlier release does, with ${name}`;
+  it(`${title}, in 2 sequences`, () => compareSequences(LAYOUTS["tenants that leave a shared schema"], 2, conditions));
+  const count = longCount({ release: 3, full: 25 });
+  it(`${title}, in ${count} sequences for each layout`, { tags: "release", timeout: 1_800_000 }, async () => {
+    // In that layout, the first client creates the tables.
+    const layouts = Object.values<Layout>(LAYOUTS).filter(
+      (layout) => layout !== LAYOUTS["tenants whose migration comes late"],
+    );
+    for (const layout of layouts) await compareSequences(layout, count, conditions);
+  });
 }

@@ -6,9 +6,10 @@
 // A statement that grants or extends has a deadline, in ms of the server's clock, after which it does nothing. It may have waited in a
 // network or a pooler until its sender gave up. Its answer has the server's time, from which the next deadline is computed.
 //
-// A statement names its table before the client knows which connection will run it. So its last parameter lists the scopes for which
-// that table is right. In any other scope it does nothing. Its answer has the `scope`, by which the client chooses again.
-import { formatScope } from "../sql/table-catalog.ts";
+// A statement names its table before the client knows which connection will run it. So its last parameter lists the scopes and
+// destinations for which that table is right. In any other session it does nothing. Its answer has the `scope`, by which the client
+// chooses again.
+import { formatDestination, formatScope } from "../sql/table-catalog.ts";
 
 export const COMPONENT = "PostgresLock";
 export const COLUMNS =
@@ -17,6 +18,8 @@ export const MARKER = {
   column: "key",
   columns: "key, owner, token, expires_at",
   values: "marker, '', 0, clock_timestamp()",
+  isInUserTransaction: false,
+  repeatsConflicts: true,
 };
 
 /** Every statement begins so. The rules of the simulator tell them from a service's own work by this. */
@@ -46,15 +49,17 @@ export interface Target {
   readonly stallMs: number | undefined;
 }
 
-/** The end of `lock_request`, which adds the columns `scope`, `stalled` and `admitted`. */
+/** The end of `lock_request`, which adds the columns `scope`, `expected`, `stalled` and `admitted`. */
 function formatAdmission({ name, stallMs }: Target, parameter: string): string {
   const waiting = `EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' AND strpos(query, '${STATEMENT_START}') > 0
     AND query_start < clock_timestamp() - ${stallMs} * interval '1 millisecond')`;
-  return `scope, stalled, strpos(${parameter}::text, scope) > 0 AND NOT stalled AS admitted
-  FROM (SELECT ${formatScope(name)} AS scope, ${stallMs === undefined ? "false" : waiting} AS stalled OFFSET 0) AS session`;
+  return `scope, expected, stalled, expected AND NOT stalled AS admitted
+  FROM (SELECT scope, strpos(listed, scope) > 0 OR strpos(listed, ${formatDestination(name)}) > 0 AS expected,
+      ${stallMs === undefined ? "false" : waiting} AS stalled
+    FROM (SELECT ${formatScope(name)} AS scope, ${parameter}::text AS listed OFFSET 0) AS settings OFFSET 0) AS session`;
 }
 
-const ADMISSION_COLUMNS = "lock_request.scope, lock_request.stalled::text";
+const ADMISSION_COLUMNS = "lock_request.scope, lock_request.expected::text, lock_request.stalled::text";
 
 /**
  * Grants a lock whose holder is `former`, which is `''` for a free one. If `owner` has it already, because the first answer was lost,

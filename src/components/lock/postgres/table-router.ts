@@ -1,7 +1,9 @@
 // Takes each request of the lock to the right table, without a round trip of its own.
 //
 // The router guesses that a connection has the scope of the last one. The statement checks that guess, and does nothing if it is wrong.
+// Where the path cannot matter, it checks only that the connection's path leads to the same table.
 // After a new table has replaced another, a key stays in the former table for as long as it is held there, and then moves with its token.
+import { warnOnce } from "../../../system/defaults/warn.ts";
 import { FaultlineError } from "../../../system/ports/errors.ts";
 import { readRow, type Query } from "../sql/sql-client.ts";
 import type { Placement, SqlTable } from "../sql/sql-table.ts";
@@ -15,7 +17,7 @@ const SCOPES_MAX = 16;
 const TRIES_MAX = 100;
 
 const BOOLEAN = /^(?:true|false)$/;
-const ADMISSION_ROW = { component: COMPONENT, columns: { scope: SCOPE, stalled: BOOLEAN } };
+const ADMISSION_ROW = { component: COMPONENT, columns: { scope: SCOPE, expected: BOOLEAN, stalled: BOOLEAN } };
 const MOVE_ROW = { component: COMPONENT, columns: { stays: BOOLEAN } };
 
 export interface LockRequest {
@@ -87,16 +89,25 @@ export class TableRouter {
   }
 
   async #route(query: Query, request: LockRequest, placement: Placement): Promise<Route> {
-    const { table, stallMs } = this.#options;
+    const { table } = this.#options;
+    const { lookup, servesAnyPath } = placement;
+    // PostgreSQL refuses a statement that names a forbidden function, even if it would not call it.
+    const stallMs = lookup.maySeeActivity ? this.#options.stallMs : undefined;
     if (request.mayGrant) await table.mark(query, placement);
     const former = await this.#findFormer(query, request, placement);
     const target = { table: former ?? this.#nameInStatement(placement), name: table.name, stallMs };
     const scopes = this.#listScopes(request, placement);
+    const listed = [...scopes, ...(servesAnyPath ? [lookup.destination] : [])].join(" ");
     const send: Route["send"] = async (format, values) => {
-      const rows = await query(format(target), [...values, scopes.join(" ")]);
-      const { scope, stalled } = readRow(rows, ADMISSION_ROW);
-      if (!scopes.includes(scope)) throw new WrongScope(scope);
+      const rows = await query(format(target), [...values, listed]);
+      const { scope, expected, stalled } = readRow(rows, ADMISSION_ROW);
+      if (expected === "false") throw new WrongScope(scope);
       if (stalled === "true") throw createStalledError();
+      if (!scopes.includes(scope)) {
+        // The next statement may get yet another connection, so this marker can only follow the request.
+        const shared = table.share(placement, scope);
+        if (request.mayGrant) await table.mark(query, shared);
+      }
       return rows;
     };
     return { isFormer: former !== undefined, send };
@@ -107,7 +118,7 @@ export class TableRouter {
     const { table, formerTables } = placement;
     if (mayGrant && !this.#drained.has(placement)) {
       // A grant that began before the new table existed may still be running.
-      for (const former of formerTables) await waitForWriters(query, former);
+      for (const former of formerTables) await drain(query, former);
       this.#drained.add(placement);
     }
     for (const former of formerTables) {
@@ -134,8 +145,21 @@ export class TableRouter {
   }
 }
 
-function describePlacement({ scope, table, formerTables }: Placement): string {
-  return JSON.stringify([scope, table, formerTables]);
+/** A role with grants on single columns may write to a table, but not lock it. */
+async function drain(query: Query, former: string): Promise<void> {
+  try {
+    await waitForWriters(query, former);
+  } catch (error) {
+    if (!isForbidden(error)) throw error;
+    const message =
+      `${COMPONENT} may not lock its former table ${former}, so it can miss a grant that began there just as the new table was created. ` +
+      "Grant this role UPDATE on that whole table.";
+    warnOnce(new Error(message));
+  }
+}
+
+function describePlacement({ scope, table, formerTables, lookup }: Placement): string {
+  return JSON.stringify([scope, table, formerTables, lookup.maySeeActivity]);
 }
 
 function createStalledError(): FaultlineError {

@@ -12,7 +12,13 @@ export interface SqlEpochBookOptions {
 const COMPONENT = "SqlEpochBook";
 const COLUMNS = "epoch integer PRIMARY KEY, server text NOT NULL UNIQUE";
 /** Its epoch is negative, so it uses up no number. */
-const MARKER = { column: "server", columns: "epoch, server", values: "-1 - (hashtext(marker) & 2147483647), marker" };
+const MARKER = {
+  column: "server",
+  columns: "epoch, server",
+  values: "-1 - (hashtext(marker) & 2147483647), marker",
+  isInUserTransaction: false,
+  repeatsConflicts: false,
+};
 /** Each lost race means that another server got its epoch. */
 const TRIES_MAX = 100;
 

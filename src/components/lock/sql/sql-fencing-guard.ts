@@ -40,7 +40,14 @@ export class StaleTokenError extends FaultlineError {
 
 const COMPONENT = "SqlFencingGuard";
 const COLUMNS = "name text, key text, token numeric(20) NOT NULL, PRIMARY KEY (name, key)";
-const MARKER = { column: "name", columns: "name, key, token", values: "marker, '', 0" };
+/** Its key is none that a check uses, so that no further unique index can make a check conflict with it. */
+const MARKER = {
+  column: "name",
+  columns: "name, key, token",
+  values: "marker, marker, 0",
+  isInUserTransaction: true,
+  repeatsConflicts: false,
+};
 const NO_ACTIVE_TRANSACTION = "25P01";
 const TOKEN_ROW = { component: COMPONENT, columns: { token: DIGITS } };
 
@@ -113,16 +120,16 @@ export class SqlFencingGuard {
 
   /**
    * Copies the token of a key that has no row yet from a former table. It writes the row there, even a missing one, and so waits for a
-   * transaction that has passed its check in that table.
+   * transaction that has passed its check in that table. A missing row gets the token 1, since a constraint may forbid 0.
    */
-  async #inherit(query: Query, { table, name, key }: Claim, former: string): Promise<void> {
+  async #inherit(query: Query, { table, name, key, fencing }: Claim, former: string): Promise<void> {
     await query(
-      `WITH guard_claim AS (SELECT $1::text AS name, $2::text AS key), former AS (
-  INSERT INTO ${former} AS stored (name, key, token) SELECT name, key, 0 FROM guard_claim AS claim
+      `WITH guard_claim AS (SELECT $1::text AS name, $2::text AS key, least($3::numeric, 1) AS token), former AS (
+  INSERT INTO ${former} AS stored (name, key, token) SELECT name, key, token FROM guard_claim AS claim
   WHERE NOT EXISTS (SELECT FROM ${table} AS own WHERE own.name = claim.name AND own.key = claim.key)
   ON CONFLICT (name, key) DO UPDATE SET token = stored.token RETURNING name, key, token
 ) INSERT INTO ${table} (name, key, token) SELECT name, key, token FROM former WHERE token > 0 ON CONFLICT DO NOTHING`,
-      [name, key],
+      [name, key, fencing],
     );
   }
 

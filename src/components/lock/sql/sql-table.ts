@@ -10,13 +10,15 @@ import {
   findTables,
   formatDefinition,
   hasCommitted,
+  parseScope,
   removeSchema,
   waitForCreator,
   type FoundTable,
   type Lookup,
+  type Session,
   type TableSpec,
 } from "./table-catalog.ts";
-import { addMarker, hasMarker, listPathEntries, listSchemasAhead } from "./table-markers.ts";
+import { addMarker, hasMarker, listPathEntries, listSchemasAhead, type MarkerResult } from "./table-markers.ts";
 
 /** An identifier of PostgreSQL that needs no quotes, perhaps with its schema. */
 const TABLE_NAME = /^(?:[a-z_][a-z0-9_]{0,62}\.)?[a-z_][a-z0-9_]{0,62}$/;
@@ -25,6 +27,8 @@ const MISSING = ["42P01", "3F000"];
 
 /** A call starts again when its table has changed. Behind a function, that can happen with each connection of the pool. */
 const TRIES_MAX = 100;
+
+const WITHOUT_BLOCKS: MarkerResult = { type: "omitted", reason: "its role may not use the language plpgsql" };
 
 /** The table of the sessions of one scope. All names have their schema. */
 export interface Placement {
@@ -38,7 +42,14 @@ export interface Placement {
   readonly canMove: boolean;
   /** Those of these schemas whose marker may still be missing. */
   readonly unmarked: Set<string>;
+  /** True if every session with the same destination has this table too, and no former one. */
+  readonly servesAnyPath: boolean;
+  /** What the choice was made from. */
+  readonly lookup: Lookup;
+  readonly found: FoundTable;
 }
+
+type Choice = Pick<Placement, "found" | "servesAnyPath"> & { readonly formers: readonly FoundTable[] };
 
 /**
  * Chooses the table that a component's statements name, for each connection. A second table, or a new one, would start the tokens
@@ -95,10 +106,19 @@ export class SqlTable {
     throw this.createUnsteadyError();
   }
 
-  /** Leaves the markers by which the clients of a later table find this one. */
-  async mark(query: Query, { table, unmarked }: Placement): Promise<void> {
-    for (const schemaName of unmarked)
-      if (await addMarker(query, this.#spec, { table, schemaName })) unmarked.delete(schemaName);
+  /** Leaves the markers by which the clients of a later table find this one, or warns that it cannot. */
+  async mark(query: Query, { table, unmarked, lookup }: Placement): Promise<void> {
+    for (const schemaName of unmarked) {
+      const result = lookup.mayRunBlocks ? await addMarker(query, this.#spec, { table, schemaName }) : WITHOUT_BLOCKS;
+      if (result.type !== "pending") unmarked.delete(schemaName);
+      if (result.type === "omitted") this.#warnOfOmitted(table, result.reason);
+    }
+  }
+
+  /** The placement of another scope with the destination of one that `servesAnyPath`. It needs no lookup of its own. */
+  share({ lookup, found }: Placement, scope: string): Placement {
+    const choice = { found, formers: [], servesAnyPath: true };
+    return this.#placements.get(scope) ?? this.#place({ ...lookup, ...parseScope(scope) }, choice);
   }
 
   findKnown(scope: string): Placement | undefined {
@@ -122,7 +142,8 @@ export class SqlTable {
     for (let tries = 0; tries < TRIES_MAX; tries++) {
       const table = this.#choose(lookup);
       const lost = await this.#findLost(query, lookup, table);
-      if (table !== undefined && lost === undefined) return await this.#place(query, lookup, table);
+      if (table !== undefined && lost === undefined)
+        return this.#place(lookup, await this.#findFormers(query, lookup, table));
       if (lost !== undefined && tries > 0) throw this.#createDroppedError(lost.schema);
       // A concurrent call may have committed that table only after our lookup.
       if (lost !== undefined) await waitForCreator(query, this.#spec);
@@ -170,10 +191,9 @@ export class SqlTable {
     return undefined;
   }
 
-  async #place(query: Query, lookup: Lookup, table: FoundTable): Promise<Placement> {
+  #place(lookup: Lookup, { found: table, formers, servesAnyPath }: Choice): Placement {
     const hasSchema = this.name !== removeSchema(this.name);
     const isOnPath = lookup.path.includes(table.schemaName);
-    const formers = isOnPath ? await this.#findFormers(query, lookup, table) : [];
     const schemasAhead = hasSchema ? [] : listSchemasAhead(lookup, table);
     const placement: Placement = {
       scope: lookup.scope,
@@ -182,6 +202,9 @@ export class SqlTable {
       formerTables: formers.map(({ schema }) => addSchema(schema, this.name)),
       canMove: !hasSchema && (!isOnPath || schemasAhead.length > 0),
       unmarked: new Set(schemasAhead),
+      servesAnyPath: servesAnyPath && !hasSchema,
+      lookup,
+      found: table,
     };
     const ofDatabase = this.#used.get(lookup.database) ?? new Map<string, readonly FoundTable[]>();
     this.#used.set(lookup.database, ofDatabase.set(nameSessions(lookup), [table, ...formers]));
@@ -193,16 +216,23 @@ export class SqlTable {
   }
 
   /** A former table is further back on the path, or it was once the only one, and is then the oldest. */
-  async #findFormers(query: Query, lookup: Lookup, table: FoundTable): Promise<FoundTable[]> {
+  async #findFormers(query: Query, lookup: Lookup, table: FoundTable): Promise<Choice> {
+    if (!lookup.path.includes(table.schemaName)) return { found: table, formers: [], servesAnyPath: false };
     const used = this.#listUsed(lookup).map(({ schema }) => schema);
     const remembered = lookup.tables.filter(({ schema }) => used.includes(schema));
     const formers: FoundTable[] = [];
-    for (const other of new Set([...listOnPath(lookup), ...remembered, ...lookup.tables.slice(0, 1)])) {
+    const candidates = new Set([...listOnPath(lookup), ...remembered, ...lookup.tables.slice(0, 1)]);
+    for (const other of candidates) {
       if (other === table) continue;
       if (remembered.includes(other) || (await hasMarker(query, this.#spec, { of: table, within: other })))
         formers.push(other);
     }
-    return formers;
+    // On another path, any older table could be a former one.
+    const everUsed = [...(this.#used.get(lookup.database)?.values() ?? [])].flat();
+    const isRuledOut = (older: FoundTable): boolean =>
+      candidates.has(older) && older.isReadable && !everUsed.some(({ schema }) => schema === older.schema);
+    const olderTables = lookup.tables.slice(0, lookup.tables.indexOf(table));
+    return { found: table, formers, servesAnyPath: formers.length === 0 && olderTables.every(isRuledOut) };
   }
 
   #listUsed(lookup: Lookup): readonly FoundTable[] {
@@ -213,6 +243,14 @@ export class SqlTable {
     const message =
       `${this.#spec.component} uses the table ${table}, which is the only one of that name, but is not on the search_path ` +
       "of its connection. Give the option table with a schema: this one to share the table, or another to keep the clients apart.";
+    warnOnce(new Error(message));
+  }
+
+  #warnOfOmitted(table: string, reason: string): void {
+    const message =
+      `${this.#spec.component} leaves no marker in ${table}: ${reason}. ` +
+      "If a schema on its search_path is to get a table of that name, stop the clients and copy the rows when you create it. " +
+      "Otherwise give the option table with its schema.";
     warnOnce(new Error(message));
   }
 
@@ -245,6 +283,6 @@ function isPreferred(lookup: Lookup, { table, to }: { readonly table: FoundTable
 }
 
 /** Unlike a scope, this stays the same when a table appears. */
-function nameSessions({ role, setting }: Lookup): string {
+function nameSessions({ role, setting }: Session): string {
   return JSON.stringify([role, setting]);
 }

@@ -6,8 +6,20 @@ export interface TableSpec {
   readonly name: string;
   readonly columns: string;
   readonly component: string;
-  /** The row that {@link addMarker} stores: the column with its text, all columns, and their values in terms of `marker`. */
-  readonly marker: { readonly column: string; readonly columns: string; readonly values: string };
+  readonly marker: MarkerSpec;
+}
+
+/** The row that {@link addMarker} stores, and the circumstances in which it does. */
+export interface MarkerSpec {
+  /** The column with the marker's text. */
+  readonly column: string;
+  readonly columns: string;
+  /** The values of `columns`, in terms of `marker`. */
+  readonly values: string;
+  /** True if the statements run in a transaction of the user, which any error would abort. */
+  readonly isInUserTransaction: boolean;
+  /** True if the component itself repeats a statement after a serialization failure. */
+  readonly repeatsConflicts: boolean;
 }
 
 /** The transaction or savepoint that has created a table, and was still running. */
@@ -29,7 +41,8 @@ export interface FoundTable {
   readonly creator: Creator | null;
 }
 
-export interface Lookup {
+/** The settings of a connection by which it finds a table. */
+export interface Session {
   /** The value of {@link formatScope}. */
   readonly scope: string;
   readonly database: string;
@@ -38,6 +51,15 @@ export interface Lookup {
   readonly setting: string;
   /** The names of the schemas that the session searches: those of `setting` that exist, and that the role may use. */
   readonly path: readonly string[];
+}
+
+export interface Lookup extends Session {
+  /** True if the role may run a `DO` block. */
+  readonly mayRunBlocks: boolean;
+  /** True if the role may call `pg_stat_get_activity`. */
+  readonly maySeeActivity: boolean;
+  /** The value of {@link formatDestination}. */
+  readonly destination: string;
   /** The oldest first. */
   readonly tables: readonly FoundTable[];
 }
@@ -85,12 +107,28 @@ const CREATOR = `CASE WHEN txid_current_if_assigned() IS NOT NULL THEN (
  * appears on the session's `search_path`. No scope contains another.
  */
 export function formatScope(name: string): string {
-  const path = `, current_user, current_setting('search_path'), to_regclass('${name}')::oid`;
+  const path = `, current_user, current_setting('search_path'), current_schemas(false), to_regclass('${name}')::oid`;
   return `json_build_array(current_database()${name === removeSchema(name) ? path : ""})::text`;
 }
 
-/** A transaction learns of new tables only when it locks a relation that it has not locked yet. This function locks one for a moment. */
-const WITH_FRESH_CATALOG = "FROM pg_relation_size('pg_catalog.pg_ts_parser')";
+/** For the scope of a name without a schema. */
+export function parseScope(scope: string): Session {
+  const [database, role, setting, path] = JSON.parse(scope) as [string, string, string, string[]];
+  return { scope, database, role, setting, path };
+}
+
+/** An expression for a session's *destination*: the part of its scope that says to which table its path leads, by whatever way. */
+export function formatDestination(name: string): string {
+  // `to_regclass` fails for a schema that the role may not use.
+  const table = name === removeSchema(name) ? `to_regclass('${name}')::oid` : "NULL";
+  return `json_build_array(current_database(), ${table})::text`;
+}
+
+/**
+ * A transaction learns of new tables only when it locks a relation that it has not locked yet. This function locks one for a moment.
+ * `information_schema` needs it, so it is not revoked as those for the size of a table are.
+ */
+const WITH_FRESH_CATALOG = "FROM pg_relation_is_updatable('pg_catalog.pg_ts_parser', false)";
 
 export async function findScope(query: Query, { name, component }: TableSpec): Promise<string> {
   const rows = await query(`SELECT ${formatScope(name)} AS scope ${WITH_FRESH_CATALOG}`);
@@ -110,7 +148,9 @@ export async function findTables(query: Query, { name, component, marker }: Tabl
     'isReadable', ${isReadable}, 'creator', ${CREATOR})
   ${formatSchemasWith(name)} ORDER BY class.oid
 ), 'database', current_database(), 'role', current_user, 'setting', current_setting('search_path'),
-'path', current_schemas(true))::text AS found ${WITH_FRESH_CATALOG}`);
+'mayRunBlocks', CASE WHEN to_regproc('plpgsql_call_handler') IS NULL THEN false ELSE has_language_privilege('plpgsql', 'USAGE') END,
+'maySeeActivity', has_function_privilege('pg_stat_get_activity(integer)', 'EXECUTE'),
+'destination', ${formatDestination(name)}, 'path', current_schemas(true))::text AS found ${WITH_FRESH_CATALOG}`);
   return JSON.parse(readRow(rows, { component, columns: { found: /^\{/ } }).found) as Lookup;
 }
 
@@ -155,7 +195,7 @@ export function waitForWriters(query: Query, table: string): Promise<void> {
   return runBlock(query, [`LOCK TABLE ${table} IN SHARE MODE`]);
 }
 
-async function runBlock(query: Query, steps: readonly string[]): Promise<void> {
+export async function runBlock(query: Query, steps: readonly string[]): Promise<void> {
   // Sequelize would rewrite the usual quotes `$$`.
   await query(`DO 'BEGIN ${steps.join("; ").replaceAll("'", "''")}; END'`);
 }

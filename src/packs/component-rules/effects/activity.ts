@@ -296,7 +296,9 @@ export class Activity implements TraceListener {
 
 /** True for a statement in which a `SqlFencingGuard` stores its token, copies it from a former table, or leaves its marker. */
 export function isGuardStatement({ kind }: Pick<Action, "kind">): boolean {
-  return /^(?:INSERT INTO \S+ AS stored \(name, key, token\)|WITH (?:guard_claim|table_marker) AS)/.test(kind);
+  return /^(?:INSERT INTO \S+ AS stored \(name, key, token\)|WITH (?:guard_claim|table_marker) AS|DO table_marker$)/.test(
+    kind,
+  );
 }
 
 export const ACTIVITY = defineView((views) => new Activity(views));

@@ -14,7 +14,7 @@ import { abbreviate, inlineParameters } from "./summary.ts";
 import { normalizeSql } from "./text.ts";
 import { decodeValue, formatValues, type Values } from "./values.ts";
 import { findChange, listCounterparts, type RowCounts } from "./changes.ts";
-import { nameOwnStatement } from "./own-statements.ts";
+import { findOwnKind, nameOwnStatement } from "./own-statements.ts";
 
 const PARAMETERS_SHOWN = 20;
 const INERT_VERBS = ["", "SELECT", "WITH", "VALUES", "TABLE", "BEGIN", "START", "SHOW"];
@@ -63,7 +63,7 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
   }
 
   get kind(): string {
-    return (this.#kind ??= this.showParameters(normalizeSql(this.standard, true)));
+    return (this.#kind ??= findOwnKind(this.sql) ?? this.showParameters(normalizeSql(this.standard, true)));
   }
 
   /** The kind of `SELECT 1` reads like a query for all columns. */

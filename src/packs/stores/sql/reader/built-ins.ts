@@ -52,7 +52,8 @@ const FUNCTIONS = toSet(`
 
   connection_id current_database current_schema current_schemas current_setting current_user currval database format_type found_rows get_lock
   is_free_lock is_used_lock last_insert_id lastval nextval release_all_locks release_lock row_count schema set_config setval sleep to_regclass
-  has_column_privilege pg_relation_size pg_stat_get_activity to_regnamespace
+  has_column_privilege has_function_privilege has_language_privilege pg_relation_is_updatable pg_relation_size pg_stat_get_activity
+  to_regnamespace to_regproc
   has_schema_privilege pg_is_other_temp_schema pg_postmaster_start_time pg_stat_get_bgwriter_stat_reset_time
   txid_current txid_current_if_assigned txid_status user version
   pg_advisory_lock pg_advisory_lock_shared pg_advisory_unlock pg_advisory_unlock_all pg_advisory_unlock_shared pg_advisory_xact_lock
