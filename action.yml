@@ -27,8 +27,11 @@ inputs:
     description: For merge, a pattern for the names of the artifacts to join.
     default: faultline-*
   base:
-    description: For run, the branch or commit since which to look for the lines that made an incident worse. auto takes the base of a pull request, and deepens a shallow clone for it. Nothing is looked for when it is empty.
+    description: For run, the branch or commit since which to look for the lines that made an incident worse. auto takes the base of a pull request or a merge queue, and deepens a shallow clone for it. Nothing is looked for when it is empty.
     default: auto
+  require-accepted:
+    description: For run, true fails if a scenario or an incident has no accepted result.
+    default: "false"
   reporters:
     description: Reporters, with commas; junit goes to junit.xml in the folder for reports. auto takes those of the config file, or else github,junit.
     default: auto
@@ -45,7 +48,7 @@ inputs:
     description: true also uploads trace.bin and the scenarios of findings, which contain the secrets of a run.
     default: "false"
   working-directory:
-    description: Where the project is.
+    description: The folder of the project, from the top of the repository.
     default: .
 
 outputs:
@@ -76,6 +79,8 @@ runs:
         IN_SHARD: ${{ inputs.shard }}
         IN_BASE: ${{ inputs.base }}
         PULL_BASE: ${{ github.event.pull_request.base.sha }}
+        QUEUE_BASE: ${{ github.event.merge_group.base_sha }}
+        IN_REQUIRE_ACCEPTED: ${{ inputs.require-accepted }}
         IN_REPORTERS: ${{ inputs.reporters }}
         IN_CONFIG: ${{ inputs.config }}
         IN_REPORTS: ${{ inputs.reports }}
@@ -132,7 +137,8 @@ runs:
         if [ "$IN_COMMAND" = merge ]; then
           # The joined page links to the timelines of the shards, so those must be in the same artifact.
           mkdir -p "$IN_REPORTS/shards" "$RUNNER_TEMP/faultline-shards"
-          cp -R "$RUNNER_TEMP/faultline-shards/." "$IN_REPORTS/shards"
+          # If this job runs again, it has also downloaded its own artifact, with the shards of its last attempt.
+          find "$RUNNER_TEMP/faultline-shards" -mindepth 1 -maxdepth 1 ! -name "$IN_ARTIFACT" -exec cp -R {} "$IN_REPORTS/shards" \;
           args+=("$IN_REPORTS/shards")
         fi
         args+=(--reports "$IN_REPORTS" ${IN_CONFIG:+--config "$IN_CONFIG"} ${IN_REPORTERS:+--reporter "$IN_REPORTERS"})
@@ -140,13 +146,21 @@ runs:
           *,junit,*) args+=("--output-file.junit=$IN_REPORTS/junit.xml") ;;
         esac
         if [ "$IN_COMMAND" = run ] && [ "$IN_BASE" = auto ]; then
-          IN_BASE=$PULL_BASE
+          IN_BASE=${PULL_BASE:-$QUEUE_BASE}
           if [ -n "$IN_BASE" ] && ! git merge-base HEAD "$IN_BASE" > /dev/null 2>&1; then
             # If this fails, the command still gives its verdict, and says which history it lacks.
             git fetch --quiet --no-tags --depth=200 origin "$(git rev-parse HEAD)" "$IN_BASE" || true
           fi
         fi
         if [ "$IN_COMMAND" = run ] && [ -n "$IN_BASE" ]; then args+=(--base "$IN_BASE"); fi
+        case "${IN_REQUIRE_ACCEPTED:-false}" in
+          true) if [ "$IN_COMMAND" = run ]; then args+=(--require-accepted); fi ;;
+          false) ;;
+          *)
+            echo "::error::The input require-accepted is \"$IN_REQUIRE_ACCEPTED\"; expected true or false."
+            exit 2
+            ;;
+        esac
         code=0
         npx --no-install faultline "${args[@]}" || code=$?
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"
@@ -156,6 +170,7 @@ runs:
       uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.run.outputs.artifact }}
+        overwrite: true
         # The files that are left out keep the secrets of a run.
         path: |
           ${{ steps.run.outputs.reports }}
@@ -169,5 +184,6 @@ runs:
       uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.run.outputs.artifact }}
+        overwrite: true
         path: ${{ steps.run.outputs.reports }}
         if-no-files-found: ignore

@@ -86,6 +86,16 @@ install_compose() {
   fi
 }
 
+install_actionlint() {
+  local bin
+  has actionlint && return
+  if bin="$(from_conda actionlint actionlint actionlint)"; then
+    export ACTIONLINT="$bin/actionlint"
+  else
+    skip "actionlint: not installable; the tests that need it say so"
+  fi
+}
+
 # test/docs/real-bugs.real.test.ts replays the saved findings of the systems that were installed.
 install_systems() {
   local system
@@ -141,6 +151,7 @@ install_for_phases() {
   if wants slow real live sanitizer searches live-runs properties fixtures oldest; then install_servers; fi
   if wants real timed searches properties; then install_browsers; fi
   if wants real live; then install_compose; fi
+  if wants real; then install_actionlint; fi
   if wants searches; then
     local manifests=(examples/systems/*/package.json)
     manifests=("${manifests[@]%/package.json}")

@@ -16,11 +16,13 @@ import { DockerfileParser, type Copy } from "dockerfile-ast";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { newPackage } from "../../src/adopt/init/package-file.ts";
+import { formatWorkflow } from "../../src/adopt/init/workflow-template.ts";
 import { TEMPLATES } from "../adopt/init/new-project.ts";
 import { strangersIn } from "./cli-flags.ts";
 import { snippetsOf, TUTORIALS } from "./snippets.ts";
 
 const PAGE = "docs/guides/ci.md";
+const ACTIONLINT = process.env["ACTIONLINT"] ?? "actionlint";
 
 interface Step {
   readonly uses?: string;
@@ -43,6 +45,8 @@ const own = readdirSync(".github/workflows").map((name): [string, string] => [
 const scaffolded = TEMPLATES.filter(({ path }) => path.startsWith(".github/")).map(
   ({ path, text }): [string, string] => [`init ${path}`, text],
 );
+const place = { subfolder: "apps/my svc", branch: "1.0" };
+scaffolded.push(["init in a subfolder", formatWorkflow({ preparation: ["npm ci"], hasTests: true, place })]);
 const shown = [PAGE, "README.md", ...TUTORIALS]
   .flatMap(snippetsOf)
   .flatMap(({ page, line, language, text }): [string, string][] => {
@@ -82,6 +86,31 @@ function called(
 describe("workflows", () => {
   it.each(workflows)("%s is one that GitHub takes", (_, text) => {
     expect(validateWorkflow(text).errors).toEqual([]);
+  });
+
+  it.for(workflows)("%s passes actionlint", ([, text], { skip }) => {
+    const { error, status, stdout } = spawnSync(ACTIONLINT, ["-"], { cwd: bin, input: text, encoding: "utf8" });
+    skip(error !== undefined, "actionlint is not installed; ACTIONLINT names its program");
+    expect(stdout).toBe("");
+    expect(status).toBe(0);
+  });
+
+  it.each([...scaffolded, ...shown.filter(([where]) => where.startsWith(PAGE))])(
+    "%s runs in a merge queue",
+    (_, text) => {
+      const { on } = parse(text) as { on: object };
+      expect(Array.isArray(on) ? on : Object.keys(on)).toContain("merge_group");
+    },
+  );
+
+  it.each([
+    ["", "HEAD^1"],
+    ["0a1b2c", "0a1b2c"],
+  ])("of init take the base %j of a merge queue as %s", (QUEUE_BASE, base) => {
+    shim("npx");
+    const step = stepsOf(scaffolded[0]?.[1] ?? "").find(({ run }) => run?.includes("--base"));
+    const { args } = called(step?.run ?? "", { QUEUE_BASE });
+    expect(args[args.indexOf("--base") + 1]).toBe(base);
   });
 
   it("are refused when they are none", () => {
@@ -138,6 +167,7 @@ describe("the action", () => {
       "strategy.job-index": String(job.index),
       "strategy.job-total": String(job.total),
       "github.event.pull_request.base.sha": "",
+      "github.event.merge_group.base_sha": "",
     };
     const env = Object.entries(action.runs.steps[1]?.env ?? {}).map(([variable, expression]): [string, string] => {
       const name = /^\$\{\{ ([\w.-]+) \}\}$/.exec(expression)?.[1] ?? "";
@@ -157,7 +187,10 @@ describe("the action", () => {
   const artifact = (): string | undefined =>
     [...readFileSync(join(bin, "output"), "utf8").matchAll(/^artifact=(.*)$/gm)].at(-1)?.[1];
 
-  it("passes the base of a pull request, and fetches it into a shallow clone", () => {
+  it.each([
+    ["pull request", "PULL_BASE"],
+    ["merge queue", "QUEUE_BASE"],
+  ])("passes the base of a %s, and fetches it into a shallow clone", (_, variable) => {
     const folder = mkdtempSync(join(bin, "clone-"));
     const commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m";
     const setUp = `cd "${folder}"; git init -qb main origin; cd origin; ${commit} base; echo "> $(git rev-parse HEAD)"; ${commit} change`;
@@ -165,7 +198,7 @@ describe("the action", () => {
     const inClone = (line: string, env = {}) => called(`cd "${folder}/clone"\n${line}`, env);
     expect(inClone(`git merge-base HEAD ${base}`).code).not.toBe(0);
     shim("npx");
-    const env = { IN_COMMAND: "run", IN_BASE: "auto", PULL_BASE: base, GITHUB_OUTPUT: join(bin, "output") };
+    const env = { IN_COMMAND: "run", IN_BASE: "auto", [variable]: base, GITHUB_OUTPUT: join(bin, "output") };
     expect(inClone(script, env).args.slice(-2)).toEqual(["--base", base]);
     expect(inClone(`git merge-base HEAD ${base}`).code).toBe(0);
   });
@@ -184,6 +217,8 @@ describe("the action", () => {
       "sweep --seeds 1..9 --shard 2/4 --reports out --config c.json --reporter github",
     ],
     [{ command: "sweep", scenarios: "a.yaml", reporters: "" }, "sweep a.yaml --reports reports"],
+    [{ "require-accepted": "true", reporters: "" }, "run --reports reports --require-accepted"],
+    [{ command: "sweep", "require-accepted": "true", reporters: "" }, "sweep --reports reports"],
     [{ command: "explore", seeds: "1..9", reporters: "" }, "explore --seeds 1..9 --reports reports"],
     [{ command: "corpus" }, "corpus --reports reports --reporter github,junit --output-file.junit=reports/junit.xml"],
   ])("calls the command line with %o", async (inputs, line) => {
@@ -270,12 +305,23 @@ describe("the action", () => {
   it("merges the downloaded shards inside the folder that it uploads", async () => {
     const reports = mkdtempSync(join(bin, "reports-"));
     const job = { id: "result", index: 0, total: 1, temp: mkdtempSync(join(bin, "temp-")) };
-    mkdirSync(join(job.temp, "faultline-shards/one"), { recursive: true });
+    // The second is what this job has uploaded in an earlier attempt.
+    for (const name of ["one", "faultline-result"])
+      mkdirSync(join(job.temp, "faultline-shards", name), { recursive: true });
     const { code, args } = run({ command: "merge", reports }, 1, job);
     expect(args.slice(2, 6)).toEqual(["merge", join(reports, "shards"), "--reports", reports]);
     expect(await strangersIn(args.slice(2))).toEqual([]);
     expect(readdirSync(join(reports, "shards"))).toEqual(["one"]);
     expect(code).toBe(1);
+  });
+
+  it("replaces the artifact of an earlier attempt", () => {
+    const uploads = action.runs.steps.filter(({ uses }) => uses?.startsWith("actions/upload-artifact"));
+    expect(uploads.map((step) => step.with?.["overwrite"])).toEqual([true, true]);
+  });
+
+  it("refuses a require-accepted that is neither true nor false", () => {
+    expect(run({ "require-accepted": "yes" })).toMatchObject({ code: 2, args: [] });
   });
 
   it("refuses another command", () => {

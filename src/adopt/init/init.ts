@@ -15,6 +15,7 @@ import { describeNextStep, describeStack, listCommands } from "./next-step.ts";
 import { completePackage, newPackage, type TestRunner } from "./package-file.ts";
 import { findPreparation, listPreparation } from "./preparation.ts";
 import { hasServerPackage } from "./project.ts";
+import { findRepositoryPlace } from "./repository-place.ts";
 import type { NodeDraft } from "./stack-draft.ts";
 import { createExamples, createTemplates, type ProjectStyle, type FileTemplate } from "./templates.ts";
 
@@ -102,6 +103,7 @@ function findStyle(folder: string, { runner, hasOwnTest }: PackageStep, nodes: r
     ],
     build: builds.join(" && "),
     hasOnlyOurTests: !hasOwnTest,
+    place: findRepositoryPlace(folder),
   };
 }
 

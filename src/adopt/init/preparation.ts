@@ -20,7 +20,7 @@ export function findPreparation(project: string, folder = project): Preparation 
   const below = formatPath(resolve(project), resolve(folder));
   const root = below === "." ? undefined : findPreparation(project);
   const isWorkspace = root !== undefined && listWorkspaces(resolve(project)).includes(resolve(folder));
-  const locked = isWorkspace ? project : folder;
+  const locked = isWorkspace ? project : (findWorkspaceRoot(folder) ?? folder);
   const manager = Object.entries(LOCK_FILES).find(([name]) => isFile(join(locked, name)))?.[1] ?? "npm";
   const place = root === undefined ? "" : ` ${FOLDER_FLAGS[manager]} ${shellWord(below)}`;
   const format = (words: string): string =>
@@ -29,6 +29,12 @@ export function findPreparation(project: string, folder = project): Preparation 
   const script = ["build", "build:prod", "compile"].find((name) => name in scripts);
   const build = script && format(`run ${script}`);
   return isWorkspace ? { install: root.install, build: root.build ?? build } : { install: format("install"), build };
+}
+
+/** The folder that declares this one as a workspace. It has the lock file. */
+function findWorkspaceRoot(folder: string): string | undefined {
+  const [own = "", ...above] = listAncestors(resolve(folder));
+  return above.find((ancestor) => listWorkspaces(ancestor).includes(own));
 }
 
 /** The commands that prepare a fresh clone. */

@@ -1,5 +1,7 @@
 import type { TestRunner } from "./package-file.ts";
+import type { RepositoryPlace } from "./repository-place.ts";
 import { TICKETS } from "./tickets-template.ts";
+import { formatWorkflow, listWorkflowPaths } from "./workflow-template.ts";
 
 /** Files of a new project, by their path in it. */
 export interface FileTemplate {
@@ -45,90 +47,6 @@ seeds: 1..200
 reports: reports${build && `\nbuild: ${JSON.stringify(build)}`}
 `;
 
-interface WorkflowCommands {
-  /** They install and build the project. */
-  readonly preparation: readonly string[];
-  /** True if `npm test` is to run too. */
-  readonly hasTests: boolean;
-}
-
-const formatSetUp = (commands: readonly string[]): string => `      - uses: actions/checkout@v5
-        with:
-          # In a pull request, the commit before the checked-out merge is the base branch.
-          fetch-depth: 2
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-${commands.map((command) => `      - run: ${command}`).join("\n")}`;
-
-const formatUpload = (name: string): string => `      - if: always()
-        uses: actions/upload-artifact@v7
-        with:
-          name: ${name}
-          overwrite: true
-          # These files keep the secrets of a run, so they stay here.
-          path: |
-            reports
-            !reports/**/trace.bin
-            !reports/**/*.yaml
-            !reports/**/*.ts
-            !reports/**/*.cjs
-            !reports/**/*.tmp
-          if-no-files-found: ignore`;
-
-const formatWorkflow = ({ preparation, hasTests }: WorkflowCommands): string => `name: faultline
-
-on:
-  push:
-    branches: [main]
-  pull_request:
-  schedule:
-    - cron: "17 3 * * *"
-
-permissions:
-  contents: read
-
-jobs:
-  # Each of these jobs runs a part of the incidents. It fails only if it has no result for the job below.
-  shard:
-    runs-on: ubuntu-latest
-    timeout-minutes: 40
-    strategy:
-      fail-fast: false
-      matrix:
-        # If your table needs more jobs to finish in three minutes, npx faultline run prints the list for this line.
-        shard: [1, 2]
-    env:
-      SHARD: \${{ matrix.shard }}
-      SHARDS: \${{ strategy.job-total }}
-    steps:
-${formatSetUp(preparation)}
-      # With --base, it names the changed lines that made an incident worse.
-      # It also runs the cases in scenarios/corpus, with their own seeds. An open case is expected to fail.
-      - run: npx faultline run --require-accepted --base HEAD^1 --shard "$SHARD/$SHARDS" || test -f "reports/shard-$SHARD-of-$SHARDS.json"
-${formatUpload("faultline-shard-${{ matrix.shard }}")}
-
-  # Make this job the required check. It has the summary, and its artifact has the pages.
-  scenarios:
-    needs: shard
-    # GitHub would count a skipped job as passed.
-    if: always()
-    runs-on: ubuntu-latest
-    timeout-minutes: 40
-    steps:
-${formatSetUp(preparation)}
-      - uses: actions/download-artifact@v7
-        with:
-          pattern: faultline-shard-*
-          path: reports/shards
-      # This fails if an incident is worse than its accepted result, or has none. To accept it: npx faultline run --update
-      - run: npx faultline merge reports/shards --reporter github --output-file.junit=reports/junit.xml${hasTests ? "\n      - run: npm test" : ""}
-      # Each night, a search for new failures.
-      - if: \${{ github.event_name == 'schedule' && !cancelled() }}
-        run: npx faultline explore --for 10m --reporter github
-${formatUpload("faultline")}
-`;
-
 const IGNORED = `node_modules/
 reports/
 `;
@@ -143,6 +61,7 @@ export interface ProjectStyle {
   readonly build?: string;
   /** True if `npm test` runs only the tests that `init` writes. */
   readonly hasOnlyOurTests: boolean;
+  readonly place: RepositoryPlace;
 }
 
 /** @param tests  Paths of scenarios, by the names of their tests. */
@@ -156,16 +75,15 @@ function createTest(path: string, tests: Readonly<Record<string, string>>, runne
   return [{ path: runner === "vitest" ? path : plain, text, or: [path, plain] }];
 }
 
-function createSetup({ hasTsconfig, preparation, build = "", hasOnlyOurTests }: ProjectStyle): FileTemplate[] {
+function createSetup({ hasTsconfig, preparation, build = "", hasOnlyOurTests, place }: ProjectStyle): FileTemplate[] {
   const or = ["ts", "mts", "js", "mjs", "yaml", "yml", "json"].map((extension) => `faultline.config.${extension}`);
   return [
     hasTsconfig
       ? { path: "faultline.config.yaml", text: formatYamlConfig(build), or }
       : { path: "faultline.config.ts", text: formatConfig(build), or },
     {
-      path: ".github/workflows/faultline.yml",
-      text: formatWorkflow({ preparation, hasTests: hasOnlyOurTests }),
-      or: [".github/workflows/faultline.yaml"],
+      ...listWorkflowPaths(place),
+      text: formatWorkflow({ preparation, hasTests: hasOnlyOurTests, place }),
     },
     { path: ".gitignore", text: IGNORED },
   ];

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -82,6 +83,54 @@ describe("a new project", () => {
     ["/x/---", "scenarios"],
   ])("in %s is called %s", (folder, name) => {
     expect(JSON.parse(newPackage(folder, "1.0.0"))).toMatchObject({ name });
+  });
+});
+
+describe("a project in a repository", () => {
+  const git = (line: string) => execFileSync("git", line.split(" "), { cwd: root, stdio: "ignore" });
+  const COMMIT = "-c user.name=a -c user.email=a@example.com commit --allow-empty -m first";
+
+  it.each([
+    ["master", ["init -b master"]],
+    ["master", ["init -b master", COMMIT, "checkout -b feature"]],
+    ["trunk", ["init -b trunk"]],
+    ["release/2", ["init -b main", "symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/release/2"]],
+  ])("runs its workflow on %s after %j", async (branch, commands) => {
+    commands.forEach(git);
+    await init();
+    expect(parse(read(".github/workflows/faultline.yml"))).toHaveProperty("on.push.branches", [branch]);
+  });
+
+  it("has its workflow at the top, if it is in a subfolder", async () => {
+    git("init");
+    expect(await init(false, at("apps/svc"))).toContain("../../.github/workflows/faultline-apps-svc.yml  written");
+    expect(existsSync(at("apps/svc/.github"))).toBe(false);
+    const text = read(".github/workflows/faultline-apps-svc.yml");
+    expect(parse(text)).toMatchObject({
+      defaults: { run: { "working-directory": "apps/svc" } },
+      jobs: { scenarios: { name: "scenarios (apps/svc)" } },
+    });
+    expect(text).toContain("path: apps/svc/reports/shards");
+    expect(text).toMatch(/^ +apps\/svc\/reports\n +!apps\/svc\/reports\/\*\*\/trace\.bin$/m);
+    expect(text).not.toMatch(/^ +!?reports/m);
+  });
+
+  it("is installed with the package manager of its workspace", async () => {
+    git("init");
+    writeFileSync(at("pnpm-workspace.yaml"), "packages: [svc]");
+    writeFileSync(at("pnpm-lock.yaml"), "");
+    mkdirSync(at("svc"));
+    writeFileSync(at("svc/package.json"), "{}");
+    await init(false, at("svc"));
+    expect(read(".github/workflows/faultline-svc.yml")).toContain("- run: corepack enable && pnpm install\n");
+  });
+
+  it("writes nothing outside a folder that the repository ignores", async () => {
+    git("init");
+    writeFileSync(at(".gitignore"), "scratch/\n");
+    await init(false, at("scratch/svc"));
+    expect(existsSync(at(".github"))).toBe(false);
+    expect(existsSync(at("scratch/svc/.github/workflows/faultline.yml"))).toBe(true);
   });
 });
 

@@ -1,3 +1,4 @@
+import { NEW_REPOSITORY } from "../../../src/adopt/init/repository-place.ts";
 import { createExamples } from "../../../src/adopt/init/templates.ts";
 
 /** Files that `faultline init` writes beside `package.json` in an empty folder. */
@@ -6,4 +7,5 @@ export const TEMPLATES = createExamples({
   hasTsconfig: false,
   preparation: ["npm install --no-audit --no-fund"],
   hasOnlyOurTests: true,
+  place: NEW_REPOSITORY,
 });
