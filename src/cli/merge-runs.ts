@@ -1,4 +1,5 @@
 // `faultline merge` for the shards of `faultline run`: it reports their tests as one command would have.
+import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
@@ -16,7 +17,8 @@ import { join } from "../text/paths.ts";
 import type { RunResult } from "../results/result.ts";
 import { listWords } from "../text/words.ts";
 import type { VerbSettings } from "./config/settings.ts";
-import { readShardFile, type ShardFile, type StoredSuite, type StoredTest } from "./shard-file.ts";
+import { listResults, readShardFile, type ShardFile, type StoredSuite, type StoredTest } from "./shard-file.ts";
+import { describeDifference, findChangedFile, readCheckout } from "./shard-source.ts";
 import { endSuite } from "./suite-files.ts";
 
 type Settings = Pick<VerbSettings, "report" | "reports" | "bare">;
@@ -25,12 +27,15 @@ interface Shard extends ShardFile {
   readonly file: string;
 }
 
+const OWN_CHECKOUT = "that of the working directory";
 const SAME_COMMAND = "shards of one command at one commit; delete the files of earlier commands";
 
 export async function mergeRuns(files: readonly string[], choice: ReporterChoice, settings: Settings): Promise<number> {
   const shards = files.map((file): Shard => ({ ...readShardFile(file), file })).sort((a, b) => a.index - b.index);
   checkCompleteness(shards);
   checkCode(shards);
+  checkCheckouts(shards);
+  checkOwnFiles(shards);
   if (settings.report) await makeFolder(settings.reports);
 
   const stored = shards.flatMap(({ tests }) => tests);
@@ -56,8 +61,12 @@ export async function mergeRuns(files: readonly string[], choice: ReporterChoice
 /** @throws {ScenarioError} unless every test of the command is in exactly one shard. */
 function checkCompleteness(shards: readonly Shard[]): void {
   const [first] = shards as [Shard];
-  for (const [i, { file, index, of, split }] of shards.entries()) {
+  for (const [i, { file, version, index, of, split }] of shards.entries()) {
     const earlier = shards[i - 1];
+    if (version !== first.version) {
+      const message = `Another version of Faultline ran this shard than ${first.file}. Run all shards again.`;
+      throw new ScenarioError({ code: "MERGE_VERSION", file, message, expected: first.version, got: version });
+    }
     if (of !== first.of || !isDeepStrictEqual(split.names, first.split.names)) {
       const message = `This shard has other tests or another number of shards than ${first.file}.`;
       throw new ScenarioError({ code: "MERGE_SCENARIO", file, message, expected: SAME_COMMAND });
@@ -91,14 +100,47 @@ function checkCompleteness(shards: readonly Shard[]): void {
 /** @throws {ScenarioError} `MERGE_CODE` if two shards have loaded different versions of a file, or of a suite's scenario. */
 function checkCode(shards: readonly Shard[]): void {
   const seen = new Map<string, { readonly version: string; readonly file: string }>();
-  for (const { file, tests } of shards)
-    for (const [name, version] of tests.flatMap(listVersions)) {
+  for (const { file, tests, source } of shards)
+    for (const [name, version] of [...tests.flatMap(listVersions), ...Object.entries(source?.files ?? {})]) {
       const earlier = seen.get(name) ?? { version, file };
       seen.set(name, earlier);
       if (earlier.version === version) continue;
       const message = `This shard ran other code or settings than ${earlier.file}: ${name} differs.`;
       throw new ScenarioError({ code: "MERGE_CODE", file, message, expected: SAME_COMMAND });
     }
+}
+
+/** @throws {ScenarioError} `MERGE_CODE` if git has shown two shards different sources, or shows another one here. */
+function checkCheckouts(shards: readonly Shard[]): void {
+  const known = shards.flatMap(({ file, source }) => (source?.checkout ? { file, checkout: source.checkout } : []));
+  const [first] = known;
+  if (first === undefined) return;
+  const outputs = {
+    folders: shards.flatMap(({ source }) => source?.reports ?? []),
+    isUpdate: shards.some(({ tests }) => tests.some((test) => test.kind === "suite" && test.parts.facts.update)),
+  };
+  const own = readCheckout();
+  const expected = own ?? first.checkout;
+  for (const { file, checkout } of known) {
+    const difference = describeDifference([checkout, expected], outputs);
+    if (difference !== undefined) throw refuseSource(file, { other: own ? OWN_CHECKOUT : first.file, difference });
+  }
+}
+
+/** @throws {ScenarioError} `MERGE_CODE` if the working directory has a shard's scenario, but another version of a file that it used. */
+function checkOwnFiles(shards: readonly Shard[]): void {
+  for (const { file, tests, source } of shards) {
+    const results = tests.flatMap(listResults);
+    if (!results.some((result) => result.source !== undefined && existsSync(result.source.path))) continue;
+    const used = [...results.map(({ files }) => files), source?.files].flatMap((own) => Object.entries(own ?? {}));
+    const changed = findChangedFile(Object.fromEntries(used));
+    if (changed !== undefined) throw refuseSource(file, { other: OWN_CHECKOUT, difference: `${changed} differs` });
+  }
+}
+
+function refuseSource(file: string, { other, difference }: Record<"other" | "difference", string>): ScenarioError {
+  const message = `This shard tested another source than ${other}: ${difference}. Run its job again.`;
+  return new ScenarioError({ code: "MERGE_CODE", file, message, expected: SAME_COMMAND });
 }
 
 function listVersions(test: StoredTest): [name: string, version: string][] {

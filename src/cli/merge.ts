@@ -12,6 +12,7 @@ import { reportSweep } from "../output/sweep-reporters.ts";
 import { writing } from "../output/reports-folder.ts";
 import { decideSweep } from "../search/sweep/verdict.ts";
 import { join } from "../text/paths.ts";
+import { listWords } from "../text/words.ts";
 import { parseMetrics } from "../output/console/metric-lines.ts";
 import { settingsFor } from "./config/settings.ts";
 import { findShardFiles } from "./shard-file.ts";
@@ -46,6 +47,11 @@ async function mergeSweep({
 }: Flags): Promise<number> {
   const choice = reporterChoice(withJson(reporter, json), files, SWEEP_REPORTERS);
   await prepareFiles(choice);
+  if (paths.length > 0 && paths.map(String).every(lacksResult)) {
+    const message = `All shards are missing: there is no result in ${listWords(paths.map(String))}. Look at the logs of their jobs, and run them again.`;
+    const expected = "files such as shard-1-of-2.json, or a sweep.json";
+    throw new ScenarioError({ code: "MERGE_MISSING", file: "merge", message, expected });
+  }
   const parts: MergePart[] = [];
   for (const path of paths.map(String)) {
     const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -62,6 +68,12 @@ async function mergeSweep({
   const told = { result, writtenTo: out, exitCode, isCoverageRequired, startedAt, metrics };
   await reportSweep(told, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
+}
+
+/** A CI job that has nothing to download may not even create the folder. */
+function lacksResult(path: string): boolean {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? !path.endsWith(".json");
+  return isFolder && !existsSync(join(path, "sweep.json"));
 }
 
 async function readPart(file: string): Promise<MergePart> {

@@ -11,7 +11,9 @@ import { maskTest } from "../output/run-reporters.ts";
 import type { TestsEnd } from "../suite/run-tests.ts";
 import { nameShard, parseShard, type Split } from "../suite/shard.ts";
 import type { EndedSuite } from "../suite/tests.ts";
+import type { RunResult } from "../results/result.ts";
 import { join, relative } from "../text/paths.ts";
+import { hashFiles, readCheckout, type Checkout, type FileHashes } from "./shard-source.ts";
 
 const FILE_NAME = /^shard-\d+-of-\d+\.json$/;
 /** The exit code of a signal is 128 plus its number. */
@@ -20,10 +22,23 @@ const SIGNAL_EXIT_MIN = 128;
 export type StoredSuite = Omit<EndedSuite, "result" | "outcome" | "table" | "page">;
 export type StoredTest = StoredSuite | Omit<ReportedRun, "trace">;
 
-/** Only the version that has written it reads it. */
+/** The earlier releases whose files have today's form. */
+const READABLE_VERSIONS: readonly unknown[] = ["0.11.0"];
+
+export interface ShardSource {
+  /** Absent without git. */
+  readonly checkout?: Checkout | undefined;
+  /** The scenario files, and the files that their programs have read as data. Results have the hashes of the code. */
+  readonly files: FileHashes;
+  /** The folder of its reports, from the working directory. */
+  readonly reports: string;
+}
+
 export interface ShardFile {
   readonly kind: "shard";
   readonly version: string;
+  /** Absent in version 0.11. */
+  readonly source?: ShardSource;
   /** From 1. */
   readonly index: number;
   readonly of: number;
@@ -38,6 +53,7 @@ export class ShardRecorder {
   readonly #shard: Pick<ShardFile, "index" | "of">;
   readonly #file: string;
   readonly #tests: StoredTest[] = [];
+  readonly #checkout = readCheckout();
 
   /** Removes the file of an earlier command, which must not stand in for this one if it fails. */
   constructor(shard: string, reports: string) {
@@ -54,9 +70,22 @@ export class ShardRecorder {
   async write({ split, planned, exitCode }: TestsEnd): Promise<void> {
     if (exitCode >= SIGNAL_EXIT_MIN) return;
     const head = { kind: "shard", version: toolVersion(), ...this.#shard } as const;
-    const stored: ShardFile = { ...head, split, tests: this.#tests, planned, exitCode };
+    const read = this.#tests
+      .flatMap(listResults)
+      .flatMap(({ source, dataFiles = [] }) => [
+        ...(source === undefined ? [] : [relative(".", source.path)]),
+        ...dataFiles,
+      ]);
+    const files = hashFiles([...new Set(read)]);
+    const source = { checkout: this.#checkout, files, reports: relative(".", dirname(this.#file)) };
+    const stored: ShardFile = { ...head, source, split, tests: this.#tests, planned, exitCode };
     await writing(this.#file, () => writeWhole(this.#file, `${JSON.stringify(stored)}\n`));
   }
+}
+
+/** The runs that a shard has stored of a test. */
+export function listResults(test: StoredTest): RunResult[] {
+  return test.kind === "suite" ? [test.sample, ...test.explained] : [test.result];
 }
 
 function toStored(test: ReportedTest): StoredTest {
@@ -100,7 +129,7 @@ export function readShardFile(file: string): ShardFile {
     const message = `The file cannot be read (${(error as NodeJS.ErrnoException).code ?? "invalid JSON"}). Run its shard again.`;
     throw new ScenarioError({ code: "SHARD_FILE", file, message, expected }, { cause: error });
   }
-  if (stored?.kind === "shard" && stored.version !== toolVersion()) {
+  if (stored?.kind === "shard" && stored.version !== toolVersion() && !READABLE_VERSIONS.includes(stored.version)) {
     const message = "Another version of Faultline ran this shard. Merge it with that version.";
     throw new ScenarioError({
       code: "MERGE_VERSION",

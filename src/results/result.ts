@@ -165,6 +165,8 @@ export interface RunResult {
   }[];
   /** SHA-256 of the files that nodes ran, by path from the working directory; absent where nodes ran none. */
   readonly files?: Readonly<Record<string, string>>;
+  /** The other files of the project that Node.js programs have read, by path from the working directory; absent if there are none. */
+  readonly dataFiles?: readonly string[];
   /** For each node that runs a file: the times at which it met its `ready` condition, or else began to listen. */
   readonly readyTimes?: Readonly<Record<string, readonly Micros[]>>;
   readonly faults: readonly FaultOutcome[];

@@ -1,6 +1,7 @@
 // `run --shard` on several machines, and `merge` on another one.
+import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { createFolder, POLLER, SHOP } from "./folder.ts";
 
@@ -77,4 +78,61 @@ it("refuses shards of different commits or commands, and a damaged file", { time
 
   folder.write("reports/shard-3-of-3.json", "{}");
   expect(folder.run("merge reports").text).toMatch(/shard-3-of-3.json.*The file is damaged/);
+});
+
+const READER = {
+  "conf.json": "1",
+  "notes.txt": "a",
+  "reader.mjs": 'import { readFileSync } from "node:fs";\nreadFileSync("conf.json");\nsetInterval(() => {}, 1000);',
+  "a.yaml": "nodes: [{ name: app, run: ./reader.mjs }]\nduration: 1s\n",
+  "b.yaml": "nodes: [{ name: app, run: ./reader.mjs }]\nduration: 2s\n",
+};
+
+function createSharded() {
+  const folder = createFolder(READER);
+  const shard = (index: number) => folder.run(`run a.yaml b.yaml --shard ${index}/2 --reports parts/${index}`);
+  const expectRefusal = (text: RegExp) =>
+    expect(folder.run("merge parts")).toMatchObject({ code: 2, text: expect.stringMatching(text) });
+  return { ...folder, shard, expectRefusal };
+}
+
+it("refuses a shard that has read another version of a data file, also without git", () => {
+  const { write, shard, expectRefusal } = createSharded();
+  shard(1);
+  shard(2);
+  write("conf.json", "2");
+  expectRefusal(/shard-1-of-2.json MERGE_CODE.*working directory: conf.json differs/);
+  shard(1);
+  expectRefusal(/shard-2-of-2.json MERGE_CODE.*conf.json differs/);
+});
+
+it("refuses a shard of another commit or of other changes, but not for the logs of a job", () => {
+  const { path, run, write, shard, expectRefusal } = createSharded();
+  const shell = (line: string) => execFileSync("sh", ["-c", line], { cwd: path, stdio: "pipe" });
+  const commit = "git -c user.name=a -c user.email=a@example.com commit -qam change";
+  shell(`git init -q && git add . && ${commit}`);
+  shard(1);
+  write("job.log", "an untracked file");
+  shard(2);
+  expect(run("merge parts").code).toBe(0);
+
+  write("notes.txt", "b");
+  expectRefusal(/shard-1-of-2.json MERGE_CODE.*working directory: notes.txt differs/);
+  shell(commit);
+  shard(1);
+  expectRefusal(/shard-2-of-2.json MERGE_CODE.*it ran commit \w{12}, and not/);
+  rmSync(join(path, ".git"), { recursive: true });
+  expectRefusal(/shard-2-of-2.json MERGE_CODE.*shard-1-of-2.json: it ran commit/);
+});
+
+it("says that all shards are missing", () => {
+  const { run } = createFolder({ "empty/.keep": "" });
+  for (const name of ["empty", "absent"])
+    expect(run(`merge ${name}`)).toMatchObject({ code: 2, text: expect.stringContaining("All shards are missing") });
+});
+
+it("merges the shards of 0.11.0, which store no source", () => {
+  const { path, run } = createFolder({});
+  cpSync(resolve("test/releases/0.11.0/shards"), join(path, "shards"), { recursive: true });
+  expect(run("merge shards")).toMatchObject({ code: 1, text: expect.stringContaining("got worse") });
 });

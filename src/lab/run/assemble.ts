@@ -149,6 +149,9 @@ export async function assemble(
     scheduleFaults({ cluster, faults: scenario.faults, kinds: catalog.faultKinds, calls, hidesEnds });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   noteListenTimes(cluster, listenTimes);
+  cluster.asideListeners.push((_, aside) => {
+    if (aside.type === "real-read") files.addRead(aside.file);
+  });
   const { faults } = stack;
   const addedFaults: Scenario["faults"] = [];
   const addFault: FaultRun["add"] = (spec) => {

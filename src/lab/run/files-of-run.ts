@@ -19,6 +19,7 @@ const OF_PLATFORM = /(?:linux|linuxmusl|darwin|win32)-[\w-]+[\\/]package\.json$/
 /** Files that one run is made of, beside its scenario: the run is only the same again while they are. */
 export class RunFiles {
   readonly #hashes = new Map<string, string>();
+  readonly #read = new Set<string>();
 
   readonly add = (path: string, sha256: string): void => {
     this.#hashes.set(path, sha256);
@@ -28,6 +29,17 @@ export class RunFiles {
   addUsed(path: string): void {
     const file = runFile(path) ?? resolve(path);
     this.add(file, hashSource(readFileSync(file)));
+  }
+
+  /** A real file that a program reads as data. */
+  addRead(path: string): void {
+    this.#read.add(path);
+  }
+
+  /** The files that were read as data, by path from the working directory, without those of packages. */
+  get data(): string[] {
+    const own = [...this.#read].filter((path) => !this.#hashes.has(path) && !/[\\/]node_modules[\\/]/.test(path));
+    return own.map((path) => relative(".", path)).sort();
   }
 
   /** Hash by absolute path, of all files. */

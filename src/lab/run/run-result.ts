@@ -42,6 +42,7 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
     ...findings.warnings,
     ...(isWhole ? warnIfUnchecked(findings, loaded) : []),
   ];
+  const dataFiles = run.files.data;
   const isStrict = loaded.scenario.strict === true;
   const evidence = { error: error?.code, signalExit, verdicts, expects, faults, unproven, warnings, isStrict };
   const { outcome, exitCode } = decideOutcome(evidence);
@@ -56,6 +57,7 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
     seed,
     nodes: run.nodes,
     ...(run.files.isEmpty ? {} : { files: run.files.all, readyTimes: listReadyTimes(run) }),
+    ...(dataFiles.length === 0 ? {} : { dataFiles }),
     faults,
     verdicts: [...verdicts, ...listUnjudgedRules(loaded.scenario)],
     expects: expects.map((judged) => judged.outcome),

@@ -57,7 +57,8 @@ export type Aside =
   | { readonly type: "addon-replaced"; readonly name: string }
   /** A stand-in did something that the original may not do. */
   | { readonly type: "difference"; readonly text: string }
-  | { readonly type: "real-read"; readonly path: string; readonly bytes: number };
+  /** `path` is that of the node, and `file` that of the host. */
+  | { readonly type: "real-read"; readonly path: string; readonly file: string; readonly bytes: number };
 
 export interface Machine {
   /** This machine's service; it lives until the machine loses its power. From the first call in a cluster on, every machine has one. */

@@ -67,7 +67,7 @@ export class RealFiles {
   read(path: string): Buffer {
     const file = this.#use(path);
     const content = this.#outside(() => fs.readFileSync(file));
-    this.#machine?.noteAside?.({ type: "real-read", path, bytes: content.length });
+    this.#machine?.noteAside?.({ type: "real-read", path, file, bytes: content.length });
     return content;
   }
 
@@ -86,7 +86,7 @@ export class RealFiles {
         fs.closeSync(fd);
       }
     });
-    this.#machine?.noteAside?.({ type: "real-read", path, bytes });
+    this.#machine?.noteAside?.({ type: "real-read", path, file, bytes });
     return bytes;
   }
 
