@@ -6,10 +6,11 @@ import { checkAddresses } from "./check-addresses.ts";
 import { readEnvFile } from "./env-file.ts";
 import { explainIssues } from "./explain.ts";
 import type { Scenario } from "./model.ts";
-import { type NodeList } from "./nodes.ts";
+import { listFirstIds, nameExtra, type NodeList } from "./nodes.ts";
 import { pathText, ScenarioError, type Path, type Problem } from "./problems.ts";
 import { listRealFiles, type ProcessSpec } from "./process-schema.ts";
 import { missingFile } from "./run-files.ts";
+import { targetsOf } from "./targets.ts";
 import { finallyStart } from "./timeline.ts";
 import { unknownName } from "./unknown-name.ts";
 
@@ -45,9 +46,33 @@ export function checkStack(scenario: Scenario, finals: ReadonlyMap<string, Known
     ...checkAddresses(list),
     ...checkAfter(list),
     ...checkSurges(list),
+    ...checkSurgeFaults(scenario),
     ...processes,
     ...checkFinally(scenario, finals),
   ];
+}
+
+/** The fault `surge` starts only extra replicas, so it could have no effect on usual ones. */
+function checkSurgeFaults({ faults, nodeList, catalog }: Scenario): Problem[] {
+  return faults.flatMap((fault, i): Problem[] => {
+    if (fault.kind !== "surge" || fault.optional) return [];
+    const targets = targetsOf(fault, catalog.faultKinds).flat();
+    const groups = targets.map((target) =>
+      nodeList.groups.find((group) => listFirstIds(group).includes(target) || group.label === target),
+    );
+    const [group] = groups;
+    if (group === undefined || groups.includes(undefined)) return [];
+    const advice = group.spec.surge === true ? "" : ` Give ${group.label} "surge: true" to have that replica.`;
+    return [
+      {
+        code: "SCENARIO_VALUE",
+        path: ["faults", i, "node" in fault ? "node" : "nodes"],
+        message: `The fault surge starts the extra replica of a group, and must name that replica.${advice}`,
+        expected: JSON.stringify(nameExtra(group)),
+        got: JSON.stringify(targets[0]),
+      },
+    ];
+  });
 }
 
 /** An extra replica can neither share a fixed address, nor join a group without its operator. */

@@ -126,6 +126,14 @@ describe("a deployment", () => {
     expect(incidents.find(({ name }) => name === ROW)?.describe("")).toBe(`${ROW} (stops first: own disk, 30 s grace)`);
   });
 
+  it.each([
+    [{ surge: true }, /must name that replica\.\s+Expected "app-surge"/],
+    [{}, /Give app "surge: true"/],
+  ])("refuses a fault surge on the usual replica of a group with %j", (keys, message) => {
+    const scenario = { ...createStack("timer", keys), faults: [{ kind: "surge", node: "app", at: "1s" }] };
+    expect(() => toLoadedScenario(scenario as never)).toThrow(message);
+  });
+
   it("refuses an extra replica for a fixed address", () => {
     const scenario = createStack("timer", { surge: true, address: "10.1.1.1" });
     expect(() => toLoadedScenario(scenario as never)).toThrow(/cannot have an extra replica/);
