@@ -84,6 +84,12 @@ export class Circumstances {
     return this.#listFaults(work).some((fault) => fault.to === Infinity && isSmallStep(fault));
   }
 
+  /** A clock that was set far back, if no other fault lasts. Unlike those, it does not keep the work from succeeding. */
+  findStepBack(work: Place, endTime: Micros): StartedFault | undefined {
+    const lasting = this.#listFaults(work).filter((fault) => fault.to > endTime && !isSmallStep(fault));
+    return lasting.every(({ facts }) => facts?.kind === "step") ? lasting[0] : undefined;
+  }
+
   /** Why the work need not be back, as a clause. */
   findExcuse(work: RegularWork, endTime: Micros): string | undefined {
     const lasting = this.#listFaults(work).find((fault) => fault.to > endTime && !isSmallStep(fault));

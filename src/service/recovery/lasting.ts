@@ -18,7 +18,7 @@ import type { Place } from "./circumstances.ts";
 import type { Inquiry } from "./inquiry.ts";
 import { findRemedy, isUnexplainedWait, type Remedy, type RemedyPlan } from "./probes.ts";
 import { planRemedies } from "./stopped-work.ts";
-import { describeLateRemedy, describeMoment, formatRoughly } from "./words.ts";
+import { adviseOnBound, describeLateRemedy, describeMoment, formatRoughly } from "./words.ts";
 
 /** Failures of one kind. Plain data. */
 export interface Failures {
@@ -174,7 +174,8 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
     const isCertain =
       type === "restart" ||
       ((type === "none" || isUnexplained) && !inquiry.circumstances.hasLastingFault(this.#watch.place));
-    const ending = this.#describeWait(sight) + describeRemedy(sight.remedy, plan);
+    const advice = adviseOnBound(sight.remedy, inquiry.rules.stopped);
+    const ending = this.#describeWait(sight) + describeRemedy(sight.remedy, plan) + (advice ? `. ${advice}` : "");
     return {
       type: isCertain ? "failure" : "warning",
       failures,

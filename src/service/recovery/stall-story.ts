@@ -11,6 +11,7 @@ import type { Sighting } from "../regular/tally.ts";
 import { isUnexplainedWait, type Remedy, type Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
 import {
+  adviseOnBound,
   capitalize,
   createWorkStep,
   describeExemption,
@@ -51,7 +52,10 @@ export interface StallStory {
   readonly until: Micros;
 }
 
-export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime">, story: StallStory): Violation {
+export function describeStall(
+  { log, endTime, rules }: Pick<Suspicion, "log" | "endTime" | "rules">,
+  story: StallStory,
+): Violation {
   const { stall, others, end } = story;
   const { work, usual, backAt = Infinity } = stall;
   const { subject, last } = findSubject(stall, log);
@@ -89,7 +93,7 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
       `${subject} ${backAt < Infinity ? "came back too late" : `never succeeded${last ? " again" : ""}`}`,
     ),
     message,
-    hint: describeExemption(work, log.run),
+    hint: adviseOnBound(end, rules.stopped) ?? describeExemption(work, log.run),
     expected: `a success ${rhythm}, as without faults`,
     observed: ending,
     facts,

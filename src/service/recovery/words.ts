@@ -81,6 +81,17 @@ export function report(context: CheckerContext, conclusion: Conclusion | undefin
   }
 }
 
+/**
+ * Faultline cannot see how long a claim lasts whose end is a stored time, so a correct program may have to state that.
+ *
+ * @param rule  The one about stopped work.
+ * @returns a sentence without its full stop.
+ */
+export function adviseOnBound({ type }: { readonly type: string }, rule: string | undefined): string | undefined {
+  if (type !== "clock-step" || rule === undefined) return undefined;
+  return `If the wait is intended, as for a claim that ends at a stored time, allow it with a bound: checks: [all, { ${rule}: { bound: 1h } }]`;
+}
+
 /** What helped after a restart had not, in sentences without the last full stop. */
 export function describeLateRemedy(remedy: Remedy & { type: "long-stop" | "long-lease" | "clock-step" }): string {
   const step = "A restart did not help, but setting all clocks a day ahead did";

@@ -127,6 +127,28 @@ describe("correct work that is silent for long", () => {
     expect(warnings).toBeUndefined();
   });
 
+  const storesTime = (shape: string) =>
+    service(shape, {}, { run: join(import.meta.dirname, "programs/stored-time.mjs") });
+
+  it("advises a bound for a claim that ends at a stored time, and passes with that bound", async () => {
+    const claiming = (keys = {}) => createScenario(storesTime("claim"), { faults: [KILL_HOLDER], ...keys });
+    const { violation } = await judge(claiming());
+    expect(violation?.hint).toContain("checks: [all, { work-resumes: { bound: 1h } }]");
+    const checks = ["all", { "work-resumes": { bound: "1h" } }];
+    expect((await judge(claiming({ checks }))).verdict).toBe("holds");
+  });
+
+  it("warns of work that stops when its clock is set far back, once the silence is long enough", async () => {
+    const stepAt = (at: string) =>
+      judge(
+        createScenario(storesTime("due"), { faults: [{ kind: "step", node: "w", by: "-1h", at }], duration: "90s" }),
+      );
+    const early = await stepAt("10s");
+    expect(early.warnings).toEqual([expect.stringMatching(/^POST \/rows to store did not succeed from 10\./)]);
+    expect(early.unchecked).toBeUndefined();
+    expect((await stepAt("88s")).warnings).toBeUndefined();
+  });
+
   it("fails a stated bound, also if the work is back within the run, and waits for a longer one", async () => {
     const within = (bound: string, PAUSE_MS: number) =>
       judge(
