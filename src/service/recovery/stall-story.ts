@@ -53,7 +53,7 @@ export interface StallStory {
 }
 
 export function describeStall(
-  { log, endTime, rules }: Pick<Suspicion, "log" | "endTime" | "rules">,
+  { log, endTime, rules }: Pick<Suspicion, "log" | "endTime"> & Partial<Pick<Suspicion, "rules">>,
   story: StallStory,
 ): Violation {
   const { stall, others, end } = story;
@@ -93,7 +93,7 @@ export function describeStall(
       `${subject} ${backAt < Infinity ? "came back too late" : `never succeeded${last ? " again" : ""}`}`,
     ),
     message,
-    hint: adviseOnBound(end, rules.stopped) ?? describeExemption(work, log.run),
+    hint: adviseOnBound(end, rules?.stopped) ?? describeExemption(work, log.run),
     expected: `a success ${rhythm}, as without faults`,
     observed: ending,
     facts,
