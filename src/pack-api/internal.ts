@@ -44,3 +44,5 @@ export { RegularWorkCheck } from "../service/recovery/regular-work-check.ts";
 export { type CallId, listMaskedIds } from "../trace/calls/call.ts";
 export { listAccessedIds } from "../trace/calls/use.ts";
 export type { ReactionEvidence, ReactionStep } from "../results/why/reaction-evidence.ts";
+export { isProber } from "../lab/checkers/facts.ts";
+export { needsWritableSystem } from "../lab/checkers/history/writes.ts";

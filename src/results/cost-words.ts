@@ -8,7 +8,7 @@ import {
   type WorkMeasurement,
 } from "./metrics.ts";
 import { formatSeconds } from "../text/units.ts";
-import { plural } from "../text/words.ts";
+import { listWords, plural } from "../text/words.ts";
 
 /** The downtime of further kinds of work is only counted. */
 const DOWN_WORK_MAX = 3;
@@ -24,7 +24,7 @@ export function describeCosts(metrics: Metrics): CostSentence[] {
   const tell = (metric: string, measured: Measurement | undefined, text: (own: Measurement) => string) =>
     measured === undefined || measured.value === 0 ? [] : [{ metric, text: text(measured) }];
   return [
-    ...tell("overlap", findOverlap(metrics), (own) => `Two replicas led at once ${describeOverlap(own)}.`),
+    ...tell("overlap", findOverlap(metrics), (own) => `${describeOverlap(own).replace(/^(two|both) /, capitalize)}.`),
     ...(downtime === undefined ? [] : describeDowntime(downtime).map((text) => ({ metric: "downtime", text }))),
     ...tell("unserved", unserved, describeUnserved),
     ...tell(
@@ -41,9 +41,17 @@ export function describeCosts(metrics: Metrics): CostSentence[] {
   ];
 }
 
-/** Continues "two replicas led at once". */
+/** A clause, such as "two replicas led at once for 5 s: both sent …". A cluster may have no leader, so its nodes are not said to lead. */
 export function describeOverlap(overlap: Measurement): string {
-  return `for ${formatTime(overlap)}: both sent ${overlap.of ?? "a write"}, which only one replica does without faults`;
+  const { nodes, isOfDeployment, of: work = "a write" } = overlap;
+  const time = formatTime(overlap);
+  if (nodes !== undefined) return `${listWords(nodes)} both acknowledged writes for ${time}`;
+  if (isOfDeployment) return `both processes sent ${work} for ${time}, the old one and the new one`;
+  return `two replicas led at once for ${time}: both sent ${work}, which only one replica does without faults`;
+}
+
+function capitalize(word: string): string {
+  return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
 function describeDowntime(downtime: Measurement): string[] {

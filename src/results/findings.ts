@@ -49,7 +49,7 @@ export function countRunsWithoutFaults(result: FoundRun): Readonly<Record<string
 
 /** What the trials without a fault have shown. */
 export function describeRunsWithout(runs: number, isNeeded: boolean): string {
-  return `the failure vanished in ${runs} of ${runs} runs without it${isNeeded ? "" : ", which may be chance"}`;
+  return `the failure vanished in ${runs === 1 ? "a run" : `${runs} of ${runs} runs`} without it${isNeeded ? "" : ", which may be chance"}`;
 }
 
 /** True if any other rule or an expectation of the run checked something. */

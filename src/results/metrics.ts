@@ -79,6 +79,10 @@ export interface Measurement {
   readonly isOpen?: true;
   /** The work that decided the value, such as `POST /orders`. */
   readonly of?: string;
+  /** For an `overlap` that clients have seen: the two nodes that acknowledged their writes. */
+  readonly nodes?: readonly string[];
+  /** True for an `overlap` of the old and the new process of a single replica. */
+  readonly isOfDeployment?: true;
   /** The value for each kind of work that was measured, by its name: a step of a workload, a regular call, or a flow of ids. */
   readonly byWork?: Readonly<Record<string, WorkMeasurement>>;
   /** True if the event that it measures did not occur, such as a failover in a run whose leader stayed. The value is then 0. */

@@ -4,7 +4,7 @@ import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Explanation } from "../results/explanation.ts";
 import { CRASH_RULES, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
 import { findEarliestViolated } from "../results/headline.ts";
-import type { RunResult } from "../results/result.ts";
+import type { FaultOutcome, RunResult } from "../results/result.ts";
 import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
 import type { Trace } from "../trace/trace.ts";
 
@@ -99,7 +99,7 @@ function createRelatedFinder(result: RunResult, { signal, onTime }: ExplainOptio
   };
 }
 
-/** If no record links a fault to the violation, runs without each fault may still show which ones it needs. */
+/** A fault that no record links to the violation may still be needed. Runs without each fault show that. */
 async function explainAsCluster(
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
   findRelated: () => Related | undefined,
@@ -113,15 +113,16 @@ async function explainAsCluster(
   const run = { result, trace, control: needsControl ? await findControl(findRelated()) : undefined };
   const first = explainCluster(run, result.explanation);
   if (first?.context?.[0] === undefined || violation === undefined) return first;
-  const hasCause = first.steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt <= violation.time);
-  // The loss of one fault among several shifts the timing of a cluster, which alone may hide its bug.
-  const isTelling = (acted.length === 1 && !hasCause) || violation.steps !== undefined || first.chart !== undefined;
   // A further run has no script, so it could never fail that rule.
-  const related = isTelling && canRepeat && rule !== SCRIPT_RULE ? findRelated() : undefined;
+  const related = canRepeat && rule !== SCRIPT_RULE ? findRelated() : undefined;
   if (related === undefined || hasComparedStep(related.loaded.scenario)) return first;
   const known = listNeededFaults(result);
-  const suspects = acted.flatMap(({ id }) => (known.includes(id) ? [] : id)).slice(-TRIALS_MAX);
+  const isContext = ({ startedAt }: FaultOutcome): number =>
+    Number(first.context?.some(({ time }) => time === startedAt));
+  // The latest faults that no record links to the violation are tried in any case.
+  const ranked = acted.filter(({ id }) => !known.includes(id)).sort((a, b) => isContext(a) - isContext(b));
+  const suspects = ranked.slice(-TRIALS_MAX).map(({ id }) => id);
   const trials = await tryWithout(suspects, related, rule);
   return trials === undefined ? first : explainCluster(run, result.explanation, trials);
 }

@@ -105,6 +105,7 @@ class ServiceAnalysis implements RunAnalysis {
     return {
       metrics: { ...measure?.(), ...countWork?.().metrics },
       hasFaults: outage?.hasFaults === true,
+      warnings: [outage?.readServing(this.#run.kernel.now)?.warning ?? []].flat(),
       countSkipped: outage && ((span) => outage.countSkipped(span)),
       complete: async (judged, trace, mask) => {
         let result = judged;
@@ -153,7 +154,7 @@ class ServiceAnalysis implements RunAnalysis {
     if (soughtRule !== undefined) return;
     await this.#meters?.outage.consult(others);
     if (skipsLearnedCounts && !limitsMetric) return;
-    const hasFailed = run.checkers.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
+    const hasFailed = run.checkers.hasFailed(endTime);
     const { confirmedCounts = [] } = this.#options;
     await this.#meters?.work.consult(others, { endTime, hasFailed, confirmedCounts });
   }

@@ -81,7 +81,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
   return {
     ...row,
     verdict: judged.verdict,
-    reason: judged.verdict === "failed" ? (worst?.reason ?? judged.reason) : judged.reason,
+    reason: judged.verdict === worst?.verdict ? (worst.reason ?? judged.reason) : judged.reason,
     ran: all.length,
     failed: outcomes.filter(({ verdict }) => verdict === "failed").length,
     ...(endsEarly && { failedAt: outcomes.length }),

@@ -1,5 +1,5 @@
 // The first job of a suite: it runs the scenario without faults, and lists the rows that fit what that run has shown.
-import { listHeavyReads } from "../lab/run/asides.ts";
+import { listScenarioNotes } from "../lab/run/asides.ts";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { describeCommandServices } from "../lab/scenario/services.ts";
@@ -23,8 +23,9 @@ import {
 } from "./incidents/incident-base.ts";
 import { formatLength, type Incident } from "./incidents/incident.ts";
 import { applyRenames, findRenames } from "./renames.ts";
-import { waitsWholeTurn } from "./revisions.ts";
+import { ignoresNodes, waitsWholeTurn } from "./revisions.ts";
 import type { Accepted, Cost, Margins, PlannedRow } from "./suite.ts";
+import type { KeptConditions } from "./incidents/timings.ts";
 
 const NO_INCIDENTS =
   "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
@@ -54,7 +55,7 @@ export async function planSuite(
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<SuitePlan> {
   const withoutRows = { rows: [], renames: [], margins: findMargins(loaded.scenario), notes: [] };
-  if (!hasIncidents) return { ...withoutRows, rows: planWrittenRow(loaded) };
+  if (!hasIncidents) return { ...withoutRows, rows: planWrittenRow(loaded, { isUpdate }) };
 
   checkIncidentNames(loaded);
   if (endsAtFailure && isSurveyedAsWritten(loaded)) {
@@ -63,16 +64,19 @@ export async function planSuite(
     if (signal?.aborted === true) return withoutRows;
   }
   const plan = await planIncidents(loaded, { isUpdate });
-  return { ...plan, rows: [...plan.rows, ...planWrittenRow(loaded)] };
+  return { ...plan, rows: [...plan.rows, ...planWrittenRow(loaded, { isUpdate })] };
 }
 
 /** Random faults change with the code, so their costs cannot be compared, and they get no row. */
-function planWrittenRow(loaded: LoadedScenario): PlannedRow[] {
+function planWrittenRow(loaded: LoadedScenario, { isUpdate }: { readonly isUpdate: boolean }): PlannedRow[] {
   const { faults = [], plan, found } = loaded.input;
   if ((plan ?? found) !== undefined || faults.every(isStartOrder)) return [];
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const conditions = { load: describeLoad(loaded.scenario), faults: describeFaults(faults) };
-  return [{ name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...listSettings(loaded), ...conditions }];
+  const kept = keepConditions(isUpdate ? undefined : readAccepted(findAcceptedPath(loaded))?.get(WRITTEN_ROW));
+  return [
+    { name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...listSettings(loaded), ...conditions, ...kept },
+  ];
 }
 
 async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly isUpdate: boolean }): Promise<SuitePlan> {
@@ -100,7 +104,7 @@ async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly is
     notes: [
       ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
       ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
-      ...listHeavyReads(faultless),
+      ...listScenarioNotes(faultless),
       ...listShortRows(incidents, lengths),
     ],
     faultless,
@@ -124,7 +128,15 @@ function planRow(incident: Incident, { loaded, template }: IncidentBase, accepte
     load: describeLoad(template.scenario),
     ...(own ? { faults: describeFaults(own.faults) } : length > 0 && { length }),
     ...listSettings(loaded),
-    ...(accepted !== undefined && waitsWholeTurn(accepted) && { waitsWholeTurn: true }),
+    ...keepConditions(accepted),
+  };
+}
+
+function keepConditions(accepted: Cost | undefined): KeptConditions {
+  if (accepted === undefined) return {};
+  return {
+    ...(waitsWholeTurn(accepted) && { waitsWholeTurn: true }),
+    ...(ignoresNodes(accepted) && { ignoresNodes: true }),
   };
 }
 

@@ -22,6 +22,8 @@ export interface Revision {
   readonly nodeChanges?: readonly NodeChange[];
   /** True if its incidents no longer wait for a whole turn of the slowest job. */
   readonly beginsSooner?: true;
+  /** True if it adds probes to the incidents of a cluster, and measures a cluster by which of its nodes serve. */
+  readonly watchesNodes?: true;
 }
 
 /** Append an entry for each such change. Version 1 of the accepted results has revision 0, which precedes them all. */
@@ -44,6 +46,16 @@ export const REVISIONS: readonly Revision[] = [
     ],
   },
   { metrics: [], incidents: [], beginsSooner: true },
+  {
+    metrics: [],
+    incidents: [
+      "the leader of * is isolated while its clock goes back",
+      "the leader of * is cut off behind slow links",
+      "a voter of * restarts during a cut",
+      "the link of a follower of * flaps",
+    ],
+    watchesNodes: true,
+  },
 ];
 
 export const REVISION = REVISIONS.length;
@@ -56,6 +68,11 @@ export function listRedefinedMetrics(first = 0, second = 0, revisions = REVISION
 /** An accepted row keeps its timings until `--update`, as it keeps its length. Its results then stay comparable after an upgrade. */
 export function waitsWholeTurn({ revision = 0 }: Cost): boolean {
   return REVISIONS.slice(revision).some(({ beginsSooner }) => beginsSooner);
+}
+
+/** The same for the probes of a cluster, and for the definition of its downtime. */
+export function ignoresNodes({ revision = 0 }: Cost): boolean {
+  return REVISIONS.slice(revision).some(({ watchesNodes }) => watchesNodes);
 }
 
 /** The revision that has measured a row, or for a new row the oldest of the file. */

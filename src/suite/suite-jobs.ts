@@ -20,7 +20,7 @@ import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 import { playTiming, playWritten } from "./incidents/incident-run.ts";
 import type { Incident } from "./incidents/incident.ts";
-import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
+import { blameLoad, findRuleRevision, judgeTiming } from "./incidents/judge-timing.ts";
 import { chooseRemedy } from "./incidents/remedy.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
 import { planSuite } from "./plan-suite.ts";
@@ -127,8 +127,8 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
   };
   const run = await runExclusively(() =>
     subject
-      ? playTiming(subject.base, { incident: subject.incident, timing, waitsWholeTurn: row.waitsWholeTurn }, options)
-      : playWritten(loaded, options),
+      ? playTiming(subject.base, { incident: subject.incident, timing, kept: row }, options)
+      : playWritten(loaded, options, row),
   );
   const { result } = run.trial;
   const written = run.trial.written();
@@ -138,7 +138,7 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
     outcome: { ...outcome, ...more },
     stricterRules: result.verdicts.flatMap(({ checker, violation }) =>
-      violation?.facts?.["isUnexplainedWait"] === true ? checker : [],
+      findRuleRevision(violation) > (job.revision ?? 0) ? checker : [],
     ),
     written: written.input,
     files: Object.keys(result.files ?? {}).filter((file) => !file.includes("node_modules/")),
@@ -192,12 +192,12 @@ async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRu
 /** Runs a timing that another version of the code has written out. */
 async function replayTiming(
   loaded: LoadedScenario,
-  { written: input, seed, known, confirmed }: WrittenTiming & Pick<TimingJob, "known" | "confirmed">,
+  { written: input, seed, known, confirmed, row }: WrittenTiming & Pick<TimingJob, "known" | "confirmed" | "row">,
   { signal }: JobWatch,
 ): Promise<TimingOutcome> {
   const written = recheck(loaded, input);
   const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), signal };
-  const run = await runExclusively(() => playWritten(written, options));
+  const run = await runExclusively(() => playWritten(written, options, row));
   const outcome = judgeTiming(run);
   const failures = outcome.verdict === "failed" ? await identifyFailures(run.trial, { written, known, signal }) : [];
   return { ...outcome, failures, judged: [] };
@@ -230,7 +230,7 @@ export async function writeOutTiming(loaded: LoadedScenario, seed: string): Prom
     });
   const row = rows.find(({ name }) => name === incident.name);
   const { trial } = await runExclusively(() =>
-    playTiming(base, { incident, timing, waitsWholeTurn: row?.waitsWholeTurn }, { seed, createOtherRuns: undefined }),
+    playTiming(base, { incident, timing, kept: row }, { seed, createOtherRuns: undefined }),
   );
   return trial.written();
 }

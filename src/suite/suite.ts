@@ -20,6 +20,7 @@ import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";
+import type { KeptConditions } from "./incidents/timings.ts";
 
 /** Version of `suite.json`. */
 export const SUITE_VERSION = 1;
@@ -99,7 +100,7 @@ export interface Cost extends Conditions, Settings {
 /** By the names of rows. */
 export type Accepted = ReadonlyMap<string, Cost>;
 
-export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin" | "nodes"> {
+export interface PlannedRow extends Conditions, KeptConditions, Pick<Settings, "checks" | "margin" | "nodes"> {
   readonly name: string;
   /** With the length and the role: `the leader of worker is paused for 13 s`. */
   readonly title: string;
@@ -111,8 +112,6 @@ export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margi
   readonly isUnused?: boolean | undefined;
   /** True if a service of its scenario runs as a command. */
   readonly hasCommandService?: true;
-  /** True if it keeps the later timings with which an earlier release has accepted it. */
-  readonly waitsWholeTurn?: true;
 }
 
 export interface TimingOutcome extends IncidentOutcome {

@@ -48,6 +48,8 @@ export class LeaderWatch implements TraceListener {
   /** The nodes to which clients sent writes. */
   readonly #asked = new Set<string>();
   readonly #messages: SentRecord[] = [];
+  /** For each node: the last time at which it gave up its claim. */
+  readonly #stepDowns = new Map<string, Micros>();
   #hasRoles = false;
 
   /** @param options.readsMessages  False saves time where stronger evidence is certain. */
@@ -82,6 +84,18 @@ export class LeaderWatch implements TraceListener {
     return first.count >= HUB_RATIO * (second?.count ?? 0) ? first.node : undefined;
   }
 
+  hasSteppedDown(node: string, since: Micros): boolean {
+    return (this.#stepDowns.get(node) ?? -1) >= since;
+  }
+
+  /** The only node that claims to lead, or without roles the only centre of all messages so far. Shards have several leaders. */
+  findSoleLeader(): string | undefined {
+    const hasMessages = this.#messages.length >= MESSAGES_MIN;
+    const centres = hasMessages ? [...this.#members].filter((node) => this.isCentre(node)) : [];
+    const [leader, other] = this.#hasRoles ? this.#claims.keys() : centres;
+    return other === undefined ? leader : undefined;
+  }
+
   /** True if the other members hardly talk to each other, as followers do. A busy node of a chain is a hub too, but leads none. */
   isCentre(hub: string): boolean {
     const own = this.#messages.filter(({ node, to }) => node === hub || to === hub);
@@ -102,10 +116,11 @@ export class LeaderWatch implements TraceListener {
     if (!isUpkeep && node !== to && this.#members.has(node) && this.#members.has(to)) this.#messages.push(record);
   }
 
-  #onState({ node, key, value, fields }: StateRecord): void {
+  #onState({ node, key, value, fields, time }: StateRecord): void {
     if (!this.#members.has(node) || (key !== "role" && (key !== "process" || value !== "down"))) return;
-    this.#claims.delete(node);
-    if (key !== "role" || !LEADING_ROLES.includes(value.toLowerCase())) return;
+    const leads = key === "role" && LEADING_ROLES.includes(value.toLowerCase());
+    if (this.#claims.delete(node) && !leads) this.#stepDowns.set(node, time);
+    if (!leads) return;
     this.#hasRoles = true;
     this.#claims.set(node, Number(fields["term"]) || 0);
   }

@@ -43,4 +43,6 @@ export interface Annotations {
   /** Without the cuts of partitions, which have the records `link>NAME`. */
   readonly links: LinkPeriod[];
   outage?: OutagePeriods;
+  /** The times in which two nodes of a cluster with a leader both acknowledged writes. */
+  twoLeaders?: readonly (Interval & { readonly nodes: readonly string[] })[];
 }

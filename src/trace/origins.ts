@@ -103,6 +103,15 @@ export interface LeaseOrigin extends Origin {
   readonly releasedAt?: Micros;
 }
 
+/** The first time at which a line read the wall clock of a node, while a fault acted on that clock. */
+export interface ClockRead extends Pick<Origin, "stack"> {
+  readonly fault: string;
+  readonly node: string;
+  /** Such as `Date.now()`. */
+  readonly call: string;
+  readonly time: Micros;
+}
+
 export interface Origins {
   readonly schema: typeof ORIGINS_VERSION;
   /** Of the run that they belong to. */
@@ -120,6 +129,7 @@ export interface Origins {
   readonly messages?: readonly MessageOrigin[];
   readonly waits?: readonly WaitOrigin[];
   readonly leases?: readonly LeaseOrigin[];
+  readonly clockReads?: readonly ClockRead[];
   /** The text of each file that a stack names. */
   readonly sources: Readonly<Record<string, string>>;
 }

@@ -124,7 +124,7 @@ it("says what the trials without each fault have shown", () => {
   const explanation = { omitted: {}, steps: [{ marks: [{ type: "fault" }] }], trials };
   expect(describeOmitted(explanation as unknown as ClusterExplanation)).toBe(
     "Each of the faults at 2.000 s and 5.000 s is needed: the failure vanished in 3 of 3 runs without it. " +
-      "The fault at 9.000 s may be needed: the failure vanished in 1 of 1 runs without it, which may be chance.",
+      "The fault at 9.000 s may be needed: the failure vanished in a run without it, which may be chance.",
   );
 });
 

@@ -85,6 +85,7 @@ export class FenceWatch {
       this.#poll.arm(pollMs);
       this.#check();
       if (!this.#isStopped) this.#limitWaiting();
+      if (!this.#isStopped) fence.showGate();
     });
     this.#poll.arm(pollMs);
     this.#unsubscribe = election.onChange?.(() => this.#check());

@@ -64,6 +64,8 @@ export class WriteFence implements ConflictResolutionPort {
   #openEpoch = 0;
   /** Epoch of the newest write access this node had, fenced or not. */
   #lastEpoch = 0;
+  /** Epoch in which a write would pass, as far as its events have said; 0 for none. */
+  #shownEpoch = 0;
   #fenceEpoch = 0;
   #isFenced = false;
   #isVerified = false;
@@ -113,6 +115,14 @@ export class WriteFence implements ConflictResolutionPort {
     if (epoch === 0 || !this.#mayWrite(epoch)) return undefined;
     this.#observer.point("fence.pass", { name: this.name, epoch });
     return epoch;
+  }
+
+  /** @internal Publishes a change in whether {@link pass} would succeed, unless the state of the fence has shown it. */
+  showGate(): void {
+    const epoch = this.#openEpoch > 0 && this.#mayWrite(this.#openEpoch) ? this.#openEpoch : 0;
+    if (epoch === this.#shownEpoch) return;
+    this.#shownEpoch = epoch;
+    this.#observer.point("fence.gate", { name: this.name, epoch });
   }
 
   /** Adds a condition to `mayWrite`. */
@@ -354,6 +364,7 @@ export class WriteFence implements ConflictResolutionPort {
   }
 
   #observe(value: string, fields: Readonly<Record<string, string | number | boolean>>): void {
+    this.#shownEpoch = value === "open" ? this.#openEpoch : 0;
     this.#observer.state("fence", value, { epoch: this.#fenceEpoch, ...fields });
   }
 }

@@ -59,7 +59,15 @@ import { describeDiscard, describeFault, listActedFaults } from "./fault-steps.t
 import { isClusterFailure } from "./is-cluster.ts";
 import { describeNamedRecords, listNamedOperations } from "./named-records.ts";
 import { describeInterrupted, describeLastAnswer, describeRiskyWrites, type Suspect } from "./risky-writes.ts";
-import { describeSuccession, listBands, listInferredLeaders, listLeaders, type Tenure } from "./roles.ts";
+import { listClockLines } from "./clock-lines.ts";
+import {
+  describeSuccession,
+  describeTwoWriters,
+  listBands,
+  listInferredLeaders,
+  listLeaders,
+  type Tenure,
+} from "./roles.ts";
 import { describeBackoff } from "./tcp-backoff.ts";
 import { describeToldSteps } from "./told-steps.ts";
 
@@ -113,10 +121,8 @@ export function explainCluster(
   // One run without a fault proves little, so such a fault is a step only if no cause is known, with a remark on that doubt.
   const doubtful = causes.size > 0 ? [] : Object.keys(countRunsWithoutFaults(result));
   for (const id of doubtful) if (trials[id] !== "unneeded") causes.add(id);
-  const faults = acted
-    .filter(({ outcome }) => causes.has(outcome.id))
-    .slice(-CAUSES_MAX)
-    .map((fault) => describeFault(run, fault, account));
+  const shown = acted.filter(({ outcome }) => causes.has(outcome.id)).slice(-CAUSES_MAX);
+  const faults = shown.map((fault) => describeFault(run, fault, account));
   const runsWithout = { ...Object.fromEntries(needed.map((id) => [id, 1])), ...countRunsWithoutFaults(result) };
   const tried = acted.flatMap(({ outcome: { id }, period: { from } }) => {
     const runs = runsWithout[id];
@@ -137,7 +143,8 @@ export function explainCluster(
   const succession =
     isTold || account.contested?.key === "role"
       ? []
-      : describeSuccession(run, leaders, { from: first, to: noticed, marks });
+      : (describeTwoWriters(run, { from: first, to: noticed, marks }) ??
+        describeSuccession(run, leaders, { from: first, to: noticed, marks }));
   const all = [...faultSteps, ...account.steps, ...succession, ...findDiscard(run, account)];
   const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 
@@ -160,7 +167,7 @@ export function explainCluster(
       nodes: run.members.filter((node) => !speakers.includes(node) && run.isLasting(node)).length,
       faults: acted.length - faults.length - others.length,
     },
-    code: findCodeLines(account.code, trace.origins),
+    code: findCodeLines([...account.code, ...listClockLines(run, shown, noticed.time)], trace.origins),
     printed: quoteOutput(run, violation, {
       speakers,
       period: { from: first, to: noticed },

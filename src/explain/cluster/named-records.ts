@@ -182,6 +182,8 @@ function describeEvent(record: TraceRecord, run: ClusterRun): string {
   switch (record.kind) {
     case "state":
       if (isProcessRecord(record)) return describeProcess(record);
+      if (record.key === "fence" && record.value === "open" && Number(record.fields["epoch"]) > 0)
+        return `opens its fence in epoch ${String(record.fields["epoch"])}`;
       return record.key === "role" ? `becomes ${record.value}` : `reports ${record.key}: ${record.value}`;
     case "point":
       return maskSecrets(describePointEvent(record, findRunCatalog(run.result).packs));
@@ -233,11 +235,8 @@ function findConflict(
     const words = nameState(record);
     const both = [one.node, other.node];
     const text = `${listWords(both)}, ${describeLength(overlap, run)}`;
-    return {
-      state: { key, value },
-      words,
-      mark: { type: "conflict", nodes: both, ...overlap, name: `both ${words}`, text },
-    };
+    const name = key === "fence" && value === "open" ? "both may write" : `both ${words}`;
+    return { state: { key, value }, words, mark: { type: "conflict", nodes: both, ...overlap, name, text } };
   }
   return undefined;
 }

@@ -16,6 +16,7 @@ import { formatLength } from "../diagnosis.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact, inference } from "./evidence.ts";
 import { findAnnouncement, quoteLine } from "./printed-lines.ts";
+import { RECENT } from "../../topology/leadership.ts";
 
 /** A time in which a state of a node had one value. */
 export interface Tenure extends Period {
@@ -23,6 +24,8 @@ export interface Tenure extends Period {
   readonly value: string;
   /** The term that the node reported with the state, if any. */
   readonly term?: string | undefined;
+  /** True if it comes from an `Election`, whose word for a term is "epoch". */
+  readonly isOfElection?: boolean;
   /** Absent for a recorded state. */
   readonly inferredFrom?: "messages" | "acknowledgements";
 }
@@ -40,11 +43,13 @@ const STOPS = new Map([
 ]);
 /** µs. */
 const ANSWER_LAG = 20_000;
+/** A leader that learns of its successor within this time is not worth a word, µs. */
+const LINGERING = 500_000;
 
 /** The values of one state of a node. They end with its process, and with their epoch: a new fence is `open` for none. */
 export function listTenures(run: ClusterRun, node: string, key: string): Tenure[] {
   const tenures: Tenure[] = [];
-  let open: Pick<Tenure, "from" | "value" | "term"> | undefined;
+  let open: Pick<Tenure, "from" | "value" | "term" | "isOfElection"> | undefined;
   let epoch: unknown;
   for (const state of run.statesOf(node)) {
     const isEnd = isProcessRecord(state) && state.value === "down";
@@ -53,7 +58,8 @@ export function listTenures(run: ClusterRun, node: string, key: string): Tenure[
     if (!isEnd && !isChange) continue;
     epoch = state.fields["epoch"];
     if (open !== undefined) tenures.push({ node, ...open, to: momentOf(state) });
-    open = isEnd ? undefined : { from: momentOf(state), value: state.value, term: state.fields["term"]?.toString() };
+    const term = { term: state.fields["term"]?.toString(), isOfElection: "election" in state.fields };
+    open = isEnd ? undefined : { from: momentOf(state), value: state.value, ...term };
   }
   return open === undefined ? tenures : [...tenures, { node, ...open, to: run.end }];
 }
@@ -76,7 +82,14 @@ export function listInferredLeaders(run: ClusterRun): Tenure[] {
     others.every((one) => run.topology.listCalled(hub).includes(one)) ||
     others.every((one) => run.topology.listCalled(one).includes(hub));
   if (evidence === "messages" && !isStar) return [];
-  return spans.map((span) => ({ ...span, value: "leader", inferredFrom: evidence ?? "messages" }));
+  // A deposed leader's span ends where the next one begins, unless clients have seen it go on.
+  const { twoLeaders = [] } = run.trace.annotations;
+  return spans.map((span) => {
+    const overlap = twoLeaders.find(({ nodes, from }) => nodes.includes(span.node) && from >= span.from.time);
+    const goesOn = overlap !== undefined && overlap.from <= span.to.time + RECENT && overlap.to > span.to.time;
+    const to = goesOn ? run.findMoment(overlap.to) : span.to;
+    return { ...span, to, value: "leader", inferredFrom: evidence ?? "messages" };
+  });
 }
 
 /** The bands of a lane. @param contested  The state that the broken rule is about. It is shown for a node without a role. */
@@ -154,6 +167,29 @@ export function describeLength({ from, to }: Period, run: ClusterRun): string {
   return to.record >= run.end.record ? "until the run ends" : `for ${formatLength(to.time - from.time)}`;
 }
 
+/** The step for the last time before the violation at which two nodes began to acknowledge writes, unless a mark has two leaders. */
+export function describeTwoWriters(
+  run: ClusterRun,
+  during: Period & { readonly marks: readonly Mark[] },
+): ClusterStep[] | undefined {
+  const overlap = run.trace.annotations.twoLeaders?.findLast(
+    ({ from }) => from >= during.from.time && from <= during.to.time + RECENT,
+  );
+  if (overlap === undefined || during.marks.some(({ type }) => type === "conflict")) return undefined;
+  const { nodes } = overlap;
+  const period = { from: run.findMoment(overlap.from), to: run.findMoment(overlap.to) };
+  const length = describeLength(period, run);
+  const mark: ConflictMark = {
+    type: "conflict",
+    nodes,
+    ...period,
+    name: "two leaders",
+    text: `${listWords(nodes)}, ${length}`,
+  };
+  const text = `${listWords(nodes)} both acknowledge writes, so there are two leaders ${length}.`;
+  return [{ ...period.from, text, marks: [mark] }];
+}
+
 /**
  * Steps for the first and the last change of leader within a period. A leader may learn late that it was replaced, so a time with two
  * leaders is shown only if both lead one term, or if the old one then served an operation of the violation.
@@ -195,7 +231,8 @@ export function describeSuccession(
     // Leaders of two terms are in conflict only if the old one still acknowledges writes.
     const hasTwoTerms = previous.term !== undefined && next.term !== undefined && previous.term !== next.term;
     if (hasTwoTerms && listServed(double).every(({ isWrite }) => !isWrite)) {
-      const text = `${next.node} becomes ${next.value} in term ${next.term}, but ${previous.node} stays ${previous.value} of term ${previous.term} ${length}.`;
+      const word = next.isOfElection === true ? "epoch" : "term";
+      const text = `${next.node} becomes ${next.value} in ${word} ${next.term}, but ${previous.node} stays ${previous.value} of ${word} ${previous.term} ${length}.`;
       return [
         {
           ...next.from,
@@ -219,7 +256,12 @@ export function describeSuccession(
   const again = later.length === 0 ? "" : ` The ${first.next.value} then changes ${plural(later.length, "more time")}.`;
   const describe = ({ previous, next }: typeof first, rest: string, others: readonly Tenure[]): ClusterStep => {
     const hasLedBefore = leaders.slice(0, leaders.indexOf(next)).some(({ node }) => node === next.node);
-    const text = `${next.node} takes over from ${previous.node} as ${next.value}${hasLedBefore ? " again" : ""}.${rest}`;
+    const overlap = findOverlap(previous, next);
+    const stays =
+      overlap !== undefined && overlap.to.time - overlap.from.time >= LINGERING
+        ? `, but ${previous.node} stays ${previous.value} ${describeLength(overlap, run)}`
+        : "";
+    const text = `${next.node} takes over from ${previous.node} as ${next.value}${hasLedBefore ? " again" : ""}${stays}.${rest}`;
     const mark: EventMark = { type: "event", node: next.node, at: next.from, text: "takes over" };
     return { ...next.from, text, marks: [mark], evidence: fact([previous, ...others].map(({ from }) => from)) };
   };

@@ -94,9 +94,11 @@ function whole(txn: number): End {
 /** Links the transactions of each client. An unknown outcome ends a session, as it ends a process in Jepsen. */
 export function addProcessOrder(graph: Dependencies, transactions: Transactions): void {
   const latest = new Map<string, number>();
-  for (const [txn, { process, outcome }] of transactions.operations.entries()) {
+  for (const [txn, { process, outcome, call }] of transactions.operations.entries()) {
     const previous = latest.get(process);
-    if (previous !== undefined && transactions.isCommitted(txn)) graph.add(Edge.process, whole(previous), whole(txn));
+    // A prober does not wait for its previous transaction.
+    const follows = previous !== undefined && (transactions.operations[previous]?.return ?? 0) <= call;
+    if (follows && transactions.isCommitted(txn)) graph.add(Edge.process, whole(previous), whole(txn));
     if (outcome === "ok") latest.set(process, txn);
     else if (outcome === "info") latest.delete(process);
   }

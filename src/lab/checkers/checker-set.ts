@@ -116,7 +116,25 @@ export class CheckerSet {
   /** The names of the rules that have been violated so far. @param only  Asks no other rule, since an answer may be costly. */
   listViolated(now: Micros, only?: string): string[] {
     const asked = this.rules.filter(({ checker }) => checker.name === (only ?? checker.name));
-    return asked.flatMap((one) => (one.isViolated(now) ? one.checker.name : []));
+    return asked.flatMap((one) => (this.#counts(one) && one.isViolated(now) ? one.checker.name : []));
+  }
+
+  /** True if a rule has ended with a violation. */
+  hasFailed(now: Micros): boolean {
+    return this.rules.some((rule) => this.#isBroken(rule, now));
+  }
+
+  #isBroken(run: CheckerRun, now: Micros): boolean {
+    return run.isDone && run.isViolated(now) && this.#counts(run);
+  }
+
+  /** Rules run from the start, before any record has shown whether they apply. What the others find is no part of the result. */
+  #counts(run: CheckerRun): boolean {
+    return this.#applies(run) || this.#named.includes(run.checker) || this.#unasked.includes(run);
+  }
+
+  #applies({ checker, views, target }: CheckerRun): boolean {
+    return target.applies?.() === true || this.#needs.get(views)?.areMet(checker) === true;
   }
 
   /** True if a rule still waits for something that began by `since`, so that an end of the run would leave it undecided. */
@@ -145,7 +163,7 @@ export class CheckerSet {
     // Any other run judges these later, so their failure must not spare a rule its further runs here either.
     const early = sought.filter((rule) => !rule.isDone && findTurn(rule) === "never");
     for (const rule of early) rule.judgeEnd(endTime);
-    const isBroken = (rule: CheckerRun): boolean => rule.isDone && rule.isViolated(endTime);
+    const isBroken = (rule: CheckerRun): boolean => this.#isBroken(rule, endTime);
     const hasFailed = (): boolean => this.rules.some((rule) => isBroken(rule) && !early.includes(rule));
     const ordered = ["early", "last"].flatMap((turn) => this.rules.filter((rule) => findTurn(rule) === turn));
     for (const rule of ordered) {
@@ -177,9 +195,7 @@ export class CheckerSet {
     for (const views of this.#needs.keys()) views.end(endTime);
     const unasked = this.#unasked.map((run) => finishRuns([run], endTime));
     const asked = this.#runs.flatMap((runs) => {
-      const applying = runs.filter(
-        ({ checker, views, target }) => target.applies?.() === true || this.#needs.get(views)?.areMet(checker),
-      );
+      const applying = runs.filter((run) => this.#applies(run));
       // A rule that the scenario names is judged even where nothing suggests it.
       const judging = applying.length > 0 ? applying : runs.filter(({ checker }) => this.#named.includes(checker));
       const [first, ...others] = judging;

@@ -19,11 +19,19 @@ export interface Reply {
   readonly text: string;
   /** Default: the name of the operation. */
   readonly step?: string;
+  /** True if the step changes nothing, although the name of its operation does not say so. */
+  readonly isRead?: boolean;
 }
 
 /** @internal A workload whose clients make operations at a rate. */
 export interface LoadFacts {
   readonly clients: readonly string[];
+  /** The nodes among which its clients choose; empty if that is not known. */
+  readonly nodes: readonly string[];
+  /** True if it has the key `probes`. A dense load then still has no probers. */
+  readonly isProbed: boolean;
+  /** The node of each prober. */
+  readonly probers: ReadonlyMap<string, string>;
   /** The time between two rounds of one client, and the requests of a round. */
   readonly period: Micros;
   readonly roundSize: number;
@@ -63,6 +71,11 @@ export function mayUseComponent({ nodes, stack }: RunFacts, component: string): 
   return nodes.some(({ id, role, components }) =>
     role === "client" ? stack?.scripts.includes(id) === true : (components?.includes(component) ?? true),
   );
+}
+
+/** @internal True for a client that only watches a node, and whose requests are no part of the load. */
+export function isProber({ role, config }: Pick<NodeFacts, "role" | "config">): boolean {
+  return role === "client" && "firstClient" in Object(config) && "probe" in Object(config);
 }
 
 /** One fault of the scenario, as written after defaults. */

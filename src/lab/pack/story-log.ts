@@ -23,6 +23,8 @@ export interface Line {
 export interface StoryFault {
   readonly fault: RecordedFault;
   readonly startedAt: Micros;
+  /** @internal */
+  readonly isOfClocks?: boolean;
   /** −1 while it lasts. */
   stoppedAt: Micros;
   /** Sentence about its end; absent while it lasts, and if its end is no event of its own. */
@@ -91,8 +93,10 @@ export class StoryLog {
       readonly component?: string | undefined;
     } = {},
   ): Line {
-    const { current } = this;
-    const anchor = current === undefined || current.stoppedAt >= 0 ? -1 : time - current.startedAt;
+    // A wrong clock seldom sets anything off while a partition lasts.
+    const other = this.faults.findLast(({ stoppedAt, isOfClocks }) => stoppedAt < 0 && isOfClocks !== true);
+    const cause = this.current?.isOfClocks === true ? (other ?? this.current) : this.current;
+    const anchor = cause === undefined || cause.stoppedAt >= 0 ? -1 : time - cause.startedAt;
     const { limit = "", since = anchor, weight = 0, isKept = false, component } = options;
     const line = { time, since, text, limit, record: id, weight, isKept, component };
     this.#lines.push(line);

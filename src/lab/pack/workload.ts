@@ -32,6 +32,22 @@ export interface ClientConfig {
   readonly history?: HistoryKind;
   /** The parsed keys of {@link Workload.fields}. */
   readonly fields?: Readonly<Record<string, Plain>>;
+  /** @internal True if probers watch its nodes. */
+  readonly isProbed?: true;
+  /** @internal Present for a prober, which takes no part in the load. */
+  readonly probe?: ProberConfig;
+}
+
+/** @internal The node that a prober watches, and the time in which it does. */
+export interface ProberConfig {
+  readonly node: string;
+  /** Its place among the probers of its workload, from 0, and their number. */
+  readonly index: number;
+  readonly count: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Replaces these times in a run that decides them while it is under way. */
+  readonly findSpan?: () => Pick<ProberConfig, "fromMs" | "untilMs">;
 }
 
 /** Clients that make operations: one program, started once for each client. */
@@ -78,6 +94,11 @@ export interface Workload {
   readonly countRoundSteps?: (fields: Readonly<Record<string, unknown>>) => number | undefined;
   /** @internal For clients that send their requests in rounds: the timer that begins one, and the number of its requests. */
   readonly rounds?: { readonly timer: string; count(fields: Readonly<Record<string, unknown>>): number };
+  /**
+   * @internal Present if each request goes to one node, so that the answers show which nodes serve. `with-probes`: its program also
+   * takes {@link ClientConfig.probe}.
+   */
+  readonly asksNodes?: "with-probes" | "without-probes" | undefined;
   /** @internal Grades the end of an operation. Default: any outcome but `ok` is a missing answer. */
   readonly readReply?: LoadFacts["readReply"];
   /** Keys by which a search lets its clients collide. */

@@ -11,6 +11,7 @@ const MEGABYTE = 1_000_000;
 /** Settings and templates stay far below this. A database of addresses or a model does not. */
 const HEAVY_READ_BYTES = 100 * MEGABYTE;
 const HEAVY_READS = "The programs read";
+const ADVICE = "To check more: ";
 
 interface Suspect {
   readonly node: string;
@@ -90,7 +91,20 @@ export function watchHeavyReads(): RunHooks {
   };
 }
 
-/** That note of a run, for a table whose timings each pay the same. */
-export function listHeavyReads({ notes = [] }: Pick<RunResult, "notes">): string[] {
-  return notes.filter((note) => note.startsWith(HEAVY_READS));
+/** Passes on the first advice that a client has for its scenario. */
+export function watchAdvice(): RunHooks {
+  let advice: string | undefined;
+  return {
+    connect({ cluster }) {
+      cluster.asideListeners.push((_, aside) => {
+        if (aside.type === "advice") advice ??= `${ADVICE}${aside.text}`;
+      });
+    },
+    review: (findings) => (advice === undefined ? findings : addNotes(findings, [advice])),
+  };
+}
+
+/** The notes of a run without faults that hold for each timing of a table too. */
+export function listScenarioNotes({ notes = [] }: Pick<RunResult, "notes">): string[] {
+  return notes.filter((note) => note.startsWith(HEAVY_READS) || note.startsWith(ADVICE));
 }

@@ -15,7 +15,7 @@ import { writeBackAfterSetUp } from "./write-back.ts";
 import { RestartLoops } from "./restart-loops.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
 import { listWords, plural } from "../../text/words.ts";
-import { StandIns, watchHeavyReads } from "./asides.ts";
+import { StandIns, watchAdvice, watchHeavyReads } from "./asides.ts";
 
 /** The hooks of every run, in the order in which they review its findings. */
 export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
@@ -30,6 +30,7 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
     new Notes(scenario),
     new StandIns(),
     watchHeavyReads(),
+    watchAdvice(),
     new SeparateClusters(scenario),
     writeBackAfterSetUp(scenario),
     watchEndlessWork(scenario),

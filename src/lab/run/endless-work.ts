@@ -19,6 +19,8 @@ const SHAPES_MAX = 10_000;
 /** The type of a message is among its first words. */
 const HEAD = { bytes: 64, words: 3 };
 const LINE_MAX = 120;
+/** A request that takes longer hangs, and what the nodes do meanwhile is no answer to it. */
+const ANSWER_MAX: Micros = 200_000;
 
 interface Repeats {
   readonly isLine: boolean;
@@ -34,12 +36,22 @@ export function watchEndlessWork(scenario: Scenario): RunHooks {
 }
 
 class EndlessWork implements RunHooks {
-  readonly triggers = ["point:stdout", "point:stderr", "sent", "fault", "state:workload", "state:membership"];
+  readonly triggers = [
+    "point:stdout",
+    "point:stderr",
+    "sent",
+    "fault",
+    "state:workload",
+    "state:membership",
+    "invoke",
+    "complete",
+  ];
   readonly listeners = [this];
   readonly #members: ReadonlySet<string>;
   readonly #working: Set<string>;
   readonly #shapes = new Map<string, Repeats>();
   #loadFrom: Micros = 0;
+  #answeringUntil: Micros = 0;
   /** A change of members brings new upkeep, such as the probes that etcd sends to a peer that has joined. */
   #hasNewMembers = false;
   #firstFault: Micros | undefined;
@@ -53,7 +65,9 @@ class EndlessWork implements RunHooks {
 
   on(record: TraceRecord): void {
     const { node, time } = record;
-    if (record.kind === "state" && record.key === "membership") this.#hasNewMembers ||= time > 0;
+    if (record.kind === "invoke") this.#answeringUntil = time + ANSWER_MAX;
+    else if (record.kind === "complete") this.#answeringUntil = 0;
+    else if (record.kind === "state" && record.key === "membership") this.#hasNewMembers ||= time > 0;
     else if (record.kind === "state") {
       if (record.value === "running") this.#loadFrom = time;
       if (record.value === "done" && this.#working.delete(node) && this.#working.size === 0) this.#idleFrom = time;
@@ -70,6 +84,8 @@ class EndlessWork implements RunHooks {
   }
 
   #count({ node, time }: TraceRecord, { text, to }: { readonly text: string; readonly to?: string }): void {
+    // The final reads come after the load, and a node may log each of them or pass it on.
+    if (this.#idleFrom !== undefined && time < this.#answeringUntil) return;
     const isLine = to === undefined;
     // Words with digits are times, counts and ids.
     const all = text.match(isLine ? /\b[a-z]+\b/gi : /(?<![a-z\d])[a-z]{4,}(?![a-z\d])/gi) ?? [];

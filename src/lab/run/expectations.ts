@@ -16,6 +16,8 @@ export interface Measured {
   readonly metrics: Metrics;
   /** True if a fault has acted. */
   readonly hasFaults: boolean;
+  /** What the measurements show to be probably wrong. */
+  readonly warnings?: readonly Warning[];
   /** Absent in a run that can have no fault. */
   readonly countSkipped?: CountSkipped | undefined;
 }

@@ -1,10 +1,11 @@
 // The facts about each workload by which its requests are counted.
 import { parseDuration } from "../../text/units.ts";
 import { findWorkload } from "../catalog/lookups.ts";
-import type { LoadFacts, NodeFacts, Reply } from "../checkers/facts.ts";
+import { isProber, type LoadFacts, type NodeFacts, type Reply } from "../checkers/facts.ts";
 import type { ClientConfig } from "../pack/workload.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
+import { listAskedNodes } from "./probers.ts";
 
 const SERVED: Reply = { grade: "served", text: "its answer" };
 const UNANSWERED: Reply = { grade: "unanswered", text: "no answer" };
@@ -17,9 +18,8 @@ const readCompletion: LoadFacts["readReply"] = (outcome, value) =>
 
 export function listLoads(scenario: Scenario, nodes: readonly NodeFacts[]): LoadFacts[] {
   return scenario.nodeList.workloads.flatMap(({ spec, ids }) => {
-    const { intervalMs, untilMs = Infinity } = Object(
-      nodes.find(({ id }) => id === ids[0])?.config,
-    ) as Partial<ClientConfig>;
+    const config = Object(nodes.find(({ id }) => id === ids[0])?.config) as Partial<ClientConfig>;
+    const { intervalMs, untilMs = Infinity } = config;
     if (spec.run !== undefined || intervalMs === undefined) return [];
     const workload = findWorkload(scenario, spec.kind);
     const {
@@ -28,8 +28,16 @@ export function listLoads(scenario: Scenario, nodes: readonly NodeFacts[]): Load
       readReply = readOutcome,
     } = hasGenerator(spec) ? ({ readReply: readCompletion } as Partial<typeof workload>) : workload;
     const roundSize = rounds?.count(spec.fields) ?? 1;
+    const probers = nodes.filter(isProber).flatMap(({ id, config: own }) => {
+      const { firstClient, probe } = own as Partial<ClientConfig>;
+      return firstClient === ids[0] && probe !== undefined ? [[id, probe.node] as const] : [];
+    });
+    const asked = listAskedNodes(scenario, spec, config as ClientConfig);
     return {
       clients: ids,
+      nodes: asked,
+      isProbed: spec.probes !== undefined && asked.length > 1,
+      probers: new Map(probers),
       period: intervalMs * roundSize * 1_000,
       roundSize,
       roundTimer: rounds?.timer,

@@ -9,7 +9,7 @@ import type { RunResult } from "../../results/result.ts";
 import { findDefinition, findSoftware, findWorkload, loadProgram } from "../catalog/lookups.ts";
 import type { Device } from "../pack/pack.ts";
 import type { AnyProgram, LoadContext } from "../pack/program.ts";
-import type { ClientConfig, Workload } from "../pack/workload.ts";
+import type { ClientConfig, ProberConfig, Workload } from "../pack/workload.ts";
 import { listFinalNodes } from "../scenario/check-operator.ts";
 import { findServers, findUrlWorkload } from "../scenario/check-stack.ts";
 import { BUILT_IN_CLIENT } from "../scenario/client-modules.ts";
@@ -34,6 +34,7 @@ import { describeCommands, hasOperator } from "./group-commands.ts";
 import { programOfClient, programOfFile, withLoadListener, type RunFiles } from "./files-of-run.ts";
 import { withStreams } from "./with-streams.ts";
 import { WORKLOAD_DEFAULTS } from "../scenario/workload-defaults.ts";
+import { listAskedNodes, nameProber, needsProbers } from "./probers.ts";
 
 type Config = Readonly<Record<string, PlainConfig>>;
 
@@ -157,20 +158,22 @@ class MachineList implements Machines {
     const builtIn = generator?.program ?? workload.program;
     const program = hasFile ? await programOfClient(workload.program, file, this.#files) : builtIn;
     const protocol = hasFile ? undefined : workload.builtInClient?.protocol;
-    (ids as readonly NodeId[]).forEach((id, client) => {
-      const own: ClientConfig = {
-        client,
-        clients: spec.clients,
-        ...this.#targetOf(spec.target, workload, protocol),
-        ...(generator && { nodes: this.#members([host ?? ""]), target: "any", url: spec.target }),
-        intervalMs: Math.max(1, Math.floor((spec.rate.per * spec.clients) / spec.rate.count / 1_000)),
-        keys: spec.keys ?? KEYS,
-        fromMs: Math.floor(spec.from / 1_000),
-        untilMs: Math.floor(until / 1_000),
-        ...((hasGenerator(spec) || hasMarkedSteps(spec.fields)) && { revision: findRevision(this.#scenario, spec) }),
-        ...(workload.history === undefined ? {} : { history: workload.history }),
-        ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
-      };
+    const common: Omit<ClientConfig, "client"> = {
+      clients: spec.clients,
+      ...this.#targetOf(spec.target, workload, protocol),
+      ...(generator && { nodes: this.#members([host ?? ""]), target: "any", url: spec.target }),
+      intervalMs: Math.max(1, Math.floor((spec.rate.per * spec.clients) / spec.rate.count / 1_000)),
+      keys: spec.keys ?? KEYS,
+      fromMs: Math.floor(spec.from / 1_000),
+      untilMs: Math.floor(until / 1_000),
+      ...((hasGenerator(spec) || hasMarkedSteps(spec.fields)) && { revision: findRevision(this.#scenario, spec) }),
+      ...(workload.history === undefined ? {} : { history: workload.history }),
+      ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
+    };
+    const probers = this.#listProbers(spec, common);
+    const clients = [...ids.map((id) => ({ id, probe: undefined })), ...probers];
+    for (const [client, { id, probe }] of clients.entries()) {
+      const own: object = { client, ...common, ...(probers.length > 0 && { isProbed: true }), ...(probe && { probe }) };
       this.#addClient(id, program, { ...programConfig(spec.config), ...own });
       this.starts.push({
         id,
@@ -180,8 +183,19 @@ class MachineList implements Machines {
         isNeeded: preparing.includes(id),
       });
       const reportsEnd = workload.reportsEnd === true;
-      this.clients.push({ id, isScript: false, reportsEnd, hasFinalPhase: hasGenerator(spec), until });
-    });
+      const hasFinalPhase = hasGenerator(spec) && probe === undefined;
+      this.clients.push({ id, isScript: false, reportsEnd, hasFinalPhase, until });
+    }
+  }
+
+  /** A node that an earlier workload watches gets no second prober. */
+  #listProbers(spec: WorkloadSpec, config: Omit<ClientConfig, "client">): { id: string; probe: ProberConfig }[] {
+    const asked = listAskedNodes(this.#scenario, spec, config);
+    if (this.#isLive || !needsProbers(this.#scenario, spec, asked)) return [];
+    const { from = 0, until = 0 } = spec.probes ?? {};
+    const span = { fromMs: Math.floor(from / 1_000), untilMs: Math.floor(until / 1_000) };
+    const nodes = asked.filter((node) => this.specs.every(({ id }) => id !== nameProber(node)));
+    return nodes.map((node, index) => ({ id: nameProber(node), probe: { node, index, count: nodes.length, ...span } }));
   }
 
   async addScript({ spec, ids }: Resolved<WorkloadSpec>): Promise<void> {

@@ -99,7 +99,11 @@ function collectFindings(
     faults: run.faults.outcomes(),
     unproven: [],
     unmatched: [],
-    warnings: [...run.stack.listWarnings(), ...run.expects.listWarnings(kernel.now, measured)],
+    warnings: [
+      ...(measured.warnings ?? []),
+      ...run.stack.listWarnings(),
+      ...run.expects.listWarnings(kernel.now, measured),
+    ],
     notes: [],
   };
   const ended = { loaded, kernel, cluster, settledAt: run.stack.settledAt };

@@ -86,7 +86,8 @@ export class Story implements TraceListener {
     // A spare may join during a fault on links, and is then affected by it.
     const isOnProcesses = this.#kinds.find(named.kind)?.takesDown === true || named.kind === "pause";
     const fault = isOnProcesses ? withoutAbsent(named, (node) => this.#spares.has(node)) : named;
-    const storyFault: StoryFault = { fault, startedAt: record.time, stoppedAt: -1 };
+    const isOfClocks = this.#kinds.find(named.kind)?.family === "clocks";
+    const storyFault: StoryFault = { fault, startedAt: record.time, stoppedAt: -1, isOfClocks };
     const more = this.#narrators.map((narrator) => narrator.begins?.(storyFault) ?? "");
     this.#log.faults.push(storyFault);
     const active = this.#log.faults.flatMap((other) => (other.stoppedAt < 0 ? other.fault : []));

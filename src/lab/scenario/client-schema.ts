@@ -96,6 +96,15 @@ const workloadFields = z.strictObject({
       "Time at which the clients start, counted from the moment when the groups in `after` are ready and any `setup` has ended.",
     ),
   until: durationSchema({ min: 1 }).optional().describe(UNTIL_TEXT),
+  probes: z
+    .strictObject({
+      from: durationSchema().describe("Time of the first probe, counted like the workload's `from`."),
+      until: durationSchema().describe("Time at which the probes stop."),
+    })
+    .optional()
+    .describe(
+      "Adds [a write to each node every 250 ms](metrics.md#clusters), unless the load is as dense. The incidents of a cluster set this key themselves.",
+    ),
   revision: z
     .literal(WORKLOAD_REVISIONS, { error: "1 or 2" })
     .optional()

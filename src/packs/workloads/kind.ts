@@ -1,7 +1,6 @@
 // The parts of a kind of workload: the functions that it needs of a client, the generator of its operations, and its rule.
 import type { z } from "zod";
-import { isSteps, type ClientOperation } from "../../history/client-operation.ts";
-import { findRole } from "../../history/models/list.ts";
+import type { ClientOperation } from "../../history/client-operation.ts";
 import type { Checker } from "../../lab/checkers/checker.ts";
 import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import type { Outcome } from "../../system/ports/observer.ts";
@@ -25,6 +24,8 @@ export interface Kind {
   readonly toReplicaReads?: (history: readonly ClientOperation[]) => readonly ClientOperation[];
   /** Replaces the rounds of final reads: the nodes get this long without any request, and are then read once. */
   readonly quietMs?: number;
+  /** True if a write needs a later request of the same client, as a lock needs its release. Such a kind gets no probers. */
+  readonly holdsGrants?: boolean;
   createGenerator(options: GeneratorOptions): Generator;
 }
 
@@ -64,6 +65,12 @@ export interface Generator {
   isIdle?(turn: Turn): boolean;
   /** The last request of a client whose load has ended, if it needs one. */
   finish?(turn: Turn): Request | undefined;
+  /** The requests of a prober. Default: a write as {@link next} draws it, and no read. */
+  readonly probe?: {
+    write(turn: Turn): Request;
+    /** A read that shows whether a node has this write. */
+    read(write: Request, turn: Turn): Request;
+  };
   /** Learns the end of each operation of the load, at once. */
   onAttempt?(attempt: Attempt): void;
   /** Keys that the final reads take one by one, because a node may have only some of them. */
@@ -163,10 +170,13 @@ export function hasFailedToWrite(last: Turn["last"]): last is NonNullable<Turn["
   return last?.error !== undefined && last.request.isRead !== true;
 }
 
-/** True if an answer to this operation shows that the system takes writes. A store that is read-only may still report an empty queue. */
-export function needsWritableSystem(f: string, value: Plain): boolean {
-  if (f === "txn") return !isSteps(value) || value.some(([step]) => step !== "r");
-  return findRole(f) !== "read" && findRole(f) !== "take";
+/** A generator that has drawn so many reads in a row is taken to have no writes. */
+const DRAWS_MAX = 64;
+
+export function drawWrite(generator: Generator, turn: Turn): Request {
+  let request = generator.next(turn);
+  for (let draws = 1; request.isRead === true && draws < DRAWS_MAX; draws++) request = generator.next(turn);
+  return request;
 }
 
 /** `write(key, value)`. */

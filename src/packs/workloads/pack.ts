@@ -20,7 +20,8 @@ import { noConfig } from "../../lab/pack/program.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
 import type { Program } from "../../system/ports/node.ts";
 import { sentence } from "../../text/words.ts";
-import { startClient, type ModuleClientConfig } from "./client/client.ts";
+import { startClient } from "./client/client.ts";
+import type { ModuleClientConfig } from "./client/team.ts";
 import { describeExports } from "./client/functions.ts";
 import { describeMisrouting, type Misrouting } from "./client/ownership.ts";
 import { commonFields } from "./fields.ts";
@@ -63,6 +64,7 @@ export function defineWorkload(kind: Kind): Workload {
     recoveryRule: majorityServes.name,
     ...(kind.name === register.name && { history: "register" }),
     hasSetup: () => true,
+    asksNodes: kind.holdsGrants === true ? "without-probes" : "with-probes",
     reportsEnd: true,
     waits: true,
   };
@@ -96,6 +98,6 @@ export const workloads: Pack = {
   },
   story: async ({ nodes }) =>
     nodes.some((node) => isClient(node.program) || recordsAs(node, "register"))
-      ? new WorkloadSummary()
+      ? new WorkloadSummary(nodes)
       : { triggers: [], on: () => undefined },
 };

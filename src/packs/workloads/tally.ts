@@ -3,6 +3,7 @@ import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { CompleteRecord, InvokeRecord, PointRecord, RecordId, TraceRecord } from "../../trace/record.ts";
 import { POINTS } from "./points.ts";
+import { isProber, type NodeFacts } from "../../lab/checkers/facts.ts";
 
 export interface Count {
   begun: number;
@@ -23,7 +24,7 @@ export interface WorkloadCounts {
 /** Different errors that are counted. */
 const ERRORS_MAX = 100;
 
-/** Leaves out the final reads, which show nothing about the load. */
+/** Leaves out the final reads and the probes, which show nothing about the load. */
 export class Tally implements TraceListener {
   readonly triggers = ["invoke", "complete", "fault", `point:${POINTS.notOpened}`];
   readonly byModel = new Map<string, WorkloadCounts>();
@@ -32,8 +33,14 @@ export class Tally implements TraceListener {
   readonly failedOpens = createCount();
   readonly #activeFaults = new Set<string>();
   readonly #open = new Map<RecordId, Count[]>();
+  readonly #probers: ReadonlySet<string>;
+
+  constructor(nodes: readonly Pick<NodeFacts, "id" | "role" | "config">[]) {
+    this.#probers = new Set(nodes.filter(isProber).map(({ id }) => id));
+  }
 
   on(record: TraceRecord): void {
+    if (this.#probers.has(record.node)) return;
     if (record.kind === "invoke") this.#begin(record);
     else if (record.kind === "complete") this.#end(record);
     else if (record.kind === "point") this.#noteFailedOpen(record);

@@ -24,6 +24,7 @@ export interface GlanceSources extends Disclosure {
   readonly model: ReportModel;
   readonly activity: Activity | undefined;
   readonly outage: OutagePeriods | undefined;
+  readonly twoLeaders?: readonly Interval[] | undefined;
   /** Of a stall: the work that stopped. */
   readonly stalled: WorkChart | undefined;
 }

@@ -7,6 +7,8 @@ import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
 import { groupBy } from "../../data/maps.ts";
 import {
+  findOverlap,
+  formatMeasurement,
   formatMetrics,
   listCostlyWork,
   nameWork,
@@ -18,7 +20,7 @@ import {
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatDuration, formatSeconds } from "../../text/units.ts";
-import { plural } from "../../text/words.ts";
+import { listWords, plural } from "../../text/words.ts";
 import { foldWorkRows, type GlanceSources, type WorkRow } from "./glance-work.ts";
 import type { FaultWindow, NodeLane, ReportModel } from "./model.ts";
 import { bandsOf, stepAt } from "./state-at.ts";
@@ -68,7 +70,7 @@ export function foldGlance(sources: GlanceSources): Glance | undefined {
     .sort((a, b) => (a.step?.number ?? model.story.length) - (b.step?.number ?? model.story.length));
   const locks = activity === undefined ? [] : lockRows(activity, reactions, isBare);
   return {
-    rows: [...causes, ...leaderRows(model), ...processRows(model), ...reactions, ...locks],
+    rows: [...causes, ...leaderRows(model), ...twoLeaderRows(sources), ...processRows(model), ...reactions, ...locks],
     work: foldWorkRows(sources),
     outages: outageRows(sources),
   };
@@ -182,6 +184,13 @@ function leaderRows({ nodes }: ReportModel): GlanceRow[] {
     name: clusters.size > 1 ? `Leader of ${name}` : "Leader",
     bands,
   }));
+}
+
+function twoLeaderRows({ twoLeaders = [], result }: GlanceSources): GlanceRow[] {
+  const overlap = findOverlap(result.metrics);
+  if (twoLeaders.length === 0 || overlap === undefined) return [];
+  const caption = `${listWords(overlap.nodes ?? [])} both acknowledged writes for ${formatMeasurement(overlap)}`;
+  return [{ kind: "outage", name: "Two leaders", bands: toBands(twoLeaders), caption }];
 }
 
 /** The absences that the bar of a fault does not show already, such as a crash or the turns of a rolling restart. */

@@ -88,8 +88,8 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     ? focused
     : { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) };
   const origins = trace.origins && maskOrigins(trace.origins, secrets);
-  const { outage } = trace.annotations;
-  const glance = foldGlance({ ...disclosure, result, model, activity, outage, stalled: ofCluster?.chart });
+  const { outage, twoLeaders } = trace.annotations;
+  const glance = foldGlance({ ...disclosure, result, model, activity, outage, twoLeaders, stalled: ofCluster?.chart });
   const regression = showRegression(result, trace, disclosure);
   const verdict =
     regression &&

@@ -12,6 +12,7 @@ import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
 import { endsWithWorkloads, hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { Survey } from "./survey.ts";
+import type { ClientConfig } from "../../lab/pack/workload.ts";
 
 /** The written end is a multiple of this. */
 const STEP: Micros = 100_000;
@@ -74,14 +75,21 @@ export class LoadEnd {
   }
 
   changeMachines(machines: Machines): Machines {
+    // A prober belongs to the load of its first client.
+    const findLoad = (id: string): Load | undefined => {
+      const { firstClient = id } = Object(
+        machines.specs.find((spec) => spec.id === id)?.config,
+      ) as Partial<ClientConfig>;
+      return this.#loads.find(({ clients }) => clients.includes(id) || clients[0] === firstClient);
+    };
     const specs = machines.specs.map((spec) => {
-      const load = this.#loads.find(({ clients }) => clients.includes(spec.id));
+      const load = findLoad(spec.id);
       if (load === undefined) return spec;
       const findUntilMs = (): number => Math.floor(load.until / 1_000);
       return { ...spec, config: { ...(spec.config as object), findUntilMs } };
     });
     const clients = machines.clients.map((client) => {
-      const load = this.#loads.find((one) => one.clients.includes(client.id));
+      const load = findLoad(client.id);
       return load === undefined ? client : { ...client, findUntil: () => load.until };
     });
     return { ...machines, specs, clients };

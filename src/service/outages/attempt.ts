@@ -3,7 +3,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { Reply } from "../../lab/checkers/facts.ts";
 
 /** An operation of a workload's client that has ended. Plain data. */
-export interface Attempt extends CallEvent, Required<Reply> {
+export interface Attempt extends CallEvent, Required<Omit<Reply, "isRead">> {
   readonly client: string;
   readonly begunAt: Micros;
 }

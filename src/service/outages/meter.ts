@@ -19,6 +19,8 @@ import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
 import type { Annotations } from "../../trace/annotations.ts";
 import { overlapLog, type OverlapLog } from "../regular/overlap.ts";
 import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/control.ts";
+import { servingLog, type ServingLog } from "../serving/serving-log.ts";
+import { readServing, type Serving } from "../serving/serving.ts";
 
 /** What a scenario does without faults. Without it, the time before the first fault shows what is usual for its clients. */
 export interface MeterBaseline {
@@ -33,10 +35,13 @@ export function readRequestHistory({ loads }: RequestLog, now: Micros): RequestH
 export class OutageMeter implements TraceListener {
   readonly triggers = [];
   baseline: MeterBaseline = { work: [], replies: undefined };
+  /** False measures the nodes of a cluster as one server, as the results do that version 0.11 has accepted. */
+  readsServing = true;
   /** The rules fill this in, perhaps after their verdicts. `isWorkBack`: whatever is still silent was not due any more. */
   readonly later: { requests?: RequestHistory; work?: WorkHistory; isWorkBack?: boolean } = {};
   readonly #faults: readonly StartedFault[];
   readonly #requests: RequestLog;
+  readonly #serving: ServingLog;
   readonly #log: SuccessLog | undefined;
   readonly #leases: Leases | undefined;
   readonly #overlaps: OverlapLog | undefined;
@@ -49,6 +54,7 @@ export class OutageMeter implements TraceListener {
   constructor(views: Views) {
     this.#faults = views.of(faultLog).effective;
     this.#requests = views.of(requestLog);
+    this.#serving = views.of(servingLog);
     this.#log = views.run.stack?.services?.[0] === undefined ? undefined : views.of(successLog);
     this.#overlaps = this.#log && views.of(overlapLog);
     this.#leases = this.#log && views.of(leasesView);
@@ -118,18 +124,30 @@ export class OutageMeter implements TraceListener {
       facts?.disturbs?.stopsLoad === true ? { from, to } : [],
     );
     const overlap = this.#measureOverlap({ from, to: now });
+    const serving = this.readServing(now, since);
     const finalRest = { from: this.#log?.load?.to ?? now, to: now };
 
     return (annotations) => {
       const { requests = own.requests, work = own.work, isWorkBack = false } = this.later;
-      const ofSteps = readStepSeries(requests, { from, lulls, usual });
+      const ofSteps = readStepSeries(requests, { from, lulls, usual, served: serving?.outages ?? [] });
       const circumstances = { from, lulls, finalRest, isWorkBack, isLongRun: this.later.work !== undefined };
-      const kinds = selectWork(this.#listWork(), ofSteps.length > 0);
+      // The peers of a cluster cannot reach each other during a cut, and only its clients show whether that matters.
+      const isCluster = serving?.outages.some((outages) => outages !== undefined) === true;
+      const felt = this.#listWork().filter(({ name, cluster }) => !isCluster || !name.startsWith(`${cluster} `));
+      const kinds = selectWork(felt, ofSteps.length > 0);
       const ofWork = work === undefined ? [] : kinds.map((kind) => readWorkSeries(kind, work, circumstances));
       const series = [...ofSteps, ...ofWork];
       if (annotations !== undefined) annotations.outage = locateOutages(series, losses);
-      return { ...unserved, ...measureTimes(series, faults), ...measureWaits(ofSteps), ...overlap };
+      if (annotations !== undefined && serving?.warning !== undefined) annotations.twoLeaders = serving.overlaps;
+      const times = measureTimes(series, faults);
+      return { ...unserved, ...times, ...measureWaits(ofSteps), ...overlap, ...serving?.metrics };
     };
+  }
+
+  /** What the clients of clusters have got. @param since  Leaves out the faults that began earlier. */
+  readServing(now: Micros, since: Micros = 0): Serving | undefined {
+    const from = Math.min(...this.#faults.flatMap((fault) => (fault.from < since ? [] : fault.from)));
+    return this.readsServing && from < Infinity ? readServing(this.#serving, { from, to: now }) : undefined;
   }
 
   #measureOverlap(span: Span): Metrics {

@@ -45,6 +45,12 @@ interface Circumstances {
   readonly lulls: readonly Span[];
 }
 
+interface StepCircumstances extends Circumstances {
+  readonly usual: UsualReplies;
+  /** Replaces the outages of the workloads whose clients ask a cluster. */
+  readonly served: readonly (ReadonlyMap<string, readonly Outage[]> | undefined)[];
+}
+
 interface WorkCircumstances extends Circumstances {
   /** From the end of the load to that of the run. A long run resumes the load after it. */
   readonly finalRest: Span;
@@ -55,7 +61,7 @@ interface WorkCircumstances extends Circumstances {
 
 export function readStepSeries(
   { loads, failing }: RequestHistory,
-  { from, lulls, usual }: Circumstances & { readonly usual: UsualReplies },
+  { from, lulls, usual, served }: StepCircumstances,
 ): StepSeries[] {
   const findUsual = ({ step, calm, interruptions }: StepHistory): UsualStep => ({
     latency: Math.max(calm.latency, usual.waits.get(step) ?? 0),
@@ -65,8 +71,8 @@ export function readStepSeries(
     isRefused: usual.refusedSteps.has(step),
   });
   const unusual = failing.filter(({ id }) => !usual.lossRates.has(id)).sort((a, b) => b.lastAt - a.lastAt);
-  return loads.flatMap((load) => {
-    const outages = listStepOutages(load, findUsual);
+  return loads.flatMap((load, i) => {
+    const outages = served[i] ?? listStepOutages(load, findUsual);
     return load.steps.map((history): StepSeries => {
       const { step, waits } = history;
       const { latency } = findUsual(history);

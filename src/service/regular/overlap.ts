@@ -84,7 +84,8 @@ export class OverlapLog implements TraceListener {
       // A single replica does everything alone. A second process may rightly share its queue, so only doubled work shows two leaders.
       const doubled = hasReplicas ? periods : periods.filter((period) => isDoubled(writes, work, period));
       const value = Math.ceil(doubled.reduce((sum, { from, to }) => sum + to - from, 0) / 1_000) * 1_000;
-      return (hasReplicas && writes.length > 0) || value > 0 ? { value, ...(value > 0 && { of: work.label }) } : [];
+      if (value === 0) return hasReplicas && writes.length > 0 ? { value } : [];
+      return { value, of: work.label, ...(!hasReplicas && { isOfDeployment: true as const }) };
     });
     const [longest] = measured.sort((a, b) => b.value - a.value);
     return longest === undefined ? {} : { overlap: { ...longest, unit: METRIC_UNITS.overlap } };

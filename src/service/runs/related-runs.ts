@@ -114,7 +114,7 @@ export class RelatedRuns implements OtherRuns {
   async repeatWithOrigins({ listsMessages }: { readonly listsMessages: boolean }): Promise<FinishedRun> {
     const kept = this.#cache.takeRecorded(this.#nameRepetition());
     if (kept?.trace?.origins !== undefined) {
-      const { messages: _, ...withoutMessages } = kept.trace.origins;
+      const { messages: _, clockReads: __, ...withoutMessages } = kept.trace.origins;
       if (!listsMessages) kept.trace.origins = withoutMessages;
       return kept;
     }

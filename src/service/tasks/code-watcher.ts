@@ -57,6 +57,7 @@ export class CodeWatcher implements ProcessWatcher {
   readonly hasLines: boolean;
   /** Called when a job of the thread pool goes on, with its origin. */
   onJob: (note: StepNote) => void = () => undefined;
+  onClockRead: ProcessWatcher["onClockRead"] = () => undefined;
   /** The `error` events that had no listener. */
   readonly unheardErrors: UnheardError[] = [];
   /** True if a program may have printed or sent our frames, so that its digest may differ from that of a plain run. */

@@ -23,6 +23,8 @@ import { isOwn, type CodeFrame, type StepNote } from "./scope.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import type { CodeObserver, RunHooks } from "../../lab/run/extension.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
+import { sandbox } from "../../sim/node/patches/sandbox.ts";
+import { ClockReads } from "./clock-reads.ts";
 
 type Noted<Key extends "calls" | "points" | "faults"> = readonly [
   StepNote | undefined,
@@ -45,6 +47,7 @@ const MOUNT_WAYS = 5;
 interface OriginOptions extends WatcherOptions {
   /** The one that the rules of the run read. */
   readonly tracker: CallTracker;
+  readonly faultKinds: Scenario["catalog"]["faultKinds"];
 }
 
 export interface FollowOptions extends Partial<
@@ -63,7 +66,7 @@ export interface FollowingHooks extends RunHooks {
 
 /** By default, notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
 export async function noteOrigins(
-  { catalog: { packs, decoders } }: Scenario,
+  { catalog: { packs, decoders, faultKinds } }: Scenario,
   { listsMessages, hasLines = true, hasSteps = true, mayGiveUp = false, onExposed }: FollowOptions = {},
 ): Promise<FollowingHooks> {
   const drivers = (await Promise.all(packs.flatMap((pack) => pack.drivers?.() ?? []))).flat();
@@ -74,6 +77,7 @@ export async function noteOrigins(
     watchCode({ trace, checkers }) {
       log = new OriginLog(trace, {
         tracker: checkers.read(callsView),
+        faultKinds,
         decoders,
         drivers,
         hasLines,
@@ -99,11 +103,13 @@ class OriginLog implements CodeObserver {
   readonly #points: Noted<"points">[] = [];
   readonly #rejections: Noted<"points">[] = [];
   readonly #faults: Noted<"faults">[] = [];
+  readonly #clockReads: ClockReads;
   /** The latest sync that completed outside the code of its process. */
   #sync: RecordId | undefined;
 
-  constructor(trace: TraceWriter, { tracker, ...options }: OriginOptions) {
+  constructor(trace: TraceWriter, { tracker, faultKinds, ...options }: OriginOptions) {
     this.watcher = new CodeWatcher(trace, options);
+    this.#clockReads = new ClockReads(this.watcher.code, faultKinds);
     const { steps, hasLines } = this.watcher;
     tracker.listen((call, phase) => {
       if (phase !== "sent" || !this.watcher.isFollowing) return;
@@ -125,6 +131,8 @@ class OriginLog implements CodeObserver {
     trace.listen({ triggers: COMPONENT_EVENTS, on: ({ id }) => this.#onComponentEvent(id) });
     trace.listen({ triggers: ["state:process"], on: (record: StateRecord) => this.#onProcess(record) });
     trace.listen({ triggers: ["sent"], on: (sent: SentRecord) => this.watcher.messages.onSent(sent) });
+    trace.listen(this.#clockReads);
+    this.watcher.onClockRead = (call) => this.#clockReads.note(sandbox.node ?? "", { call, time: trace.time });
     this.watcher.onJob = (note) => {
       if (this.#sync !== trace.cause) return;
       if (isKnown(note)) this.#points.push([note, { record: this.#sync }]);
@@ -186,7 +194,8 @@ class OriginLog implements CodeObserver {
       return { record, emitter: unheard.name, stack: frames.map(({ source }) => source) };
     });
     const messages = listsMessages ? this.watcher.messages.list() : [];
-    for (const { file } of [...thrown, ...messages].flatMap(({ stack }) => stack)) files.add(file);
+    const clockReads = listsMessages ? this.#clockReads.list() : [];
+    for (const { file } of [...thrown, ...messages, ...clockReads].flatMap(({ stack }) => stack)) files.add(file);
     return {
       schema: ORIGINS_VERSION,
       digest,
@@ -198,6 +207,7 @@ class OriginLog implements CodeObserver {
       errors: thrown,
       ...(this.#rejections.length > 0 && { rejections: this.#rejections.map(complete) }),
       ...(messages.length > 0 && { messages }),
+      ...(clockReads.length > 0 && { clockReads }),
       waits: waits.map(complete),
       leases: leases.map(complete),
       sources: Object.fromEntries([...files].map((file) => [file, this.watcher.code.readText(file)])),

@@ -1,6 +1,6 @@
 // The run of an incident, which lasts until the service is back to normal.
 import { keepAwaited, measureSharedControl, findGapMax } from "../../service/recovery/control.ts";
-import type { RunHooks } from "../../lab/run/extension.ts";
+import type { RunExtension, RunHooks } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
@@ -18,13 +18,17 @@ import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { findFamily } from "../../runner/faults/fault-family.ts";
+import { ActivityWatch, type Evidence } from "./evidence.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
 import { findLease } from "./list/lengths.ts";
 import { OpenEnd, withOpenEnd } from "./open-end.ts";
 import { ChartRecorder } from "./outage-chart.ts";
 import { IncidentPlayer, type PlayerOptions } from "./player.ts";
-import { aimTiming, findPhase, type Aim } from "./timings.ts";
+import { aimTiming, findPhase, type Aim, type KeptConditions } from "./timings.ts";
+import type { RunOptions } from "../../runner/run-options.ts";
+import { outageMeter } from "../../service/outages/meter.ts";
+import { ProbeSpan, withProbes } from "./probe-span.ts";
 
 /** In a run of a fixed length, an incident begins within these shares of the load, which leaves most of it for the recovery. */
 const FIXED_START = { from: 0.1, spread: 0.15 };
@@ -33,11 +37,15 @@ export interface IncidentRun {
   readonly trial: Trial;
   /** Those of the first incident; empty if the run ended or failed before it. */
   readonly faultIds: readonly string[];
+  readonly evidence: Evidence;
   readonly cost: IncidentCost;
   readonly chart: OutageChart | undefined;
+  /** What is probably wrong although no rule shows it, as a clause. */
+  readonly doubt?: string | undefined;
 }
 
-export interface Timing extends Pick<Aim, "waitsWholeTurn"> {
+export interface Timing {
+  readonly kept?: KeptConditions | undefined;
   readonly incident: Incident;
   /** From 1. */
   readonly timing: number;
@@ -45,66 +53,110 @@ export interface Timing extends Pick<Aim, "waitsWholeTurn"> {
 
 export async function playTiming(
   base: IncidentBase,
-  { incident, timing, waitsWholeTurn }: Timing,
+  { incident, timing, kept }: Timing,
   options: TrialOptions,
 ): Promise<IncidentRun> {
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
     const aim = aimTiming(incident, timing, { work, window: base.survey.window });
-    return playIncidents(base, [{ ...aim, waitsWholeTurn }], options);
+    return playIncidents(base, [{ ...aim, kept }], options);
   }
   // The scenario's own incidents do not need a load that goes on.
   const [from, to] = base.survey.window;
   const start = from + (to - from) * (FIXED_START.from + FIXED_START.spread * findPhase(timing));
-  return playWritten(withListedFaults(base, withoutPlan(base.template), { incident, start }), options);
+  return playWritten(withListedFaults(base, withoutPlan(base.template), { incident, start }), options, kept);
 }
 
 /** Runs a scenario with the faults and the length that it states. */
-export async function playWritten(loaded: LoadedScenario, options: TrialOptions): Promise<IncidentRun> {
+export async function playWritten(
+  loaded: LoadedScenario,
+  options: TrialOptions,
+  kept?: KeptConditions,
+): Promise<IncidentRun> {
   const recorder = new ChartRecorder();
-  const run = await runWritten(loaded, { ...options, extensions: [recorder.extension] });
+  const activity = new ActivityWatch();
+  const extensions = [recorder.extension, activity.extension, ...keepMeasures(kept)];
+  const run = await runWritten(loaded, { ...options, extensions });
   const faults = loaded.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
   const trial = { ...run, family: findFamily(faults, loaded.scenario.catalog.faultKinds), written: () => loaded };
-  return { trial, faultIds: faults.map(({ id = "" }) => id), cost: {}, chart: recorder.draw(run.result) };
+  const outcomes = run.result.faults.filter((_, i) => faults.includes(loaded.input.faults?.[i] as FaultInput));
+  const evidence = { faultIds: outcomes.map(({ id }) => id), isComplete: true, hasActivity: activity.hasActivity };
+  return { trial, faultIds: faults.map(({ id = "" }) => id), evidence, cost: {}, chart: recorder.draw(run.result) };
 }
 
 /** @param aims  One incident, or several built-in ones that do not hit the start-up. */
 export async function playIncidents(
   base: IncidentBase,
   aims: readonly [Aim, ...Aim[]],
-  options: TrialOptions,
+  options: RunOptions,
 ): Promise<IncidentRun> {
   const { template, survey } = base;
   const usual = await readUsual(base, options);
-  const [{ incident, delay }] = aims;
+  const [{ incident, delay, kept }] = aims;
   const start = survey.window[0] + PROOF_MIN / 2 + findGapMax(usual.work) + delay;
-  const open = withListedFaults(base, prepare(base, aims), { incident, start });
+  const unwatched = withListedFaults(base, prepare(base, aims), { incident, start });
+  const open = kept?.ignoresNodes === true ? unwatched : withProbes(unwatched, survey);
   const listed = open.input.faults?.slice(template.scenario.faults.length) ?? [];
   const listedIds = listed.map(({ id = "" }) => id);
-  const settings = { scenario: open.scenario, survey, aims, listedIds, ...usual, lease: findLease(base) };
+  const settings = {
+    scenario: open.scenario,
+    survey,
+    aims,
+    listedIds,
+    listedAt: start,
+    ...usual,
+    lease: findLease(base),
+  };
   let player: IncidentPlayer | undefined;
   let sized = open;
   const extend = (): RunHooks => {
     const end = new OpenEnd(template.scenario, open.scenario);
+    const probes = new ProbeSpan(open);
     return {
       addsFaults: true,
       allowsLongRun: true,
       views: IncidentPlayer.views,
-      changeMachines: (machines) => end.changeMachines(machines),
+      changeMachines: (machines) => probes.changeMachines(end.changeMachines(machines)),
       connect(steering) {
         end.connect(steering);
-        player = new IncidentPlayer(steering, { ...settings, onEnd: () => end.end() });
+        probes.connect(steering);
+        player = new IncidentPlayer(steering, { ...settings, probes, onEnd: () => end.end() });
       },
-      rewrite: (endTime) => (sized = recheck(open, end.write(open.input, endTime))),
+      rewrite: (endTime) => (sized = recheck(open, probes.write(end.write(open.input, endTime)))),
     };
   };
   const recorder = new ChartRecorder();
-  const run = await runWritten(open, { ...options, extensions: [extend, recorder.extension] });
+  const activity = new ActivityWatch();
+  const extensions = [
+    extend,
+    recorder.extension,
+    activity.extension,
+    ...keepMeasures(kept),
+    ...(options.extensions ?? []),
+  ];
+  const run = await runWritten(open, { ...options, extensions });
   const { played = [], faults: added = [], endedAt } = player ?? {};
-  const { faultIds = [], cost = {} } = played[0] ?? {};
+  const { faultIds = [], preludeIds = [], cost = {}, doubt } = played[0] ?? {};
+  const evidence = {
+    faultIds: faultIds.filter((id) => !preludeIds.includes(id)),
+    isComplete: endedAt !== undefined && played.length > 0,
+    hasActivity: activity.hasActivity,
+  };
   const family = findFamily([...listed, ...added], open.scenario.catalog.faultKinds);
   const written = deferWriting(sized, [...(sized.input.faults ?? []), ...added]);
-  return { trial: { ...run, family, written }, faultIds, cost, chart: recorder.draw(run.result, endedAt) };
+  return {
+    trial: { ...run, family, written },
+    faultIds,
+    evidence,
+    cost,
+    doubt,
+    chart: recorder.draw(run.result, endedAt),
+  };
+}
+
+function keepMeasures({ ignoresNodes }: KeptConditions = {}): RunExtension[] {
+  const connect: RunHooks["connect"] = ({ readView }) => (readView(outageMeter).readsServing = false);
+  return ignoresNodes === true ? [() => ({ allowsLongRun: true, views: [outageMeter], connect })] : [];
 }
 
 /** A closure inside {@link playIncidents} would keep all programs of the run in memory. */

@@ -17,7 +17,7 @@ import type { Site } from "../../runner/survey/survey.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 
-/** A fault without its start. */
+/** A fault without its start. With the duration `startsAfter`, it begins that much later than its incident. */
 export type FaultDraft = { readonly kind: string } & Readonly<Record<string, Plain>>;
 
 /** Faults that prepare an incident. Its own faults wait for their call only after these have ended. */
@@ -49,7 +49,14 @@ export interface Incident {
   /** True if its victim must hold a lock, or have the role of a leader. */
   readonly isAtHolder?: boolean;
   /** Of a cluster: its victim is the leader of these nodes. */
-  readonly leader?: { readonly nodes: readonly string[]; readonly evidence: LeaderEvidence };
+  readonly leader?: {
+    readonly nodes: readonly string[];
+    readonly evidence: LeaderEvidence;
+    /** The time of a failover; absent if the survey has seen none. */
+    readonly failover: Micros | undefined;
+  };
+  /** True if its faults leave the leader a majority, so that it should stay in office. */
+  readonly sparesLeader?: boolean | undefined;
   /** True if it tells most before a write, and not after one. */
   readonly strikesBefore?: boolean;
   readonly length: Micros;

@@ -3,7 +3,7 @@ import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
-import { findOverlap, maskLabels, type Measurement, type Metrics } from "../../results/metrics.ts";
+import { findOverlap, formatMeasurement, maskLabels, type Metrics } from "../../results/metrics.ts";
 import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
@@ -12,11 +12,14 @@ import type { IncidentOutcome } from "../../runner/failures/incident-outcome.ts"
 import { showsBug } from "../../runner/failures/judges.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { createReference, isSound } from "../../runner/faults/variations.ts";
+import { findMissingEvidence } from "./evidence.ts";
 import { quoteFailure, type IncidentBase } from "./incident-base.ts";
 import type { IncidentRun } from "./incident-run.ts";
 import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { findEarliestViolated } from "../../results/headline.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -37,8 +40,10 @@ export function judgeTiming(
   const result = subject === undefined ? trial.result : asChecked(trial.result);
   const { seed } = result;
   const judged = judgeResult(result, subject?.base.survey.service?.warnings ?? []);
-  const gap = subject && judged.verdict !== "failed" && findGap(run, subject.incident);
-  if (typeof gap === "string") return { verdict: "not-exercised", reason: gap, seed };
+  const gap = judged.verdict === "failed" ? undefined : findMissingEvidence({ ...run, result }, subject?.incident);
+  // A run that is inconclusive by itself has the better reason, unless a built-in incident had nothing to act on.
+  const isIdle = gap?.verdict === "not-exercised" && subject !== undefined && result.outcome !== "inert-fault";
+  if (gap !== undefined && (judged.verdict !== "inconclusive" || isIdle)) return { ...gap, seed };
   // The result has followed a long outage to its end, but it also counts the faults that the scenario lists.
   const isAlone = result.faults.every(({ id }) => faultIds.includes(id));
   const mask = createMask({ result });
@@ -50,10 +55,14 @@ export function judgeTiming(
   const { workCounts } = result;
   const ofRules = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
   const overlap = subject && findOverlap(metrics);
-  const verdict = overlap === undefined ? ofRules : withTwoLeaders(ofRules, overlap);
-  const isStricter =
-    verdict.verdict !== ofRules.verdict ||
-    result.verdicts.some(({ violation }) => violation?.facts?.["isUnexplainedWait"] === true);
+  // Two leaders may do no harm, so they only warn. A warning of the run has named the two nodes of a cluster, unless that has no leader.
+  const isOfService = overlap !== undefined && overlap.nodes === undefined;
+  const ofLeaders = isOfService ? withDoubt(ofRules, describeOverlap(overlap)) : withSplitBrain(ofRules, result);
+  const verdict = run.doubt === undefined ? ofLeaders : withDoubt(ofLeaders, run.doubt);
+  const sinceRevision = Math.max(
+    ofLeaders.verdict === ofRules.verdict ? 0 : 1,
+    ...result.verdicts.map(({ violation }) => findRuleRevision(violation)),
+  );
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
   const listing =
     subject && verdict.verdict === "inconclusive" ? adviseOnListing(subject.base.loaded, result) : undefined;
@@ -61,14 +70,31 @@ export function judgeTiming(
   const details = {
     ...(workCounts && { workCounts }),
     ...(chart && { chart }),
-    ...(isStricter && { sinceRevision: 1 }),
+    ...(sinceRevision > 0 && { sinceRevision }),
   };
   return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
 }
 
-/** Two leaders may do no harm, so they only warn. Beside a failure or another warning, they are its likely cause. */
-function withTwoLeaders({ verdict, reason }: Judged, overlap: Measurement): Judged {
-  const text = `two replicas led at once ${describeOverlap(overlap)}`;
+/** The revision of suites since which this violation fails; 0 if it always did. See `../revisions.ts`. */
+export function findRuleRevision(violation: Violation | undefined): number {
+  if (violation?.facts?.["isOpenFence"] === true) return 3;
+  return violation?.facts?.["isUnexplainedWait"] === true ? 1 : 0;
+}
+
+/** A failure of a cluster says for how long it had two leaders. */
+function withSplitBrain(judged: Judged, result: RunResult): Judged {
+  const { verdict, reason = "" } = judged;
+  const { overlap, "two-writers": fences } = result.metrics ?? {};
+  if (verdict !== "failed" || reason.includes("open fences")) return judged;
+  if (overlap !== undefined && listWarnings(result).some(({ kind }) => kind === "split-brain"))
+    return withDoubt(judged, describeOverlap(overlap));
+  const hasOldEpoch = findEarliestViolated(result)?.violation?.facts?.["otherEpoch"] !== undefined;
+  if (fences === undefined || fences.value === 0 || !hasOldEpoch) return judged;
+  return { verdict, reason: `${reason}, for ${formatMeasurement(fences)}` };
+}
+
+/** Beside a failure or another warning, a doubt is the likely cause. */
+function withDoubt({ verdict, reason }: Judged, text: string): Judged {
   if (verdict === "passed") return { verdict: "warned", reason: text };
   if (verdict === "warned") return { verdict, reason: `${text}; ${reason ?? ""}` };
   return { verdict, reason: `${reason?.replace(/\.$/, "") ?? ""}; ${text}` };
@@ -85,20 +111,6 @@ function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judge
   return warning === undefined
     ? { verdict: "passed" }
     : { verdict: "warned", reason: maskSecrets(formatWarning(warning)) };
-}
-
-/** Why a run without a failure says nothing about its incident. */
-function findGap(
-  { trial: { result }, faultIds, cost }: IncidentRun,
-  { isUnused, target, own, hitCalls }: Incident,
-): string | undefined {
-  if (faultIds.length === 0 && hitCalls !== undefined && result.exitCode === 0) return `no call went to ${target}`;
-  if (faultIds.length === 0 || result.outcome === "inert-fault") return undefined;
-  if (isUnused === true && target !== "") return `no work uses ${target}`;
-  if (result.faults.every(({ id, touched }) => touched === 0 || !faultIds.includes(id)))
-    return "its faults met no connection and no work";
-  const isMeasured = own !== undefined || (cost.normalAfter ?? cost.abnormalFor) !== undefined;
-  return isMeasured || result.exitCode !== 0 ? undefined : "no work repeats in the run, so nothing shows a recovery";
 }
 
 /** An incident takes more requests than the scenario has. @returns the verdict of a run that has failed by that alone. */

@@ -7,6 +7,7 @@ import type { OutageChart } from "../../report/suite/suite-model.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
+import { isProber } from "../../lab/checkers/facts.ts";
 
 const BARS_MIN = 5;
 const BARS_MAX = 40;
@@ -24,8 +25,10 @@ class WorkCounts implements TraceListener {
   readonly failed: Counts = new Map();
   /** The successful calls of services, by their kind. */
   readonly calls = new Map<string, Counts>();
+  readonly #probers: ReadonlySet<string>;
 
   constructor(views: Views) {
+    this.#probers = new Set(views.run.nodes.filter(isProber).map(({ id }) => id));
     const services = views.run.stack?.services ?? [];
     if (services.length === 0) return;
     views.of(callsView).listen((call, phase) => {
@@ -40,7 +43,8 @@ class WorkCounts implements TraceListener {
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "complete") count(record.outcome === "ok" ? this.served : this.failed, record.time);
+    if (record.kind === "complete" && !this.#probers.has(record.node))
+      count(record.outcome === "ok" ? this.served : this.failed, record.time);
   }
 }
 

@@ -27,10 +27,17 @@ import { requestLog } from "../../service/outages/requests.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { Aim } from "./timings.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
+import { servingLog } from "../../service/serving/serving-log.ts";
+import { doubtDeposition, doubtMajority } from "./cluster-doubts.ts";
+import type { ProbeSpan } from "./probe-span.ts";
 
 const POLL: Micros = 500_000;
 /** The time for which the service works before an incident, once each kind of its work has succeeded. */
 const LEAD: Micros = 7_500_000;
+/** The time for which probes show who serves, before an incident begins. */
+const PROBE_LEAD: Micros = 1_000_000;
+/** Probes go on for this long after the faults, since a node that returns may disturb the others. */
+const PROBE_TAIL: Micros = 3_000_000;
 /** The longest wait for the step at which an incident is to begin. */
 const AIM_MAX: Micros = 300_000_000;
 /** The calls that one incident hits lie within this time. */
@@ -39,7 +46,13 @@ const SERIES_MAX: Micros = 5_000_000;
 export interface Round extends Aim {
   readonly begunAt: Micros;
   readonly faultIds: string[];
+  /** Those of `faultIds` that only prepare the incident. */
+  readonly preludeIds: string[];
   cost: IncidentCost;
+  /** The node that led when it began. */
+  readonly leader: string | undefined;
+  /** {@link IncidentRun.doubt} */
+  doubt?: string | undefined;
 }
 
 export interface PlayerOptions {
@@ -48,6 +61,9 @@ export interface PlayerOptions {
   readonly aims: readonly [Aim, ...Aim[]];
   /** If the scenario lists the faults of the only incident: their ids. */
   readonly listedIds: readonly string[];
+  /** The time from which those faults count their own times. */
+  readonly listedAt: Micros;
+  readonly probes: ProbeSpan;
   readonly work: readonly RegularWork[];
   readonly baseline: MeterBaseline;
   readonly lease: Micros;
@@ -58,7 +74,7 @@ export interface PlayerOptions {
 type Course<Result = void> = Generator<void, Result>;
 
 export class IncidentPlayer {
-  static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog, spinningView];
+  static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog, spinningView, servingLog];
   readonly played: Round[] = [];
   /** The time at which it stopped waiting. */
   endedAt: Micros | undefined;
@@ -97,8 +113,10 @@ export class IncidentPlayer {
     run.readView(outageMeter).baseline = options.baseline;
     const course = this.#playAll();
     const poll = (): void => {
+      this.#watchLeader();
       if (course.next().done !== true) return run.cluster.at(this.#now + POLL, poll);
       this.endedAt = this.#now;
+      options.probes.endAt(this.#now);
       options.onEnd();
     };
     run.cluster.at(POLL, poll);
@@ -113,7 +131,8 @@ export class IncidentPlayer {
   }
 
   *#playAll(): Course {
-    const { aims, listedIds } = this.#options;
+    const { aims, listedIds, listedAt, probes } = this.#options;
+    if (listedIds.length > 0) probes.beginAt(Math.max(this.#now, listedAt - PROBE_LEAD));
     if (listedIds.length === 0 && !(yield* this.#awaitStart())) return;
     for (const aim of aims) {
       if (listedIds.length > 0) this.#notePlayed(aim, listedIds);
@@ -136,14 +155,17 @@ export class IncidentPlayer {
     yield* this.#waitUntil(Math.min(wholeTurnAt, this.#now + LEAD));
     // If a slow job met its first fault before its first success, its missed turn would not count as downtime.
     const hasBegun = (kind: RegularWork): boolean => findLastSuccess(kind, this.#run.readView(successLog)) > -Infinity;
-    yield* this.#waitUntil(wholeTurnAt, () => aims[0].waitsWholeTurn !== true && work.every(hasBegun));
+    yield* this.#waitUntil(wholeTurnAt, () => aims[0].kept?.waitsWholeTurn !== true && work.every(hasBegun));
     return this.#run.listViolated().length === 0;
   }
 
   *#aim(aim: Aim): Course {
     const { incident, site, delay } = aim;
     const [from, to] = this.#options.survey.window;
+    const { probes } = this.#options;
     let startAt = this.#now + delay;
+    probes.beginAt(startAt);
+    if (probes.hasProbers) startAt += PROBE_LEAD;
     yield* this.#waitUntil(startAt - POLL);
     if (aim.prelude !== undefined) startAt = yield* this.#playPrelude(aim, aim.prelude, startAt);
     if (site !== undefined) {
@@ -172,7 +194,9 @@ export class IncidentPlayer {
   /** @returns the time from which the incident's own faults may begin. */
   *#playPrelude(aim: Aim, { faults, pause }: Prelude, startAt: Micros): Course<Micros> {
     const { time, at } = this.#writer.findNextMoment(Math.max(startAt, this.#now));
-    this.#notePlayed(aim, this.#add(faults, at));
+    const ids = this.#add(faults, at);
+    this.#notePlayed(aim, ids);
+    this.played.at(-1)?.preludeIds.push(...ids);
     // A poll would notice the end too late for the first call after it.
     const lengths = faults.map((fault) => parseDuration(textOf(fault["for"])) ?? Infinity);
     const knownEnd = time + Math.max(...lengths);
@@ -192,6 +216,16 @@ export class IncidentPlayer {
   #findLeader(incident: Incident): string | undefined {
     const leader = incident.leader && this.#leaders.get(incident)?.findLeader(incident.leader.evidence, this.#now);
     return incident.nodes.find((node) => node === leader);
+  }
+
+  /** Polls may miss that a leader steps down and is elected again at once. Its role shows that by the time of its claim. */
+  #watchLeader(): void {
+    const round = this.played.at(-1);
+    if (round?.leader === undefined || round.incident.sparesLeader !== true) return;
+    const { incident, leader, begunAt } = round;
+    const isReplaced = (this.#findLeader(incident) ?? leader) !== leader;
+    if (isReplaced || this.#leaders.get(incident)?.hasSteppedDown(leader, begunAt) === true)
+      round.doubt ??= doubtDeposition(leader);
   }
 
   #onStep(step: Step): void {
@@ -262,7 +296,11 @@ export class IncidentPlayer {
 
   /** @returns the ids of the faults. */
   #add(drafts: readonly FaultDraft[], at: Moment["at"]): string[] {
-    return drafts.map(({ kind, ...fields }) => this.#writer.add(kind, { at, ...fields }).id);
+    return drafts.map(({ kind, startsAfter, ...fields }) => {
+      const delay = parseDuration(textOf(startsAfter));
+      const start = delay === undefined ? at : this.#writer.findNextMoment(this.#now + delay).at;
+      return this.#writer.add(kind, { at: start, ...fields }).id;
+    });
   }
 
   /** The first faults of an incident begin its round, and later faults join that round. */
@@ -270,7 +308,14 @@ export class IncidentPlayer {
     const round = this.played[this.#options.aims.indexOf(aim)];
     if (round !== undefined) return void round.faultIds.push(...faultIds);
     this.#countsBefore = { ...this.#run.readView(requestLog).counts };
-    this.played.push({ ...aim, begunAt: this.#now, faultIds: [...faultIds], cost: {} });
+    this.played.push({
+      ...aim,
+      begunAt: this.#now,
+      faultIds: [...faultIds],
+      preludeIds: [],
+      cost: {},
+      leader: this.#findLeader(aim.incident),
+    });
     this.#resetPorts.clear();
   }
 
@@ -280,6 +325,12 @@ export class IncidentPlayer {
     const healedAt = yield* this.#awaitFaults(round);
     const recovery = new Recovery(work);
     recovery.after = healedAt;
+    const isServing = (): boolean =>
+      this.#run.readView(outageMeter).readServing(this.#now, round.begunAt)?.writeOutages.at(-1)?.isOpen !== true;
+    if (this.#options.probes.hasProbers && this.played.length === this.#options.aims.length) {
+      yield* this.#waitUntil(healedAt + TIMES.patience, () => this.#now >= healedAt + PROBE_TAIL && isServing());
+      this.#options.probes.endAt(this.#now);
+    }
     const isNormal = (): boolean =>
       recovery.update(this.#run.readView(successLog), this.#now) &&
       this.#now >= healedAt + PROOF_MIN &&
@@ -294,6 +345,7 @@ export class IncidentPlayer {
     yield* this.#waitUntil(limit, () => !this.#run.isRuleWaiting(healedAt) || isSpinning());
     const isBack = isNormal();
     round.cost = this.#measure(round, isBack ? undefined : this.#now - healedAt);
+    round.doubt ??= doubtMajority(this.#run, round.incident, round.begunAt);
     return isBack;
   }
 

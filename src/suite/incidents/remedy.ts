@@ -18,6 +18,11 @@ const SYMPTOMS: ReadonlyMap<string, Symptom> = new Map([
   ["at-most-once", "repeated"],
 ]);
 
+const DEPLOYMENT_REMEDY =
+  "If your deployments stop the old process before they start the new one, give the node `surge: false`. Otherwise let only the holder of a lease do this work.";
+const SPLIT_BRAIN_REMEDY =
+  "Let a leader acknowledge a write only after a majority has stored it, or while it holds a lease that ends before a successor can be elected.";
+
 /** @returns its lines. */
 export function adviseOnIncident(incident: Incident, result: RunResult): string[] {
   const { name, unless, target } = incident;
@@ -41,7 +46,10 @@ export function chooseRemedy(
       : listWarnings(result).flatMap((warning) => warning.rule ?? []);
   const symptom = findSymptom(rule.replace(/ .*/s, ""), result);
   // Two leaders explain repeated work and a warning, but no crash or stall.
-  if ((symptom ?? "repeated") === "repeated" && findOverlap(result.metrics)) return { text: TWO_LEADERS_REMEDY };
+  const overlap = (symptom ?? "repeated") === "repeated" ? findOverlap(result.metrics) : undefined;
+  if (overlap?.isOfDeployment === true) return { text: DEPLOYMENT_REMEDY };
+  if (overlap !== undefined && overlap.nodes === undefined) return { text: TWO_LEADERS_REMEDY };
+  if (listWarnings(result).some(({ kind }) => kind === "split-brain")) return { text: SPLIT_BRAIN_REMEDY };
   const fitting = remedies.filter(
     ({ onlyAfter }) =>
       onlyAfter === undefined || result.faults.some(({ kind, touched }) => kind === onlyAfter && touched > 0),

@@ -16,6 +16,14 @@ const BURST_MAX: Micros = 30_000_000;
 const SLUG_MAX = 42;
 const TIMING_SEED = /^incident\.[a-z\d-]+\.([1-9]\d{0,3})$/;
 
+/** How a row runs while it is compared with a result of an earlier release. See `../revisions.ts`. */
+export interface KeptConditions {
+  /** True if it keeps the later timings of version 0.10. */
+  readonly waitsWholeTurn?: true | undefined;
+  /** True if it has no probes, and measures a cluster as one server, as version 0.11 did. */
+  readonly ignoresNodes?: true | undefined;
+}
+
 /** When an incident begins, once the service is at work. */
 export interface Aim {
   readonly incident: Incident;
@@ -24,8 +32,8 @@ export interface Aim {
   /** The call for which it then waits. If that does not come, it begins at another site of the incident, or else at any time. */
   readonly site: Site | undefined;
   readonly phase: "before" | "after";
-  /** Set to repeat a timing of version 0.10, which let the service work for a whole turn of its slowest job first. */
-  readonly waitsWholeTurn?: boolean | undefined;
+  /** Set to repeat a timing of an earlier release. */
+  readonly kept?: KeptConditions | undefined;
 }
 
 /** `incident.redis-is-down.3`. A name that a seed cannot spell gets a hash. @param timing  From 1. */

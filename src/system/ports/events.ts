@@ -57,6 +57,7 @@ type PointFields = {
   "token.reject": { name: string; key: string; fencing: string; highest: string };
   "fence.config": { name: string; directory: string };
   "fence.pass": { name: string; epoch: number };
+  "fence.gate": { name: string; epoch: number };
   "fence.verified": { name?: string; epoch: number };
   "fence.restore": { name?: string; epoch: number; fenceEpoch: number };
   "detector.config": { name: string; kind?: "raft" | "lock" | "custom"; electionTimeoutMs: number; pollMs?: number };

@@ -58,7 +58,9 @@ export type Aside =
   /** A stand-in did something that the original may not do. */
   | { readonly type: "difference"; readonly text: string }
   /** `path` is that of the node, and `file` that of the host. */
-  | { readonly type: "real-read"; readonly path: string; readonly file: string; readonly bytes: number };
+  | { readonly type: "real-read"; readonly path: string; readonly file: string; readonly bytes: number }
+  /** A way to let the scenario check more. */
+  | { readonly type: "advice"; readonly text: string };
 
 export interface Machine {
   /** This machine's service; it lives until the machine loses its power. From the first call in a cluster on, every machine has one. */

@@ -16,6 +16,7 @@ export const TEXTS: Readonly<Record<WarningKind, string>> = {
   "not-simulated": "A program tried to start",
   program: "stub has no route",
   "endless-work": "The cluster never became idle",
+  "split-brain": "both acknowledged writes",
   coverage: "of its 50 rounds",
 };
 

@@ -45,6 +45,7 @@ export const ha: Pack = {
     commitPoint: "raft.commit",
     events: {
       "fence.pass": "is allowed a write by its fence, in epoch {epoch}",
+      "fence.gate": "finds that its open fence has begun or ceased to refuse writes",
       "fence.verified": "verifies that its fence is closed",
       "fence.restore": "lifts its fence in epoch {epoch}",
       "stale-leadership": "detects that its leadership is stale",

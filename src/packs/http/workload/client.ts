@@ -6,6 +6,7 @@ import type { Timer } from "../../../system/ports/timers.ts";
 import { toCanonicalText } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { requireMachine } from "../wire.ts";
+import { RegisterAdvice } from "./register-advice.ts";
 import { findRegisterProblem } from "./register-steps.ts";
 import { RoundGuard } from "./round-guard.ts";
 import { describeResult, parseMilliseconds } from "./request.ts";
@@ -13,6 +14,7 @@ import { formatKey, Prepared } from "./session.ts";
 import { Setup, START_WAIT_MS } from "./setup.ts";
 import { reportShortfall } from "./shortfall.ts";
 import { toStep } from "./sql-step.ts";
+import { startStepProber } from "./step-prober.ts";
 import { StepRunner, type StepContext, type StepEnd } from "./step-runner.ts";
 import { StepVerdicts } from "./step-verdicts.ts";
 import { SETTLE_MS, type Step, type WorkloadFields, type WrittenStep } from "./steps.ts";
@@ -41,12 +43,17 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
 
 /** It takes the orders `workload.resume`, `workload.rest`, `workload.lull` and `workload.abandon`. */
 export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProgram {
+  if (config.probe !== undefined) {
+    startStepProber(env, config);
+    return {};
+  }
   const { client, keys, target, fields } = config;
   const setup = fields.setup?.map(toStep);
   const steps = fields.steps.map(toStep);
   const team = findTeam(env, config.firstClient ?? env.id);
   const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
   runner.clients = config.clients;
+  runner.seeksLeader = config.isProbed === true;
   const name = crc32(toCanonicalText([target, fields as unknown as Plain])).toString(16);
   const createVerdicts = (steps: readonly Step[], suffix = ""): StepVerdicts =>
     new StepVerdicts(env, {
@@ -118,6 +125,7 @@ class Rounds {
   /** With `collide`: the clients' common order, and the work that waits for its slot. */
   #lockstep: Lockstep | undefined;
   readonly #guard: RoundGuard | undefined;
+  readonly #advice: RegisterAdvice;
   #slot: { readonly timer: Timer; work: () => void } | undefined;
   #dueAtMs: number;
   #isDone = false;
@@ -134,6 +142,7 @@ class Rounds {
     this.#config = config;
     this.#parts = parts;
     this.#users = parts.prepared.users.copy();
+    this.#advice = new RegisterAdvice(env, parts.steps);
     this.#nextRound = env.timers.create(ROUND_TIMER, () => this.#begin());
     this.#periodMs = config.intervalMs * config.fields.steps.length;
     const now = env.clock.monotonic();
@@ -256,6 +265,7 @@ class Rounds {
     const step = steps[index] as Step;
     runner.run(step, context, (end) => {
       if (runner.hasConnected) this.#guard?.onEnd({ client: this.#env.id, step, context }, end);
+      this.#advice.onEnd(step, end, context.names);
       // A server that never listens must not keep a workload without `until` alive.
       if (!runner.hasConnected && verdicts.excuseEarlyRefusal(step, end))
         this.#early += this.#begun * this.#periodMs < START_WAIT_MS ? 1 : 0;

@@ -86,6 +86,7 @@ export const httpWorkload: Workload = {
     (rounds ?? collide) === undefined && findComparedStep({ steps }) < 0 ? (steps as unknown[]).length : undefined,
   rounds: { timer: ROUND_TIMER, count: ({ steps }) => (steps as unknown[]).length },
   readReply,
+  asksNodes: "with-probes",
   waits: true,
 };
 

@@ -82,10 +82,16 @@ export class OperationJudge {
 /** Reads the record of an attempt's end. A 5xx serves nobody, even if the step expects it. */
 export const readReply: NonNullable<Workload["readReply"]> = (outcome, value) => {
   const { request: step = "", status } = Object(value) as { readonly request?: string; readonly status?: number };
-  if (status === undefined) return { step, grade: outcome === "ok" ? "served" : "unanswered", text: "no answer" };
-  if (status >= 500) return { step, grade: "error", text: String(status) };
-  return { step, grade: status < 400 || outcome === "ok" ? "served" : "refused", text: String(status) };
+  const named = { step, isRead: isReadRequest(step) };
+  if (status === undefined) return { ...named, grade: outcome === "ok" ? "served" : "unanswered", text: "no answer" };
+  if (status >= 500) return { ...named, grade: "error", text: String(status) };
+  return { ...named, grade: status < 400 || outcome === "ok" ? "served" : "refused", text: String(status) };
 };
+
+/** @param request  As a step writes it, such as `GET /orders`. */
+export function isReadRequest(request: string): boolean {
+  return /^(GET|HEAD|OPTIONS) /.test(request);
+}
 
 export function describeMissingPath(answer: Content, path: string): string {
   return `its response has no ${path}: ${answer.status} ${answer.quote()}`.trimEnd();

@@ -94,11 +94,18 @@ function createStepGenerator(
     originals.set(own.arguments, original);
     return own;
   };
+  const { probe } = generator;
   return {
     next: ({ last, ...turn }) =>
       fill(generator.next({ ...turn, last: last && { ...last, request: findOriginal(last.request) } }), turn),
     onAttempt: ({ request, ...attempt }) =>
       generator.onAttempt?.({ ...attempt, request: request && { ...findOriginal(request), value: request.value } }),
+    ...(probe && {
+      probe: {
+        write: (turn) => fill(probe.write(turn), turn),
+        read: (write, turn) => fill(probe.read(findOriginal(write), turn), turn),
+      },
+    }),
     isWaiting: () => generator.isWaiting?.() === true,
     readAll(caller, part) {
       const turn = { client: config.client, random: env.random };

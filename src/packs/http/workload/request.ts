@@ -154,6 +154,10 @@ export class Requester {
     });
   }
 
+  stayAt(node: string): void {
+    this.#agent.stayAt(node);
+  }
+
   returnAfterRestart(): void {
     this.#agent.returnAfterRestart();
   }

@@ -45,6 +45,8 @@ export class StepRunner {
   hasConnected = false;
   /** The number of the clients that run the same steps. */
   clients = 1;
+  /** True lets it choose its next node after any failure, as the clients of a history do. Otherwise all may end up at standbys. */
+  seeksLeader = false;
   readonly abandoner: Abandoner;
   readonly #env: NodeEnv;
   readonly #client: number;
@@ -94,7 +96,7 @@ export class StepRunner {
           const end = answer === undefined ? { error: result.error } : { status: answer.status };
           const asked = step.as !== undefined && result.node !== undefined && { node: result.node };
           const facts = { request: step.request, latencyMs: result.latencyMs, ...end, ...asked };
-          if (asked !== false && outcome !== "ok")
+          if ((asked !== false || (this.seeksLeader && result.node !== undefined)) && outcome !== "ok")
             this.#requester.followOrStay(request.url, { client: this.#client, clients: this.clients });
           observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });
           idleMs = Math.max(idleMs, result.idleMs);
@@ -115,6 +117,11 @@ export class StepRunner {
         },
       },
     );
+  }
+
+  /** Sends all later requests for a host with several nodes to this one. */
+  stayAt(node: string): void {
+    this.#requester.stayAt(node);
   }
 
   returnAfterRestart(): void {

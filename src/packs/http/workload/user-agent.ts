@@ -229,7 +229,7 @@ export class UserAgent {
     if (typeof socket === "string") return socket;
     const connection = new ClientConnection(this.#env, socket, isSecure ? url.hostname : undefined);
     this.#kept.set(url.origin, connection);
-    if (peers.length > 1) this.#peers.set(connection, peer);
+    if (peers.length > 1 || peer === this.#only) this.#peers.set(connection, peer);
     return connection;
   }
 

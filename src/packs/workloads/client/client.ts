@@ -1,27 +1,19 @@
 // One client of a workload. The first prepares the system; all then make operations; and one makes the final reads.
-import type { ClientConfig } from "../../../lab/pack/workload.ts";
 import type { WorkloadRevision } from "../../../lab/scenario/client-schema.ts";
-import type { ClientModule } from "../../../sim/client-module.ts";
 import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
 import type { Message } from "../../../system/ports/transport.ts";
-import { REFUSAL_MS, SETTLE_MS, TIMEOUT_MS, toMilliseconds, type Fields } from "../fields.ts";
-import type { Completion, Generator, Kind, Request, Turn } from "../kind.ts";
+import { REFUSAL_MS, SETTLE_MS, TIMEOUT_MS, toMilliseconds } from "../fields.ts";
+import { drawWrite, type Completion, type Generator, type Kind, type Request, type Turn } from "../kind.ts";
 import { POINTS } from "../points.ts";
 import { ClientError } from "../results.ts";
 import { readFinally, readOnce, type FinalReadsEnd } from "./final-reads.ts";
 import { followMembers } from "./members.ts";
+import { startModuleProber } from "./module-prober.ts";
 import { Recorder } from "./recorder.ts";
 import { describeError, Session } from "./session.ts";
-import { findTeam, type Team } from "./team.ts";
+import { findTeam, type ModuleClientConfig, type Team } from "./team.ts";
 import { Waits } from "./waits.ts";
 import { mayBeUnavailable, probeWrites } from "./write-probe.ts";
-
-export interface ModuleClientConfig extends Omit<ClientConfig, "fields"> {
-  readonly fields: Fields;
-  readonly module: ClientModule;
-  /** Replaces `untilMs` in a search, which lowers it during the run. */
-  readonly findUntilMs?: () => number;
-}
 
 interface SettledOrder {
   /** Time until the run ends. */
@@ -39,10 +31,18 @@ const AFTER_SETUP_MS = 500;
 const BURST_TIMEOUT_MS = 5;
 /** A quiet client makes one operation in so many. */
 const QUIET_ONE_IN = 4;
-/** A generator that has drawn so many reads in a row is taken to have no writes. */
-const DRAWS_MAX = 64;
 
 export function startClient(env: NodeEnv, config: ModuleClientConfig, kind: Kind): RunningProgram {
+  // Drivers emit `error` when a fault breaks an idle connection. The next call then fails, and opens the client again.
+  const caught: RunningProgram["caught"] = (error) => {
+    if (error instanceof DriverBug) return false;
+    env.observer.point(POINTS.uncaught, { error: describeError(error) });
+    return true;
+  };
+  if (config.probe !== undefined) {
+    startModuleProber(env, config, kind);
+    return { caught };
+  }
   const client = new Client(env, config, kind);
   client.start();
   return {
@@ -51,12 +51,7 @@ export function startClient(env: NodeEnv, config: ModuleClientConfig, kind: Kind
       else if (order.type === "workload.members") client.onMembers(order);
       else client.onSettled(order);
     },
-    // Drivers emit `error` when a fault breaks an idle connection. The next call then fails, and opens the client again.
-    caught: (error) => {
-      if (error instanceof DriverBug) return false;
-      env.observer.point(POINTS.uncaught, { error: describeError(error) });
-      return true;
-    },
+    caught,
   };
 }
 
@@ -325,9 +320,6 @@ class Client {
   }
 
   #drawWrite(generator: Generator): Request {
-    const turn = this.#createTurn(undefined);
-    let request = generator.next(turn);
-    for (let draws = 1; request.isRead === true && draws < DRAWS_MAX; draws++) request = generator.next(turn);
-    return request;
+    return drawWrite(generator, this.#createTurn(undefined));
   }
 }

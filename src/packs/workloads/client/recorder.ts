@@ -2,7 +2,8 @@ import type { OperationFacts } from "../../../lab/checkers/history/recorded-oper
 import type { Clock } from "../../../system/ports/clock.ts";
 import type { Observer } from "../../../system/ports/observer.ts";
 import type { Plain } from "../../../data/plain.ts";
-import { needsWritableSystem, OK, type Caller, type Completion, type Request } from "../kind.ts";
+import { needsWritableSystem } from "../../../lab/checkers/history/writes.ts";
+import { OK, type Caller, type Completion, type Request } from "../kind.ts";
 import { isConnectionError, type Session } from "./session.ts";
 import type { Team } from "./team.ts";
 
@@ -12,6 +13,8 @@ interface RecorderOptions {
   readonly observer: Observer;
   readonly session: Session;
   readonly team: Team;
+  /** True for a prober, whose keys do not show which node owns them. */
+  readonly isProber?: boolean;
 }
 
 /** Performs requests in an open session, and records them as the operations of a history. */
@@ -31,7 +34,7 @@ export class Recorder implements Caller {
   }
 
   async perform(request: Request): Promise<Completion> {
-    const { model, observer, session, team } = this.#options;
+    const { model, observer, session, team, isProber = false } = this.#options;
     const { call, f = call, key, value } = request;
     const { node } = session;
     const facts: OperationFacts = {
@@ -47,7 +50,7 @@ export class Recorder implements Caller {
     this.lastError = completion.error;
     observer.complete(operation, outcome, result);
     if (outcome === "ok" && node !== undefined) team.servers.add(node);
-    if (node !== undefined && this.round === undefined) team.ownership.add({ node, key }, completion);
+    if (node !== undefined && this.round === undefined && !isProber) team.ownership.add({ node, key }, completion);
     if (node !== undefined && !isConnectionError(completion.error ?? "")) team.responders.add(node);
     if (needsWritableSystem(f, value)) this.noteWrite(completion);
     return completion;

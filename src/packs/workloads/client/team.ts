@@ -1,8 +1,18 @@
-// The state that the clients of one workload share in a run, outside their machines.
+// The settings of a client, and the state that the clients of one workload share in a run, outside their machines.
 import { assert } from "../../../system/ports/errors.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Generator } from "../kind.ts";
 import { Ownership } from "./ownership.ts";
+import type { ClientConfig } from "../../../lab/pack/workload.ts";
+import type { ClientModule } from "../../../sim/client-module.ts";
+import type { Fields } from "../fields.ts";
+
+export interface ModuleClientConfig extends Omit<ClientConfig, "fields"> {
+  readonly fields: Fields;
+  readonly module: ClientModule;
+  /** Replaces `untilMs` in a search, which lowers it during the run. */
+  readonly findUntilMs?: () => number;
+}
 
 export interface Team {
   /** Present once the first client has prepared the system. */

@@ -80,6 +80,7 @@ export const lock: Kind = {
       .describe("For `lock`: time after which the lock may pass on without a release. By default it never does."),
   },
   rule: lockExcludes,
+  holdsGrants: true,
   createGenerator: (options) => new LockGenerator(options),
 };
 

@@ -46,7 +46,19 @@ class RegisterGenerator implements Generator {
   readonly #used = new Set<string>();
   /** For each client, its last node and the reads that it still makes after a write that did not succeed. */
   readonly #readRows = new Map<number, { readonly node: string; readonly left: number }>();
+  /** For each prober, the key that it alone writes. */
+  readonly #probeKeys = new Map<number, string>();
   #lastValue = 0;
+
+  readonly probe = {
+    write: ({ client }: Turn): Request => {
+      const key = this.#findProbeKey(client);
+      const value = ++this.#lastValue;
+      this.#used.add(key);
+      return { call: "write", arguments: [key, value], key, value };
+    },
+    read: ({ key }: Request): Request => this.#read(key as string),
+  };
 
   constructor(options: GeneratorOptions) {
     const { keys, revision, fields, usesZero } = options;
@@ -90,6 +102,13 @@ class RegisterGenerator implements Generator {
 
   isWaiting(): boolean {
     return this.#writeOnce?.hasUnreadKeys === true;
+  }
+
+  /** On a key of the load, probes overwrite the evidence of a lost write. But not every client can create keys. */
+  #findProbeKey(client: number): string {
+    if (!this.#probeKeys.has(client) && this.#writeOnce?.isAvailable === true)
+      this.#probeKeys.set(client, this.#writeOnce.createKey());
+    return this.#probeKeys.get(client) ?? `${this.#firstKey + (client % this.#options.keys)}`;
   }
 
   /** A client that has moved on to another node ends its row of reads, so that a new leader soon gets writes. */

@@ -10,7 +10,7 @@ const ANSWERED_PERCENT_MIN = 5;
 /** So many attempts without a success are no bad luck. */
 const ATTEMPTS_MIN = 10;
 
-const TALLY = defineView(() => new Tally());
+const TALLY = defineView(({ run }) => new Tally(run.nodes));
 
 /** It is never violated: a system that serves no request breaks no promise about its data, and proves none either. */
 export const enoughOperations = defineChecker("enough-operations", {

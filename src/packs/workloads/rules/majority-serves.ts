@@ -24,7 +24,7 @@ import type {
 import { formatDuration, formatSeconds } from "../../../text/units.ts";
 import type { Violation } from "../../../results/verdict.ts";
 import { listWords } from "../../../text/words.ts";
-import { needsWritableSystem } from "../kind.ts";
+import { needsWritableSystem } from "../../../lab/checkers/history/writes.ts";
 import { POINTS } from "../points.ts";
 
 const BOUND: Micros = 30_000_000;

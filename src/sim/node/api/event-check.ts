@@ -75,6 +75,7 @@ const POINTS: ReadonlyMap<string, Forms> = new Map(
     "token.accept": { name: NAME, fencing: DIGITS },
     "token.reject": { name: NAME, fencing: DIGITS },
     "fence.pass": { name: NAME, epoch: NUMBER },
+    "fence.gate": { name: NAME, epoch: NUMBER },
     hlc: { stamp: TEXT, ms: NUMBER, counter: NUMBER },
   }),
 );

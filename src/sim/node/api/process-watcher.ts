@@ -17,6 +17,8 @@ export interface ProcessWatcher {
   onFile(path: string, code?: string): void;
   /** A file has run. */
   onExports(path: string, readExports: () => unknown): void;
+  /** The code reads the wall clock, by a call such as `Date.now()`. */
+  onClockRead(call: string): void;
   /** A socket begins to open its connection. */
   onConnect(socket: Socket, connection: Connection): void;
   /** A socket passes its buffered bytes to its connection. */

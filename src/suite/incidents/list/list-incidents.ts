@@ -206,6 +206,7 @@ class IncidentList {
       hitCalls,
       namesVictim,
       surgingGroup,
+      sparesLeader: row.sparesLeader,
       position,
       reconnectResets,
       isEarly,

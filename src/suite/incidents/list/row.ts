@@ -19,6 +19,7 @@ export interface Row<Subject>
       | "hitCalls"
       | "namesVictim"
       | "surgingGroup"
+      | "sparesLeader"
     > {
   readonly length: IncidentLength | ((subject: Subject) => Micros);
   readonly faults: (parts: IncidentParts, subject: Subject) => readonly Draft[];

@@ -58,6 +58,7 @@ export interface Service extends SurveyedSubject {
 export interface Cluster extends SurveyedSubject {
   readonly evidence: LeaderEvidence;
   readonly pastFailover: Micros;
+  readonly failover: Micros | undefined;
   readonly readsClock: boolean;
 }
 
@@ -120,6 +121,7 @@ export class Subjects {
         ...this.#describe({ name: target, nodes }, []),
         evidence,
         pastFailover: outlastFailover(this.#survey),
+        failover: cluster?.failover,
         readsClock: this.#readsClock(nodes),
       };
     });
@@ -130,8 +132,11 @@ export class Subjects {
     const { service, cluster } = this.#survey;
     const members = cluster?.standing === "subject" ? [...cluster.peers, ...cluster.gateways] : [];
     if (members.length > 0 && cluster?.operations === "history" && !isAskedFor) return [];
+    // One file may be a server and its client, in two entries of `nodes`. Without a leader, they are a service and its dependency.
+    const isPeer = (caller: string, id: string): boolean =>
+      members.includes(id) && (!isAskedFor || this.clusters.length > 0 || this.#areReplicas(caller, id));
     const isOnlyMember = ({ node, dependencies }: ServiceGroup): boolean =>
-      [node, ...dependencies.map((dependency) => dependency.node)].every((id) => members.includes(id));
+      members.includes(node) && dependencies.every((dependency) => isPeer(node, dependency.node));
     const groups = service?.groups.filter((group) => !isOnlyMember(group)) ?? [];
     const own = new Set(groups.flatMap(({ node }) => this.#replicas.filter(({ nodes }) => nodes.includes(node))));
     return [...own].map((replicas) => {
@@ -225,6 +230,11 @@ export class Subjects {
     // Without a leader, each job may still have a lease. Its loss matters only if the job has an effect elsewhere.
     const claims = sites.filter(({ type, contested }) => type !== "call" || contested === "write");
     return used.length < 2 ? [] : stores.filter(({ nodes }) => claims.some(({ to }) => nodes.includes(to)));
+  }
+
+  #areReplicas(one: string, other: string): boolean {
+    const [first, second] = [one, other].map((node) => JSON.stringify(this.#findGroup(node)?.args));
+    return first === second;
   }
 
   #isOutside(node: string): boolean {

@@ -1,11 +1,13 @@
 import type { Assumption, Exposure } from "../../../../lab/checkers/assumption.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { configEntry, intOf } from "../../../../lab/checkers/views/fields.ts";
-import type { Micros, RecordId, TraceRecord } from "../../../../trace/record.ts";
+import type { Micros, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../text/units.ts";
 import type { ClusterContext } from "../../group/rule.ts";
 import { exposeGrant } from "../../lock/assumptions.ts";
 import { LOCK_CLIENTS } from "../../lock/lock-clients.ts";
+import { OpenFences, WAKING, type Opening, type StaleSpell } from "./open-fences.ts";
+import { shortSeconds } from "../../../../text/words.ts";
 
 /** An election of the program's own may keep its last answer until its next timer or message. */
 export const ELECTION_IS_AWAKE: Assumption = {
@@ -14,33 +16,32 @@ export const ELECTION_IS_AWAKE: Assumption = {
   coveredBy: ["no-stale-token"],
 };
 
-/** The time in which a process that was paused catches up with its timers and messages. */
-const WAKING: Micros = 250_000;
-
-interface Opening {
-  readonly node: string;
-  readonly epoch: number;
-  readonly record: RecordId;
-  readonly time: Micros;
-}
-
 /**
- * The part of `single-primary` about fences in a service. A fence may stay open on a paused node, so only what it lets through
- * counts: each opening, and each call of `pass()`.
+ * The part of `single-primary` about fences in a service. A fence may stay open on a paused node, so what counts is each
+ * opening, each call of `pass()`, and a fence that a running detector leaves open.
  */
 export class FenceWriters implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #clients;
   readonly #openings = new Map<number, Opening>();
+  readonly #open: OpenFences | undefined;
   #newest: Opening | undefined;
   #hasPasses = false;
 
   constructor(context: ClusterContext) {
     this.#context = context;
     this.#clients = context.views.of(LOCK_CLIENTS);
+    // The times of a live run do not show whether a poll has happened.
+    const isWatched = context.cluster.has("watch") && context.run.isLive !== true;
+    this.#open = isWatched ? new OpenFences(context, (spell) => this.#reportOpenFence(spell)) : undefined;
   }
 
   on(record: TraceRecord): void {
+    this.#judgeWriter(record);
+    if (record.kind === "fault" || this.#context.cluster.number(record.node) >= 0) this.#open?.on(record, this.#newest);
+  }
+
+  #judgeWriter(record: TraceRecord): void {
     const isOpening = record.kind === "state" && record.key === "fence" && record.value === "open";
     const isPass = record.kind === "point" && record.name === "fence.pass";
     if ((!isOpening && !isPass) || this.#context.cluster.number(record.node) < 0) return;
@@ -60,7 +61,8 @@ export class FenceWriters implements CheckerFold {
       );
   }
 
-  end(): void {
+  end(endTime: Micros): void {
+    this.#open?.end(endTime);
     if (this.#openings.size > 0 && !this.#hasPasses)
       this.#context.unchecked("single writes, because no node called fence.pass() while its fence was open");
   }
@@ -81,21 +83,47 @@ export class FenceWriters implements CheckerFold {
 
   #reportOldEpoch({ own, newest, since }: { own: Opening; newest: Opening; since: Micros }, did: string): void {
     const { node, epoch, time } = own;
-    const ttlMs = this.#findTtlMs(node);
     const violation = {
       record: own.record,
       time,
       nodes: [newest.node, node],
       message: `${node} ${did} in epoch ${epoch} at ${formatSeconds(time)}, but ${newest.node} may write in epoch ${newest.epoch} since ${formatSeconds(newest.time)}${this.#describeLocks(newest.node, node) ?? ""}`,
-      expected: `no write of an epoch below ${newest.epoch}`,
-      observed: `epoch ${epoch}`,
+      expected: "",
+      observed: `${node} and ${newest.node} may both write`,
       related: [newest.record],
       facts: { epoch, otherEpoch: newest.epoch },
     };
+    this.#context.violated(violation, ...this.#exposeOldLeader({ node, time }, { since, replacedAt: newest.time }));
+  }
+
+  #reportOpenFence({ own, successor, from, to, overdueAt: time }: StaleSpell): void {
+    const both = `${own.node} and ${successor.node}`;
+    const headline = `${both} both led with open fences for ${shortSeconds(to - from)}`;
+    const violation = {
+      record: successor.record,
+      time,
+      nodes: [successor.node, own.node],
+      headline,
+      message: `${headline}: ${own.node} would still have passed a write in epoch ${own.epoch} after ${successor.node} had opened its fence in epoch ${successor.epoch}${this.#describeLocks(successor.node, own.node) ?? ""}`,
+      expected: "",
+      observed: `${both} may both write`,
+      related: [own.record],
+      facts: { epoch: own.epoch, otherEpoch: successor.epoch, isOpenFence: true },
+    };
+    const times = { since: own.time, replacedAt: successor.time };
+    this.#context.violated(violation, ...this.#exposeOldLeader({ node: own.node, time }, times));
+  }
+
+  /** @param times.since  The start of the old leadership. */
+  #exposeOldLeader(
+    { node, time }: Pick<Opening, "node" | "time">,
+    { since, replacedAt }: { readonly since: Micros; readonly replacedAt: Micros },
+  ): Exposure[] {
+    const ttlMs = this.#findTtlMs(node);
     const isOwnElection = ttlMs === undefined && !this.#context.cluster.has("raft");
     const paused = isOwnElection ? [{ assumption: ELECTION_IS_AWAKE, nodes: [node], from: time - WAKING }] : [];
-    const from = Math.min(newest.time, ttlMs === undefined ? since : time - 1_000 * ttlMs);
-    this.#context.violated(violation, ...paused, ...this.#expose(node, from));
+    const from = Math.min(replacedAt, ttlMs === undefined ? since : time - 1_000 * ttlMs);
+    return [...paused, ...this.#expose(node, from)];
   }
 
   /** A further sentence, if different locks have elected the two nodes. */

@@ -41,6 +41,7 @@ export const singlePrimary = defineClusterRule("single-primary", {
     "A node can write if it is the leader, is not fenced, holds a lease, and has waited for the previous leader.",
     'With `leases: "off"`, two nodes may overlap after a partition. The limit is two election timeouts, plus one poll period, plus 250 ms.',
     "In your own service, a `WriteFence` must refuse writes once another node has opened its fence in a newer epoch. No two nodes may open theirs in the same epoch.",
+    "Under `SplitBrainDetector.watch`, no write is needed: a running node fails if its fence would still pass one after two polls.",
   ],
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
@@ -54,7 +55,15 @@ export const singlePrimary = defineClusterRule("single-primary", {
     ELECTION_IS_AWAKE,
   ],
   live: "timing",
-  triggers: ["state:writable", "point:store.accept", "state:process", "state:fence", "point:fence.pass"],
+  triggers: [
+    "state:writable",
+    "point:store.accept",
+    "state:process",
+    "state:fence",
+    "point:fence.pass",
+    "point:fence.gate",
+    "fault",
+  ],
   create(context) {
     const gates = context.cluster.usesLeases ? new Strict(context) : new Compat(context);
     if (!context.cluster.isService || !context.cluster.has("fence")) return gates;
@@ -64,7 +73,7 @@ export const singlePrimary = defineClusterRule("single-primary", {
         gates.on(record);
         fences.on(record);
       },
-      end: () => fences.end(),
+      end: (endTime) => fences.end(endTime),
     };
   },
 });

@@ -18,8 +18,8 @@ const KINDS: readonly WriterKind[] = ["writable", "fence", "role"];
 
 const METRICS = {
   failover: { unit: "us", title: "Time of the slowest failover", component: "leader election" },
-  detection: { unit: "us", title: "Time to detection", component: "split-brain detector" },
-  "no-writer": { unit: "us", title: "Time without a writer", component: "leader election" },
+  detection: { unit: "us", title: "Time to detection", component: "leader election" },
+  "no-writer": { unit: "us", title: "Time without a leader", component: "leader election" },
   "leader-changes": { unit: "count", title: "Changes of leader", component: "leader election" },
   "two-writers": { unit: "us", title: "Time with two writers", component: "write fencer" },
 } as const;
@@ -38,8 +38,11 @@ export class LeadershipFold implements MeterFold {
   readonly #loners = new Set<string>();
   readonly #electionLocks = new Set<string>();
   readonly #impairments: Impairments;
+  /** True if probes measure the failover, by what clients get. */
+  readonly #isProbed: boolean;
 
-  constructor(nodes: readonly NodeFacts[], impairments: Impairments) {
+  constructor(nodes: readonly NodeFacts[], impairments: Impairments, { isProbed = false } = {}) {
+    this.#isProbed = isProbed;
     this.#impairments = impairments;
     for (const members of groupByCluster(nodes).values()) {
       const cluster = new Map<string, Writers>();
@@ -89,7 +92,7 @@ export class LeadershipFold implements MeterFold {
     // Two leaders of different terms are normal. Only a fence says whether both could write.
     const fenced = select(["writable", "fence"]).map((group) => group.read(now).overlap);
     return {
-      failover: findLargest(writers.map(({ failover }) => failover)),
+      ...(!this.#isProbed && { failover: findLargest(writers.map(({ failover }) => failover)) }),
       detection: findLargest(writers.map(({ detection }) => detection)),
       "no-writer": findLargest(writers.map(({ gap }) => gap)),
       "leader-changes": { value: changes },
@@ -106,5 +109,8 @@ function mayWrite(kind: WriterKind, { value, fields }: StateRecord): boolean {
 
 export const leadershipMeter: Meter = {
   metrics: METRICS,
-  view: defineView((views) => new LeadershipFold(views.run.nodes, views.of(impairmentsView))),
+  view: defineView((views) => {
+    const isProbed = views.run.stack?.loads?.some((load) => load.isProbed) === true;
+    return new LeadershipFold(views.run.nodes, views.of(impairmentsView), { isProbed });
+  }),
 };

@@ -5,6 +5,8 @@ export interface NodeFacts {
   term: number;
   /** True if it leads by holding a lock. Its term is then a fencing token, and there is no quorum. */
   isByLock: boolean;
+  /** True for an `Election` of the program's own, which calls its terms epochs. */
+  isOwnElection?: boolean;
   leader: string;
   coordinator: string;
   fence: string;
@@ -53,8 +55,8 @@ export class Roster {
 
   /** ` term 3`, or nothing for a program that has no terms. */
   ofTerm(node: string, word: string): string {
-    const { term, isByLock } = this.of(node);
-    return term < 0 || isByLock ? "" : `${word} ${term}`;
+    const { term, isByLock, isOwnElection = false } = this.of(node);
+    return term < 0 || isByLock ? "" : `${isOwnElection ? word.replace("term", "epoch") : word} ${term}`;
   }
 
   /** The node's process ended. */

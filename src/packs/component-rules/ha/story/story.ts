@@ -180,7 +180,9 @@ export class LeaderStory implements Narrator {
     const before = facts.role;
     facts.role = record.value;
     facts.term = Number(record.fields["term"] ?? facts.term);
-    facts.isByLock = record.fields["election"] !== undefined;
+    const { election } = record.fields;
+    facts.isOwnElection = String(election).startsWith("custom:");
+    facts.isByLock = election !== undefined && !facts.isOwnElection;
     facts.leader = String(record.fields["leader"] ?? "");
     facts.reportsLeader ||= record.fields["leader"] !== undefined;
     const outcome = this.#current;

@@ -12,6 +12,10 @@ const ZONE_NAME = /(?<![a-z])(?:z|utc?|gmt|[ecmp][sd]t)(?![a-z])/i;
 /** `Date` by the node's wall clock, in the time zone of `TZ`. */
 export function dates(process: NodeProcess): Shims {
   const { clock } = process.env;
+  const read = (call: string): number => {
+    process.contexts.watcher?.onClockRead(call);
+    return clock.wall();
+  };
   const parse = (text: string): number => {
     const inUtc = withZone(text);
     // A text with a zone has no local time, so the real function is deterministic.
@@ -40,12 +44,12 @@ export function dates(process: NodeProcess): Shims {
     methods[`set${part}`] = (date, args) => change(date, (local) => Reflect.apply(set as Original, local, args));
   }
   return {
-    "Date.now": () => clock.wall(),
+    "Date.now": () => read("Date.now()"),
     "Date.parse": ([text]) => parse(String(text)),
     Date: () => toText(new Date(clock.wall())),
     "new Date": (args, original) => {
       const [first] = args;
-      if (args.length === 0) return original(clock.wall());
+      if (args.length === 0) return original(read("new Date()"));
       if (args.length > 1) return original(process.timeZone.toUtc(Date.UTC(...(args as [number, number]))));
       return original(typeof first === "string" ? parse(first) : first);
     },

@@ -1,0 +1,105 @@
+// The times in which no node served some work.
+//
+// Each node that clients ask is followed by itself. It *stops* at a request that fails or hangs after one that it has served, and it
+// *starts* at an answer after none or after a failure. An outage lasts from a stop to the next answer of any node, if that is a start.
+// The answer of a node that never stopped shows that the work was not down, but only out of reach for some clients.
+import { groupBy } from "../../data/maps.ts";
+import type { Micros } from "../../trace/record.ts";
+import { forgiveDelay } from "../downtime/backlog.ts";
+import type { Outage } from "../downtime/downtime.ts";
+import type { Answer } from "./serving-log.ts";
+
+/** A node hangs if it lets a request wait for this much longer than usual, and answers no other. Probes come every 250 ms. */
+const HANG: Micros = 400_000;
+
+export interface ServingCircumstances {
+  /** The start of the run's first fault. What happens before it is usual. */
+  readonly calmUntil: Micros;
+  /** Outages count from this time. */
+  readonly from: Micros;
+  /** The probes, for work that they do not make themselves. A thin load would notice the end of an outage late. */
+  readonly standIns: readonly Answer[];
+}
+
+interface Change {
+  readonly time: Micros;
+  readonly type: "stop" | "start" | "go-on";
+}
+
+export function listServingOutages(answers: readonly Answer[], circumstances: ServingCircumstances): Outage[] {
+  const { calmUntil, from, standIns } = circumstances;
+  const byNode = groupByNode(answers);
+  const changes = [
+    ...[...byNode.values()].flatMap((own) => listChanges(own, calmUntil)),
+    ...[...groupByNode(standIns)].flatMap(([node, probes]) =>
+      keepConfirmed(listChanges(probes, calmUntil), byNode.get(node) ?? []),
+    ),
+  ].sort((a, b) => a.time - b.time);
+
+  const outages: Outage[] = [];
+  let since: Micros | undefined;
+  const add = (to: Micros, isOpen: boolean): void => {
+    const start = forgiveDelay(Math.max(since ?? to, from), to);
+    if (start < to) outages.push({ from: start, to, isOpen });
+  };
+  for (const { time, type } of changes) {
+    if (type === "start") add(time, false);
+    since = type === "stop" ? (since ?? time) : undefined;
+  }
+  const lastAt = answers.reduce((last, { time }) => Math.max(last, time), 0);
+  add(lastAt, true);
+  return outages;
+}
+
+/** A timeout ends after later requests have, so the order is that of their beginnings. */
+function groupByNode(answers: readonly Answer[]): Map<string, Answer[]> {
+  return groupBy(
+    answers.toSorted((a, b) => a.begunAt - b.begunAt),
+    ({ asked }) => asked,
+  );
+}
+
+/** @param answers  Those of one node. */
+function listChanges(answers: readonly Answer[], calmUntil: Micros): Change[] {
+  const { latency, errors } = learnUsual(answers.filter(({ time }) => time < calmUntil));
+  const changes: Change[] = [];
+  let servedAt: Micros | undefined;
+  for (const { begunAt, time, isServed, text } of answers) {
+    if (!isServed && errors.has(text)) continue;
+    const silentSince = Math.max(begunAt + (isServed ? latency : 0), servedAt ?? Infinity);
+    const hasStopped = servedAt !== undefined && (!isServed || time - silentSince > HANG);
+    if (hasStopped) changes.push({ time: silentSince, type: "stop" });
+    if (isServed) changes.push({ time, type: hasStopped || servedAt === undefined ? "start" : "go-on" });
+    servedAt = isServed ? Math.max(time, servedAt ?? 0) : undefined;
+  }
+  return changes;
+}
+
+/**
+ * A node that serves may still refuse some requests, such as transactions that conflict. Such an error comes again after successes.
+ * One series of errors, or slow answers early in the run, may be a change of leader during the start-up.
+ */
+function learnUsual(calm: readonly Answer[]): { readonly latency: Micros; readonly errors: ReadonlySet<string> } {
+  const served = calm.filter(({ isServed }) => isServed);
+  const later = served.slice(Math.ceil(served.length / 2));
+  const breaks = calm.filter(({ isServed }, i) => !isServed && calm[i - 1]?.isServed === true);
+  const recurring = [...groupBy(breaks, ({ text }) => text)].filter(([, { length }]) => length > 1);
+  return {
+    latency: later.reduce((longest, { begunAt, time }) => Math.max(longest, time - begunAt), 0),
+    errors: new Set(recurring.map(([text]) => text)),
+  };
+}
+
+/** An acknowledged probe stands for other work at its node, unless the next request for that work fails there. */
+function keepConfirmed(changes: readonly Change[], answers: readonly Answer[]): Change[] {
+  const confirmed: Change[] = [];
+  let next = 0;
+  let isServing = false;
+  for (const { time, type } of changes.toSorted((a, b) => a.time - b.time)) {
+    while ((answers[next]?.begunAt ?? Infinity) < time) next++;
+    const serves = type !== "stop" && answers[next]?.isServed !== false;
+    if (serves) confirmed.push({ time, type: isServing ? "go-on" : "start" });
+    isServing = serves;
+  }
+  return confirmed;
+}

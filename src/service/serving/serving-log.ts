@@ -1,0 +1,208 @@
+// Keeps the answers to the requests of each workload whose clients have several nodes to ask.
+import { getOrAdd, groupBy } from "../../data/maps.ts";
+import { needsWritableSystem } from "../../lab/checkers/history/writes.ts";
+import type { LoadFacts } from "../../lab/checkers/facts.ts";
+import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
+import { topologyView } from "../../lab/checkers/views/topology-view.ts";
+import { defineView, type Views } from "../../lab/checkers/views/views.ts";
+import { LeaderWatch } from "../../topology/leadership.ts";
+import type { Topology } from "../../topology/topology.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { CompleteRecord, InvokeRecord, Micros, PointRecord, RecordId, TraceRecord } from "../../trace/record.ts";
+import { CutLog } from "./cuts.ts";
+
+/** How one request ended. */
+export interface Answer {
+  readonly step: string;
+  readonly isWrite: boolean;
+  readonly isProbe: boolean;
+  /** The node to which the client sent it; `""` if the client chooses its servers itself. */
+  readonly asked: string;
+  /** The node from which the answer came, which differs after a redirect. */
+  readonly server: string;
+  readonly begunAt: Micros;
+  readonly time: Micros;
+  readonly isServed: boolean;
+  /** True if a write has succeeded. A compare-and-set that finds another value is only served. */
+  readonly isAcknowledged: boolean;
+  /** The error, or the status. */
+  readonly text: string;
+}
+
+/** The requests of one workload. */
+export class ServedLoad {
+  readonly facts: LoadFacts;
+  readonly answers: Answer[] = [];
+  readonly leaders: LeaderWatch;
+  /** True if, before the first fault, clients sent writes to several nodes, and one node gave all acknowledgements. */
+  hasSoleServer = false;
+  /** True if that was so, or if one node alone had the role of a leader or was the centre of the messages. */
+  hasLeader = false;
+
+  constructor(facts: LoadFacts) {
+    this.facts = facts;
+    this.leaders = new LeaderWatch(facts.nodes);
+  }
+
+  onFirstFault(): void {
+    const writes = this.answers.filter(({ isWrite }) => isWrite);
+    const acknowledged = writes.filter(({ isAcknowledged }) => isAcknowledged);
+    // A node may refuse writes while it starts.
+    const later = writes.filter(({ begunAt }) => begunAt >= (acknowledged[0]?.begunAt ?? Infinity));
+    const servers = new Set(acknowledged.map(({ server }) => server));
+    const asked = [...groupBy(later, (answer) => answer.asked)].filter(([node]) => node !== "" && !servers.has(node));
+    this.hasSoleServer = servers.size === 1 && asked.length > 0;
+    this.hasLeader = this.hasSoleServer || this.leaders.findSoleLeader() !== undefined;
+  }
+}
+
+interface Client {
+  readonly load: ServedLoad;
+  /** For a prober: its node. */
+  readonly probed: string | undefined;
+  /** False during a set-up and the final reads. */
+  isLoading: boolean;
+  latest?: OpenRequest;
+  lastMessage?: { readonly from: string; readonly time: Micros };
+}
+
+interface OpenRequest {
+  readonly invoke: InvokeRecord;
+  readonly client: Client;
+  asked: string | undefined;
+}
+
+const NOT_OPENED = "client.not-opened";
+
+export class ServingLog implements TraceListener {
+  readonly triggers: readonly string[];
+  /** In the order of the run's loads. */
+  readonly loads: readonly ServedLoad[];
+  readonly cuts: CutLog;
+  firstFaultAt: Micros = Infinity;
+  readonly #topology: Topology | undefined;
+  readonly #clients = new Map<string, Client>();
+  readonly #open = new Map<RecordId, OpenRequest>();
+  /** By the name of an operation: its step, which only the end of such an operation tells. */
+  readonly #steps = new Map<string, Pick<Answer, "step" | "isWrite">>();
+
+  constructor(views: Views) {
+    const { nodes, stack } = views.run;
+    this.loads = (stack?.loads ?? []).map((facts) => new ServedLoad(facts));
+    this.cuts = new CutLog(nodes.flatMap(({ id, role }) => (role === "node" ? id : [])));
+    for (const load of this.loads.filter(({ facts }) => facts.nodes.length > 1)) {
+      for (const id of load.facts.clients) this.#clients.set(id, { load, probed: undefined, isLoading: true });
+      for (const [id, probed] of load.facts.probers) this.#clients.set(id, { load, probed, isLoading: true });
+    }
+    const isNeeded = this.#clients.size > 0;
+    this.#topology = isNeeded ? views.of(topologyView) : undefined;
+    const messages = ["sent:tcp.connect", "sent:tcp.data", "sent:udp.datagram", "delivered:tcp.data"];
+    const states = ["state:workload", "state:role", ...CutLog.triggers];
+    const ofClients = ["invoke", "complete", `point:${NOT_OPENED}`, "delivered:udp.datagram"];
+    this.triggers = isNeeded ? ["fault", ...messages, ...states, ...ofClients] : [];
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "fault") return this.#onFault(record.time);
+    if (record.kind === "state") this.cuts.on(record);
+    const client = this.#clients.get(record.node);
+    if (client !== undefined) this.#onClientRecord(client, record);
+    else if (this.firstFaultAt === Infinity) this.#onCalmRecord(record);
+  }
+
+  /** True if the nodes of a workload differ in what they serve, or work together. Other replicas are measured as one server. */
+  isCluster({ facts, hasSoleServer }: ServedLoad): boolean {
+    const hasPeers = facts.nodes.some((node) => this.#topology?.listPeers(node).some((id) => facts.nodes.includes(id)));
+    return facts.nodes.length > 1 && (facts.isProbed || hasSoleServer || hasPeers);
+  }
+
+  /** A request that is still open counts as one that has got no answer by now. */
+  listAnswers(load: ServedLoad, now: Micros): Answer[] {
+    const open = [...this.#open.values()].filter(({ client }) => client.load === load);
+    const unanswered = open.map(({ invoke, client, asked = "" }) => ({
+      ...createFailure({ asked, time: now, text: "no answer" }, client),
+      ...(this.#steps.get(invoke.name) ?? { step: invoke.name, isWrite: false }),
+      begunAt: invoke.time,
+    }));
+    return [...load.answers, ...unanswered];
+  }
+
+  #onFault(time: Micros): void {
+    if (this.firstFaultAt < Infinity) return;
+    this.firstFaultAt = time;
+    for (const load of this.loads) load.onFirstFault();
+  }
+
+  /** The first election involves all nodes alike, so messages count from the first acknowledged write. */
+  #onCalmRecord(record: TraceRecord): void {
+    for (const { leaders, answers } of this.loads)
+      if (record.kind === "state" || (record.kind === "sent" && answers.some(({ isServed }) => isServed)))
+        leaders.on(record);
+  }
+
+  #onClientRecord(client: Client, record: TraceRecord): void {
+    if (record.kind === "state") {
+      if (record.key === "workload") client.isLoading = record.value !== "setup" && record.value !== "final";
+    } else if (record.kind === "complete") this.#end(record);
+    else if (record.kind === "delivered") client.lastMessage = { from: record.from, time: record.time };
+    else if (!client.isLoading) return;
+    else if (record.kind === "invoke") this.#begin(client, record);
+    else if (record.kind === "point") this.#noteFailedOpen(client, record);
+    else if (record.kind === "sent" && client.latest !== undefined) client.latest.asked ??= record.to;
+  }
+
+  #begin(client: Client, invoke: InvokeRecord): void {
+    const { node, model } = readFacts(invoke);
+    // A client without `open` may ask several nodes for one operation. An HTTP step shows its node by its first message.
+    const asked = client.probed ?? node ?? (model === undefined ? undefined : "");
+    client.latest = { invoke, client, asked };
+    this.#open.set(invoke.id, client.latest);
+  }
+
+  #end({ invoke: id, outcome, value, time }: CompleteRecord): void {
+    const request = this.#open.get(id);
+    if (request === undefined) return;
+    this.#open.delete(id);
+    const { invoke, client, asked = "" } = request;
+    const { facts, answers } = client.load;
+    if (asked !== "" && !facts.nodes.includes(asked)) return;
+    const { grade, text, step = invoke.name, isRead = false } = facts.readReply(outcome, value);
+    const isWrite = invoke.name === "write" || (!isRead && needsWritableSystem(invoke.name, readValue(invoke)));
+    getOrAdd(this.#steps, invoke.name, () => ({ step, isWrite }));
+    const { from = "", time: heardAt = -1 } = client.lastMessage ?? {};
+    const { error = text } = Object(value) as { readonly error?: string };
+    answers.push({
+      step,
+      isWrite,
+      isProbe: client.probed !== undefined,
+      asked,
+      server: heardAt >= invoke.time && facts.nodes.includes(from) ? from : asked,
+      begunAt: invoke.time,
+      time,
+      isServed: grade === "served",
+      isAcknowledged: isWrite && outcome === "ok" && grade === "served",
+      text: error,
+    });
+  }
+
+  /** A client that cannot connect could have made none of its operations. A prober would have made a write. */
+  #noteFailedOpen(client: Client, { fields, time }: PointRecord): void {
+    const failure = createFailure({ asked: String(fields["node"]), time, text: String(fields["error"]) }, client);
+    for (const step of this.#steps.values())
+      if (step.isWrite || client.probed === undefined) client.load.answers.push({ ...failure, ...step });
+  }
+}
+
+function readValue(invoke: InvokeRecord): Parameters<typeof needsWritableSystem>[1] {
+  return readFacts(invoke).value ?? null;
+}
+
+function createFailure(
+  { asked, time, text }: Pick<Answer, "asked" | "time" | "text">,
+  { probed }: Client,
+): Omit<Answer, "step" | "isWrite"> {
+  const isProbe = probed !== undefined;
+  return { isProbe, asked, server: asked, begunAt: time, time, isServed: false, isAcknowledged: false, text };
+}
+
+export const servingLog = defineView((views) => new ServingLog(views));

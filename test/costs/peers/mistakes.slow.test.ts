@@ -1,0 +1,53 @@
+// Each classic mistake is reported by one row at six requests a second, and its correct form survives that row.
+import { describe, expect, it } from "vitest";
+import { runWritten } from "../../../src/runner/run-scenario.ts";
+import { MISTAKES } from "./generate.mjs";
+import { openCluster } from "./score.ts";
+
+const ISOLATED = "the leader of n is isolated";
+const BOTH = /both acknowledged writes for \d/;
+
+/** The mistake, the workload, the row, its verdict and its reason. */
+const CASES: [string, string, string, string, RegExp][] = [
+  ["no-quorum-check", "http", ISOLATED, "warned", BOTH],
+  ["wall-clock-lease", "register", `${ISOLATED} while its clock goes back`, "failed", /could write at once, for \d/],
+  ["unleased-reads", "marked", ISOLATED, "failed", /returned .* after a write/],
+  ["no-pre-vote", "register", "the link of a follower of n flaps", "warned", /lost its leadership/],
+  ["deaf-leader-stays", "http", "the leader of n cannot receive", "warned", /although a majority was running/],
+];
+const FURTHER_CASES: typeof CASES = [
+  ["no-quorum-check", "register", ISOLATED, "failed", BOTH],
+  ["early-ack", "http", ISOLATED, "warned", BOTH],
+  ["unleased-reads", "register", ISOLATED, "failed", /returned .* after a write/],
+  ["deaf-leader-stays", "register", "the leader of n cannot receive", "warned", /although a majority was running/],
+];
+
+async function expectReport([MISTAKE, workload, row, verdict, reason]: (typeof CASES)[number]): Promise<void> {
+  const mistaken = await (await openCluster({ ...MISTAKES[MISTAKE], MISTAKE, workload })).play(row);
+  expect(mistaken.reason).toMatch(reason);
+  expect(mistaken.verdict).toBe(verdict);
+  const correct = await (await openCluster({ ...MISTAKES[MISTAKE], workload })).play(row);
+  expect(correct.reason ?? correct.verdict).toBe("passed");
+}
+
+describe("a cluster with a mistake", () => {
+  it.for(CASES)("%s is reported under %s", expectReport);
+  it.for(FURTHER_CASES)("%s is reported under %s", { tags: "release" }, expectReport);
+});
+
+it("gives a cluster without a leader the figure of an overlap, but no warning", async () => {
+  const { verdict, measured } = await (
+    await openCluster({ ELECTION: "gossip", workload: "http" })
+  ).play("n1 is isolated");
+  expect(measured.overlap).toBeGreaterThan(5);
+  expect(verdict).toBe("passed");
+});
+
+it("writes the probes into the scenario, which then repeats the timing", async () => {
+  const { play } = await openCluster({ ELECTION: "votes", STANDBY: "refuse", TELL: "term" });
+  const { trial, measured } = await play("the leader of n is cut off behind slow links", 2);
+  const { result } = await runWritten(trial.written(), { seed: trial.result.seed });
+  expect(result.nodes.map(({ id }) => id)).toContain("probe-n3");
+  expect(result.digest).toBe(trial.result.digest);
+  expect(result.metrics?.["failover"]?.value).toBe(measured.failover * 1e6);
+});

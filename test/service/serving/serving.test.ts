@@ -1,0 +1,114 @@
+import { describe, expect, it } from "vitest";
+import { CutLog } from "../../../src/service/serving/cuts.ts";
+import { listServingOutages } from "../../../src/service/serving/outages.ts";
+import { listOverlaps } from "../../../src/service/serving/overlaps.ts";
+import type { Answer } from "../../../src/service/serving/serving-log.ts";
+
+const SECOND = 1_000_000;
+
+/** One letter for each second: `+` is served at once, `-` is refused, `x` gets a conflict, and a blank is no request. */
+function ask(node: string, letters: string, more: Partial<Answer> = {}): Answer[] {
+  return letters.split("").flatMap((letter, second) => {
+    const outcome = { isServed: letter === "+", isAcknowledged: letter === "+", text: letter };
+    const times = { begunAt: second * SECOND, time: second * SECOND };
+    const answer = { step: "write", isWrite: true, isProbe: false, asked: node, server: node, ...times, ...outcome };
+    return letter === " " ? [] : { ...answer, ...more };
+  });
+}
+
+const inSeconds = (spans: readonly { from: number; to: number }[]) =>
+  spans.map(({ from, to }) => `${from / SECOND}-${to / SECOND}`);
+
+function listOutages(answers: Answer[][], { faultAt = 2, standIns = [] as Answer[] } = {}) {
+  const from = faultAt * SECOND;
+  return inSeconds(listServingOutages(answers.flat(), { calmUntil: from, from, standIns }));
+}
+
+describe("outages", () => {
+  it("last from the leader's first refusal to its successor's first answer", () => {
+    expect(listOutages([ask("n1", "+++-----"), ask("n2", "------++")])).toEqual(["3-6"]);
+  });
+
+  it("do not include the refusals of a standby", () => {
+    expect(listOutages([ask("n1", "++++++++"), ask("n2", "--------")])).toEqual([]);
+  });
+
+  it("do not include a standby that has lost its leader", () => {
+    expect(listOutages([ask("n1", "++++++++"), ask("n2", "+++---++")])).toEqual([]);
+  });
+
+  it("are open if nobody serves again", () => {
+    const [outage] = listServingOutages(ask("n1", "+++---"), { calmUntil: 0, from: 0, standIns: [] });
+    expect(outage).toEqual({ from: 3 * SECOND, to: 5 * SECOND, isOpen: true });
+  });
+
+  it("include the wait for a node that hangs", () => {
+    const late = ask("n1", "   +", { time: 7 * SECOND });
+    expect(listOutages([ask("n1", "+++"), late])).toEqual(["3-7"]);
+  });
+
+  it("ignore an error that recurs without faults, but not one of the first election", () => {
+    expect(listOutages([ask("n1", "+x+x++xx+")], { faultAt: 5 })).toEqual([]);
+    expect(listOutages([ask("n1", "+--+++--+")], { faultAt: 5 })).toEqual(["6-8"]);
+  });
+
+  it("of rare reads end when a probe shows the new leader, unless reads fail there too", () => {
+    const standIns = [ask("n1", "+++-------"), ask("n2", "-----+++++")].flat();
+    expect(listOutages([ask("n1", "+  -  -"), ask("n2", "         +")], { standIns })).toEqual(["3-5"]);
+    expect(listOutages([ask("n1", "+  -  -"), ask("n2", "      -  +")], { standIns })).toEqual(["3-7"]);
+  });
+});
+
+function createCuts(changes: [second: number, from: string, to: string, value: string][]): CutLog {
+  const cuts = new CutLog(["n1", "n2", "n3"]);
+  for (const [second, node, to, value] of changes)
+    cuts.on({
+      node,
+      key: to === "" ? "process" : `link>${to}`,
+      value,
+      time: second * SECOND,
+      origin: "world",
+    } as never);
+  return cuts;
+}
+
+const MUTE: Parameters<typeof createCuts>[0] = [
+  [2, "n1", "n2", "cut"],
+  [2, "n1", "n3", "cut"],
+];
+
+describe("overlaps", () => {
+  const sides = createCuts(MUTE).listSides(20 * SECOND);
+  const list = (answers: Answer[][], options = { sides, hasSoleServer: false }) =>
+    inSeconds(listOverlaps(answers.flat(), options));
+
+  it("need acknowledgements on both sides of a cut where standbys forward", () => {
+    expect(list([ask("n1", "++++++++--"), ask("n2", "++---+++++")])).toEqual(["5-7"]);
+    expect(list([ask("n1", "++--------"), ask("n2", "++---+++++"), ask("n3", "++---+++++")])).toEqual([]);
+  });
+
+  it("do not count an answer that came from the other side, after a redirect", () => {
+    expect(list([ask("n1", "++++++++++", { server: "n2" }), ask("n2", "++++++++++")])).toEqual([]);
+  });
+
+  it("need no cut where one node acknowledges all writes without faults", () => {
+    const answers = [ask("n1", "++++++++--"), ask("n2", "-----+++++")];
+    expect(list(answers, { sides: [], hasSoleServer: true })).toEqual(["5-7"]);
+    expect(list(answers, { sides: [], hasSoleServer: false })).toEqual([]);
+  });
+
+  it("do not take a leader that nobody asked for one that went on", () => {
+    expect(list([ask("n1", "+++     ++"), ask("n2", "---++++---")], { sides: [], hasSoleServer: true })).toEqual([]);
+  });
+});
+
+describe("cuts", () => {
+  it("do not divide nodes that a bridge joins", () => {
+    expect(createCuts(MUTE.slice(0, 1)).listSides(9 * SECOND)).toEqual([]);
+  });
+
+  it("leave a majority until one of its nodes goes down", () => {
+    const cuts = createCuts([...MUTE, [6, "n2", "", "down"]]);
+    expect(cuts.measureMajority(["n1", "n2", "n3"], { from: 3 * SECOND, to: 9 * SECOND })).toBe(3 * SECOND);
+  });
+});
