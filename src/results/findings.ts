@@ -9,6 +9,11 @@ export const ALWAYS_JUDGED = "no-uncaught-exception";
 /** The rules that a process breaks by its end. */
 export const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
 
+/** True if the run was ended because a program cannot start. Its last lines are the whole explanation, so it needs no further run. */
+export function isHopelessStart({ verdicts }: Pick<RunResult, "verdicts">): boolean {
+  return verdicts.some(({ violation }) => violation?.facts?.["isHopelessStart"] === true);
+}
+
 /** The part of a finding's `found` that its reports read. */
 interface Found {
   readonly seed?: string;

@@ -2,7 +2,7 @@
 // failure vanishes without it. The shrinker may have shown that already. For any other fault in doubt, this file makes one run without it.
 import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Explanation } from "../results/explanation.ts";
-import { CRASH_RULES, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
+import { CRASH_RULES, isHopelessStart, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
 import { findEarliestViolated } from "../results/headline.ts";
 import type { FaultOutcome, RunResult } from "../results/result.ts";
 import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
@@ -44,6 +44,7 @@ export interface ExplainOptions {
  * first, to note the request and the line of code behind each step. A run with `status` commands is repeated for those.
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
+  if (isHopelessStart(run.result)) return { ...run, result: (await addReactions(run)).result };
   const findRelated = createRelatedFinder(run.result, options);
   const { result, trace } = await addReactions(await addOrigins(run, findRelated, options));
   if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)

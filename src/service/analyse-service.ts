@@ -19,6 +19,7 @@ import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
 import { maskLabels, type Metrics } from "../results/metrics.ts";
 import type { RunResult } from "../results/result.ts";
 import { maskSecrets } from "../text/secrets/masks.ts";
+import { stopHopelessStart } from "./failures/hopeless-start.ts";
 import { inferTargets } from "./inferred-targets.ts";
 import { outageMeter, type OutageMeter } from "./outages/meter.ts";
 import type { JudgedRun } from "./runs/judged-run.ts";
@@ -50,8 +51,15 @@ export interface ServiceOptions {
 export function analyseService(options: ServiceOptions = {}): AnalysisExtension {
   return (scenario) => {
     OpenWorld.closeIdle({ mayWait: options.isBaseline === true });
+    const targets = inferTargets(scenario);
+    const starts = stopHopelessStart(scenario);
     return {
-      ...inferTargets(scenario),
+      ...starts,
+      views: [...(targets.views ?? []), ...(starts.views ?? [])],
+      connect(steering) {
+        targets.connect?.(steering);
+        starts.connect?.(steering);
+      },
       listViews: (run) => (mayHaveFaults(run) ? [outageMeter, workMeter] : []),
       begin: (run, context) => new ServiceAnalysis(run, scenario, { ...options, ...context }),
     };

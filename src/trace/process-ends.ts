@@ -111,6 +111,11 @@ export class LastLines implements TraceListener {
     return last.filter((line) => recent.some(({ text }) => text.trim() === line)).join("\n");
   }
 
+  /** The last line of a node's latest process, outside of stacks. */
+  findLast(node: string): string | undefined {
+    return this.#lines.get(node)?.at(-1);
+  }
+
   #isInStack(node: string, line: string): boolean {
     const stack = this.#stacks.get(node) ?? new StackLines();
     this.#stacks.set(node, stack);

@@ -1,6 +1,6 @@
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { RunEvent } from "../../search/sweep/run-batch.ts";
-import { listOwnVerdicts } from "../../results/findings.ts";
+import { isHopelessStart, listOwnVerdicts } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { formatCount, listWords, plural } from "../../text/words.ts";
@@ -71,7 +71,7 @@ export class StatusLine {
  */
 export function announceFailure(result: RunResult, line: StatusLine): ((now: number) => void) | undefined {
   const rules = listOwnVerdicts(result).flatMap(({ checker, violation }) => (violation === undefined ? [] : checker));
-  if (rules.length === 0) return undefined;
+  if (rules.length === 0 || isHopelessStart(result)) return undefined;
   const verdict = `${result.scenarioName} seed ${result.seed}: ${listWords(rules)} failed; looking for the cause`;
   line.replace(verdict);
   return (now) => line.update(() => `${verdict}, at ${formatSeconds(now)} of a further run`);

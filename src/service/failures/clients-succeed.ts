@@ -27,6 +27,11 @@ const NO_FAULT_ON_THE_WAY: Assumption = {
   isExpected: true,
 };
 
+/** The answers of a server or a proxy that has no routes yet. */
+const NOT_YET_SERVING = /^(404|502|503)\b/;
+/** A client with the usual rate of 1/s sends its first request within this time. */
+const FIRST_REQUEST_MAX: Micros = 2_000_000;
+
 export const clientsSucceed = defineChecker("clients-succeed", {
   title: "Clients get what they expect",
   headline: "A client failed, or got a wrong answer",
@@ -79,6 +84,8 @@ class ClientsSucceed implements CheckerFold {
   readonly #met = new WeakMap<PointRecord, WarmUp>();
   /** By {@link nameReply}: the last failed request that an outage has covered. */
   readonly #counted = new Map<string, { readonly record: PointRecord; readonly attempt: Attempt }>();
+  /** The clients that have had an expected answer. */
+  readonly #served = new Set<string>();
   #hasOtherFailure = false;
 
   constructor(context: CheckerContext) {
@@ -101,7 +108,10 @@ class ClientsSucceed implements CheckerFold {
       if (record.name === "client.failed") return this.#onFailure(record);
       if (record.name === "client.overdue") return this.#onOverdue(record);
       if (record.name === "client.violation") this.#onViolation(record);
-      else this.#context.judged();
+      else {
+        this.#served.add(record.node);
+        this.#context.judged();
+      }
     }
   }
 
@@ -230,8 +240,20 @@ class ClientsSucceed implements CheckerFold {
     const violation = describeFailure(record, disturbance === undefined ? why : "");
     if (disturbance !== undefined)
       return this.#context.violated(violation, { assumption: NO_FAULT_ON_THE_WAY, disturbance });
+    const hint = this.#suggestReady(violation);
     this.#context.judged();
-    this.#context.violated(violation);
+    this.#context.violated({ ...violation, ...(hint !== undefined && { hint }) });
+  }
+
+  /** A client starts as soon as its server listens, which may be before that server has its routes or its upstream. */
+  #suggestReady({ nodes: [client = ""], time, observed }: Violation): string | undefined {
+    if (this.#served.has(client) || !NOT_YET_SERVING.test(observed)) return undefined;
+    const { listenTimes = new Map<string, Micros[]>(), stack } = this.#context.run;
+    const [server, times] =
+      [...listenTimes].sort(([, [a = 0]], [, [b = 0]]) => b - a).find(([, [first = 0]]) => first <= time) ?? [];
+    const isFirstRequest = times !== undefined && time - (times[0] ?? 0) <= FIRST_REQUEST_MAX;
+    if (server === undefined || !isFirstRequest || stack?.readySigns?.has(server) === true) return undefined;
+    return `${server} had only just opened its port. If it listens before it can serve, give it ready: { request: METHOD /PATH }.`;
   }
 
   #onScript(record: StateRecord): void {
