@@ -8,16 +8,8 @@ import { findAccount, type Account, type Ownership } from "../image/owners.ts";
 import { findStatus, followLinksIn, STUB_MARK } from "../image/paths.ts";
 import type { CommandConfig } from "./config.ts";
 import { listMachineEntries, MEMORY_FOLDER, type MachineFacts, type RootEntry, type Setting } from "./root-files.ts";
-import {
-  createCommandError,
-  DEVICES,
-  findBelow,
-  isBelow,
-  isFile,
-  requireReal,
-  SYSTEM_PATH,
-  type View,
-} from "./view.ts";
+import { createCommandError, DEVICES, findBelow, isBelow, isFile, requireReal, type View } from "./view.ts";
+import { SYSTEM_PATH } from "./installed.ts";
 
 /** The folders of the machine. A container does not see what its image has in them. */
 const MACHINE_FOLDERS = ["/proc", "/sys", "/dev", MEMORY_FOLDER];

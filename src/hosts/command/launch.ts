@@ -106,6 +106,7 @@ export class Launch {
     this.#program = found.path;
     this.file = found.file;
     if (!comesLater) checkProgramFile(this.file, first);
+    if (view instanceof SystemView) view.addIndirectPrograms([found.path, ...rest.map(readWord)], searched);
     const words = rest.map((word) => (typeof word === "string" ? view.translate(word) : word));
     this.#words = [first.includes("/") && image === undefined ? this.#program : first, ...words];
     this.#tools = (spec.tools ?? []).flatMap((tool) => this.#addTool(tool));

@@ -1,7 +1,7 @@
 // A command with `cwd` works in its project, and may keep its database or its uploads there. So each node has a copy of the project on its
 // own disk. Installed packages are most of a project, and are only mounted.
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 
 /** These change from one run to the next. */
 const LEFT_OUT = /^(?:\.git|__pycache__)$|\.accepted$/;
@@ -11,6 +11,13 @@ export interface ProjectCopy {
   /** Files and folders, each after its parent. */
   readonly copied: Map<string, string>;
   readonly mounted: Map<string, string>;
+}
+
+/** The packages of Node.js and Python, and the output of Cargo. */
+function isOfTool(folder: string): boolean {
+  const has = (name: string): boolean => existsSync(join(folder, name));
+  const name = basename(folder);
+  return name === "node_modules" || has("pyvenv.cfg") || (name === "target" && has("CACHEDIR.TAG"));
 }
 
 /** @param place.reports  A real folder that is left out. */
@@ -29,7 +36,7 @@ export function planProjectCopy(place: {
       if (status.isFile()) plan.copied.set(path, real);
       if (!status.isDirectory()) continue;
       // A link may lead back up, or into a large folder elsewhere.
-      if (entry.isSymbolicLink() || entry.name === "node_modules" || existsSync(join(real, "pyvenv.cfg"))) {
+      if (entry.isSymbolicLink() || isOfTool(real)) {
         plan.mounted.set(path, realpathSync(real));
       } else {
         plan.copied.set(path, real);

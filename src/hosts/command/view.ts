@@ -1,17 +1,18 @@
 // The real files that a guest may read, and its own names for them. No real path reaches it, so a run is the same from every folder.
 import { closeSync, existsSync, openSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import type { CommandSpec } from "../../lab/pack/program.ts";
 import { createSetupError } from "../setup-error.ts";
 import { DATA_FOLDER, listMachineEntries, MEMORY_FOLDER } from "./root-files.ts";
 import type { MachineFacts, RootEntry, Setting } from "./root-files.ts";
 import type { CommandConfig } from "./config.ts";
+import { findInstalled, listNamedFolders, listShellPrograms, SYSTEM_PATH } from "./installed.ts";
 import { listRunPaths } from "./run-paths.ts";
 import { planProjectCopy } from "./project-copy.ts";
 
 export const APP = "/app";
+const INSTALLATION = "/simbase";
 const SYSTEM_FOLDERS = ["/usr", "/bin", "/sbin", "/lib", "/lib64"];
-export const SYSTEM_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 export const DEVICES = ["/dev/null", "/dev/zero", "/dev/random", "/dev/urandom"];
 /** The entries of /etc that belong to installed software, and not to the machine. */
 const SOFTWARE_IN_ETC =
@@ -115,9 +116,44 @@ export class SystemView implements View {
     return command;
   }
 
-  findProgram(word: string, _path: string, given: ReadonlyMap<string, string>): { path: string; file: string } {
-    const path = given.has(word) ? word : this.addProgram(word);
+  findProgram(word: string, searched: string, given: ReadonlyMap<string, string>): { path: string; file: string } {
+    const path = given.has(word) ? word : (this.#findInEnvironment(word, searched) ?? this.addProgram(word));
     return { path, file: given.get(word) ?? this.copied.get(path) ?? (this.findReal(path) as string) };
+  }
+
+  /**
+   * Makes visible what the first process starts in turn: the Python of a virtual environment on its PATH, and the programs in the
+   * text of `sh -c`. A program that the guest finds anyway stays the one that it finds.
+   */
+  addIndirectPrograms(words: readonly string[], searched: string): void {
+    const [program = ""] = words;
+    const own = basename(program).startsWith("python") ? [] : [dirname(program)];
+    for (const folder of [...own, ...searched.split(":")]) {
+      const real = this.#findEnvironment(folder);
+      if (real === undefined || !isFile(join(real, "python"))) continue;
+      // Its scripts name their interpreter by its real path.
+      this.#mountAtOwnPath(dirname(real));
+      this.#addNeededFolders(join(real, "python"));
+    }
+    const isKnown = (name: string): boolean =>
+      searched.split(":").some((folder) => isFile(this.findReal(join(folder, name))));
+    for (const name of listShellPrograms(words)) {
+      const real = isKnown(name) ? undefined : findInstalled(name);
+      if (real !== undefined) this.addProgram(real);
+    }
+  }
+
+  /** The real folder behind one of the guest, if that is the `bin` of a virtual environment in the project or in `config.mounts`. */
+  #findEnvironment(folder: string): string | undefined {
+    if (folder.startsWith(INSTALLATION) || isInSystem(folder)) return undefined;
+    const real = this.findReal(folder);
+    return real !== undefined && existsSync(join(real, "../pyvenv.cfg")) ? real : undefined;
+  }
+
+  #findInEnvironment(name: string, searched: string): string | undefined {
+    if (name.includes("/")) return undefined;
+    const folders = searched.split(":").filter((folder) => this.#findEnvironment(folder) !== undefined);
+    return folders.map((folder) => join(folder, name)).find((path) => isFile(this.findReal(path)));
   }
 
   listRootEntries(facts: MachineFacts, given: ReadonlyMap<string, RootEntry>): Map<string, RootEntry> {
@@ -148,12 +184,7 @@ export class SystemView implements View {
     if (isAbsolute(word) && !isInSystem(word) && isFile(this.copied.get(word) ?? this.findReal(word))) return word;
     const real = word.includes("/") ? resolve(this.#cwd ?? this.#folder, word) : this.#search(word);
     if (!isFile(real)) throw createCommandError(`The program ${word} was not found: ${real} is no file.`);
-    // A link may lead into another installation, as that of a virtual environment of Python does.
-    const target = realpathSync(real);
-    if (target !== real && !isInSystem(target)) this.#mountAtOwnPath(findPrefix(dirname(target)));
-    // pyenv and many builds of C write the real folder of their libraries into the program.
-    for (const folder of listRunPaths(target))
-      if (isAbsolute(folder) && !isInSystem(folder) && existsSync(folder)) this.#mountAtOwnPath(resolve(folder));
+    this.#addNeededFolders(real);
     if (isBelow(real, this.#folder) && !isAbsolute(word)) return join(APP, relative(this.#folder, real));
     return isInSystem(real) ? real : join(this.#addProgramFolder(dirname(real)), basename(real));
   }
@@ -189,11 +220,18 @@ export class SystemView implements View {
     return [...named].sort();
   }
 
+  /** Mounts the folders outside the system that a program finds by their real paths. */
+  #addNeededFolders(program: string): void {
+    // A link may lead into another installation, as that of a virtual environment of Python does.
+    const target = realpathSync(program);
+    if (target !== program && !isInSystem(target)) this.#mountAtOwnPath(findPrefix(dirname(target)));
+    // pyenv and many builds of C write the real folder of their libraries into the program.
+    for (const folder of listRunPaths(target))
+      if (isAbsolute(folder) && !isInSystem(folder) && existsSync(folder)) this.#mountAtOwnPath(resolve(folder));
+  }
+
   #search(name: string): string {
-    // The shims of pyenv, asdf and the like choose a version by files in the real home, which the guest does not see.
-    const isUsable = (folder: string): boolean => isAbsolute(folder) && basename(folder) !== "shims";
-    const own = (process.env["PATH"] ?? "").split(delimiter).filter(isUsable);
-    const found = [...listNamedFolders(), ...own, ...SYSTEM_PATH].map((folder) => join(folder, name)).find(isFile);
+    const found = findInstalled(name);
     if (found !== undefined) return found;
     const advice = isFile(join(this.#folder, name))
       ? `Write ./${name} for the file beside the scenario.`
@@ -216,7 +254,7 @@ export class SystemView implements View {
 
   #addInstallation(prefix: string): string {
     const count = this.#installations.size;
-    const name = this.#installations.get(prefix) ?? `/simbase${count === 0 ? "" : count + 1}`;
+    const name = this.#installations.get(prefix) ?? `${INSTALLATION}${count === 0 ? "" : count + 1}`;
     this.#installations.set(prefix, name);
     this.mounts.set(name, realpathSync(prefix));
     return name;
@@ -253,12 +291,6 @@ function isInSystem(path: string): boolean {
 
 function findPrefix(folder: string): string {
   return /\/s?bin$/.test(folder) ? dirname(folder) : folder;
-}
-
-/** The folders of FAULTLINE_COMMANDS. Each may also be the folder above a `bin`. */
-function listNamedFolders(): string[] {
-  const named = (process.env["FAULTLINE_COMMANDS"] ?? "").split(delimiter).filter((folder) => folder !== "");
-  return named.flatMap((folder) => [resolve(folder, "bin"), resolve(folder)].find((one) => existsSync(one)) ?? []);
 }
 
 export function requireReal(path: string, key: string): string {

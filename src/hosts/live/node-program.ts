@@ -9,7 +9,7 @@ import type { Version, VersionedProgram } from "../../sim/process/node-world.ts"
 import { Hosts } from "../../sim/tcp/hosts.ts";
 import type { NodeEnv, NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
 import { DATA_FOLDER, type RootEntry } from "../command/root-files.ts";
-import { SYSTEM_PATH } from "../command/view.ts";
+import { SYSTEM_PATH } from "../command/installed.ts";
 import { AgentProcess, type AgentLaunch } from "./agent-process.ts";
 import type { LiveProgram, NodeIdentity } from "./live-host.ts";
 import type { LiveMachine } from "./machine.ts";

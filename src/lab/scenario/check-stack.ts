@@ -125,8 +125,11 @@ function checkKeys(input: object, { fields: schema }: KnownFields, base: Path): 
   }));
 }
 
-function checkFiles(spec: ProcessSpec & { readonly image?: unknown }, path: Path): Problem[] {
-  const { run, image, envFile = [], files = {} } = spec;
+function checkFiles(
+  spec: ProcessSpec & { readonly image?: unknown; readonly command?: unknown },
+  path: Path,
+): Problem[] {
+  const { run, image, command, envFile = [], files = {} } = spec;
   const inFiles = envFile.flatMap((file) => {
     try {
       readEnvFile(file);
@@ -141,7 +144,7 @@ function checkFiles(spec: ProcessSpec & { readonly image?: unknown }, path: Path
     }
   });
   const missing = listRealFiles({ files })
-    .filter(([, source]) => !existsSync(source) || (image === undefined && !statSync(source).isFile()))
+    .filter(([, source]) => !existsSync(source) || ((image ?? command) === undefined && !statSync(source).isFile()))
     .map(([key, source]) => ({
       code: "SCENARIO_RUN_FILE",
       path: [...path, "files", key],

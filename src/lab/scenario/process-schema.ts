@@ -53,7 +53,7 @@ export const processFields = {
   )
     .optional()
     .describe(
-      "With `run` or `command`: files that the process finds under another path, such as `{ config.yml: ./test.yml }`. A key is absolute or starts at `cwd`, and a value starts at the scenario file. With `image` it may be a folder. For a `command` node, a value may also be `{ text: TEXT }`, with the placeholders of `env`; in a list of lines, `{ eachMember: TEXT }` gives one line for each member.",
+      "With `run` or `command`: files that the process finds under another path, such as `{ config.yml: ./test.yml }`. A key is absolute or starts at `cwd`, and a value starts at the scenario file. With `command` or `image` it may be a folder. For a `command` node, a value may also be `{ text: TEXT }`, with the placeholders of `env`; in a list of lines, `{ eachMember: TEXT }` gives one line for each member.",
     ),
   args: z.array(scalar).optional().describe("With `run`: arguments of the file, with the placeholders of `env`."),
   cwd: z

@@ -1,8 +1,8 @@
 // A command as a node: its keys, its faults, its limits, and what it leaves behind.
 import { spawn } from "node:child_process";
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { beforeAll, describe, expect, it, vi } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
@@ -35,6 +35,15 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect(lines).toEqual(["box1 1 box2 box2:1 red COLOUR=red", "box2 2 box1 box1:1 red COLOUR=red"]);
     expect(result.nodes[0]?.software).toMatch(/^sh sha256:[\da-f]{12}$/);
     expect(Object.keys(result.files ?? {}).join()).toMatch(/bin\/sh/);
+  });
+
+  it("finds a program outside the system also in the text of a shell", async () => {
+    const bin = join(folder.path, "tools/bin");
+    mkdirSync(bin, { recursive: true });
+    writeFileSync(join(bin, "greet"), "#!/bin/sh\necho hello\n", { mode: 0o755 });
+    vi.stubEnv("PATH", `${bin}:${process.env["PATH"] ?? ""}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect((await run([shell("cd /tmp && A=1 exec greet")])).lines).toEqual(["hello"]);
   });
 
   it("has states for targets and expectations, and is restarted", async () => {
