@@ -86,6 +86,16 @@ install_compose() {
   fi
 }
 
+# test/adopt/init/languages.real.test.ts sets up a service in each of these languages.
+install_languages() {
+  local packages=() bin
+  has ruby || packages+=(ruby)
+  /usr/bin/python3 -c 'import gunicorn, psycopg2' 2>/dev/null || packages+=(python3-gunicorn python3-psycopg2)
+  install_packages "${packages[@]}"
+  has go && return
+  if bin="$(from_conda go go-nocgo go)"; then export GO="$bin/go"; else skip "Go: not installable; the test that needs it says so"; fi
+}
+
 install_actionlint() {
   local bin
   has actionlint && return
@@ -152,6 +162,7 @@ install_for_phases() {
   if wants real timed searches properties; then install_browsers; fi
   if wants real live; then install_compose; fi
   if wants real; then install_actionlint; fi
+  if wants real; then install_languages; fi
   if wants searches; then
     local manifests=(examples/systems/*/package.json)
     manifests=("${manifests[@]%/package.json}")

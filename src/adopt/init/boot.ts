@@ -6,13 +6,14 @@ import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { listWarnings } from "../../results/warnings.ts";
 import type { Status, Terminal } from "../terminal.ts";
 import { createScenario } from "./format-scenarios.ts";
 import { findErrorLine, findNativeUse, findObstacle, type BootObservations } from "./obstacle.ts";
 import { findUnprepared } from "./preparation.ts";
-import type { Obstacle, StackDraft } from "./stack-draft.ts";
+import { isProcess, type NodeDraft, type Obstacle, type StackDraft } from "./stack-draft.ts";
 import { CAN_RUN_COMMANDS, withRealNode } from "./real-node.ts";
 
 export interface Boot {
@@ -30,8 +31,23 @@ const LINES_KEPT = 200;
 /** One for the user of the database, one for its name, one for a seed, and one for the port. Each node may also become a command. */
 const CORRECTIONS_MAX = 4;
 
+/** Asks a service once a second whether it serves by now. */
+const WARM_UP_LOAD = { rate: "1/s", rounds: 30 };
+/** A health check that has not passed by then is not repeated for another eight minutes. */
+const HEALTHY_BY: Micros = 120_000_000;
+
+const NEEDS_LINUX: Obstacle = {
+  kind: "source",
+  text: "A program in another language than Node.js runs only on Linux for x86-64.",
+  advice: "open the project on such a machine, or in WSL or a container",
+};
+
+/** @param load  Keys of the workload, in place of its single round. */
+type StartStack = (draft: StackDraft, load?: object) => Promise<BootObservations>;
+
 export async function bootStack(stack: StackDraft, folder: string, terminal: Terminal): Promise<Boot> {
-  const early = findUnprepared(resolve(folder), stack.nodes);
+  const needsLinux = !CAN_RUN_COMMANDS && stack.nodes.some(({ foreign }) => foreign !== undefined);
+  const early = needsLinux ? NEEDS_LINUX : findUnprepared(resolve(folder), stack.nodes);
   if (early !== undefined) return { stack, successes: [], gaps: [], obstacle: early };
   return terminal.withStatus(({ signal, show }) => {
     // A log gets a line for each text that is shown, however often the stack starts.
@@ -43,16 +59,12 @@ export async function bootStack(stack: StackDraft, folder: string, terminal: Ter
     const onTime = (): void => {
       if (!isShown) show(describe);
     };
-    return correctStack(stack, resolve(folder), (draft) => observe(draft, { signal, onTime }));
+    return correctStack(stack, resolve(folder), (draft, load) => observe(draft, { signal, onTime, load }));
   });
 }
 
 /** Starts the stack until nothing that it shows changes the draft. */
-async function correctStack(
-  stack: StackDraft,
-  project: string,
-  start: (draft: StackDraft) => Promise<BootObservations>,
-): Promise<Boot> {
+async function correctStack(stack: StackDraft, project: string, start: StartStack): Promise<Boot> {
   let current = stack;
   try {
     let observed = await start(stack);
@@ -64,6 +76,11 @@ async function correctStack(
       const next = corrected === current ? withoutFailedSeed(current, observed) : corrected;
       if (next === current) break;
       current = next;
+      observed = await start(current);
+    }
+    const waiting = await withObservedReady(current, observed, start);
+    if (waiting !== current) {
+      current = waiting;
       observed = await start(current);
     }
     const { result } = observed;
@@ -103,19 +120,25 @@ function listOldImages({ nodes }: StackDraft, { code }: ScenarioError): string[]
 
 async function observe(
   stack: StackDraft,
-  { signal, onTime }: Pick<Status, "signal"> & { readonly onTime: () => void },
+  { signal, onTime, load }: Pick<Status, "signal"> & { readonly onTime: () => void; readonly load: object | undefined },
 ): Promise<BootObservations> {
   const ports = new Map<string, number[]>();
   const lines = new Map<string, string[]>();
   const errors = new Map<string, string>();
   const exits = new Map<string, number>();
   const steady = new Map<string, boolean>();
-  const statuses: number[] = [];
+  const answer: { status?: number; since: Micros } = { since: 0 };
+  const frontIds = [stack.front?.name, `${stack.front?.name ?? ""}1`];
+  let frontStart: Micros | undefined;
   const refusedAddons = new Map<string, Set<string>>();
   const crashed = new Set<string>();
   let stop = (): void => undefined;
   const connect = ({ cluster }: Steering): void => {
     stop = () => cluster.kernel.stop();
+    if (typeof findFrontNode(stack)?.ready === "object")
+      cluster.at(HEALTHY_BY, () => {
+        if (answer.status === undefined) stop();
+      });
     cluster.asideListeners.push((id, aside) => {
       if (aside.type === "addon-refused") refusedAddons.set(id, new Set(refusedAddons.get(id)).add(aside.name));
       else if (aside.type === "addon-replaced") refusedAddons.get(id)?.delete(aside.name);
@@ -130,7 +153,11 @@ async function observe(
     triggers: ["point:stdout", "point:stderr", "complete", "state"],
     on(record) {
       if (record.kind === "state" && record.key === "process") steady.set(record.node, !steady.has(record.node));
-      if (record.kind === "state" && record.fields["reason"] === "uncaught") {
+      if (record.kind === "state" && record.key === "process" && frontIds.includes(record.node))
+        frontStart ??= record.time;
+      // A server such as gunicorn listens before it loads the application that fails.
+      const hasGivenUp = record.kind === "state" && ports.has(record.node) && Number(record.fields["code"]) > 0;
+      if (hasGivenUp || (record.kind === "state" && record.fields["reason"] === "uncaught")) {
         // The start has failed by now, and a supervisor would repeat it for minutes.
         if (crashed.has(record.node)) stop();
         crashed.add(record.node);
@@ -141,12 +168,15 @@ async function observe(
       }
       if (record.kind === "point")
         lines.set(record.node, [...(lines.get(record.node) ?? []).slice(-LINES_KEPT), String(record.fields["text"])]);
-      else if (record.kind === "complete") statuses.push((record.value as { status?: number } | null)?.status ?? 0);
-      else if (record.kind === "state" && record.fields["reason"] === "exit")
+      else if (record.kind === "complete") {
+        const status = (record.value as { status?: number } | null)?.status ?? 0;
+        if (status !== answer.status) Object.assign(answer, { status, since: record.time });
+        if (load !== undefined && status > 0 && status < 400) stop();
+      } else if (record.kind === "state" && record.fields["reason"] === "exit")
         exits.set(record.node, Number(record.fields["code"]));
     },
   };
-  const input = JSON.parse(JSON.stringify(createScenario(stack, resolve()))) as ScenarioInput;
+  const input = JSON.parse(JSON.stringify(createScenario(stack, resolve(), load))) as ScenarioInput;
   const { result } = await runScenario(input, {
     seed: "1",
     extensions: [() => ({ connect })],
@@ -155,7 +185,31 @@ async function observe(
     onTime,
     guardsMemory: true,
   });
-  return { result, ports, lines, errors, exits, steady, refusedAddons, status: statuses.at(-1) };
+  const statusAfter = answer.since - (frontStart ?? 0);
+  return { result, ports, lines, errors, exits, steady, refusedAddons, status: answer.status, statusAfter };
+}
+
+function findFrontNode({ nodes, front }: StackDraft): NodeDraft | undefined {
+  return nodes.find(({ name }) => name === front?.name);
+}
+
+/** The draft with `ready`, if its service fails requests only for a while after it has opened its port. */
+async function withObservedReady(stack: StackDraft, first: BootObservations, start: StartStack): Promise<StackDraft> {
+  const { front } = stack;
+  const server = findFrontNode(stack);
+  const isServed = (status: number): boolean => status > 0 && status < 500;
+  if (front === undefined || server === undefined || server.ready !== undefined) return stack;
+  const hasCrashed = (first.result.errors ?? []).length > 0 || [...first.exits.values()].some((code) => code !== 0);
+  if (first.status === undefined || (isServed(first.status) && first.status !== 404) || hasCrashed) return stack;
+  const { status = 0, statusAfter } = await start(stack, WARM_UP_LOAD);
+  if (!isServed(status) || status === first.status) return stack;
+  const request = `GET ${front.health ?? front.route ?? "/"}`;
+  const seconds = Math.ceil(statusAfter / 1_000_000);
+  // A probe takes only a status below 400. One more second covers a slower start with another seed.
+  const ready = status < 400 ? { request } : `${seconds + 1}s`;
+  const note = `${server.name}: ${request} gets ${first.status || "no answer"} when its port opens, and ${status} within ${seconds} s of its start, so its clients wait for ready.`;
+  const nodes = stack.nodes.map((node) => (node === server ? { ...node, ready } : node));
+  return { ...stack, nodes, notes: [...stack.notes, note] };
 }
 
 /** The draft with another port, if the guess was wrong. */
@@ -163,7 +217,7 @@ function withObservedPort(stack: StackDraft, { ports }: BootObservations): Stack
   const { front } = stack;
   const own = front && (ports.get(front.name) ?? ports.get(`${front.name}1`));
   if (front !== undefined && (own === undefined || own.includes(front.port))) return stack;
-  const server = front ?? stack.nodes.find(({ run, name }) => run !== undefined && ports.has(name));
+  const server = front ?? stack.nodes.find((node) => isProcess(node) && ports.has(node.name));
   const port = (own ?? ports.get(server?.name ?? ""))?.[0];
   if (server === undefined || port === undefined) return stack;
   const nodes = stack.nodes.map((node) => {
@@ -213,12 +267,13 @@ function listSuccesses(
   { nodes, front }: StackDraft,
   { ports, exits, errors, steady, status, result }: BootObservations,
 ): string[] {
-  return nodes.flatMap(({ name, run, isSetUp }) => {
+  return nodes.flatMap((draft) => {
+    const { name, isSetUp } = draft;
     const id = result.nodes.some((node) => node.id === name) ? name : `${name}1`;
     const [port] = ports.get(id) ?? [];
-    const hasEnded = run !== undefined && exits.get(id) === 0 && name !== front?.name;
+    const hasEnded = isProcess(draft) && exits.get(id) === 0 && name !== front?.name;
     if (hasEnded) return isSetUp === true || !errors.has(id) ? `${name} runs to its end` : [];
-    const isWorking = run !== undefined && name !== front?.name && steady.get(id) === true;
+    const isWorking = isProcess(draft) && name !== front?.name && steady.get(id) === true;
     if (port === undefined) return isWorking ? `${name} keeps running, and listens on no port` : [];
     const isAnswering = name === front?.name && status !== undefined && status > 0 && status < 500 && status !== 404;
     return isAnswering

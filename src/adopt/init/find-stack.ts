@@ -9,7 +9,10 @@ import { createEnvironment, readLayer } from "./environment.ts";
 import { formatPath, isExampleEnv, isFile, listDependencies } from "./files.ts";
 import { findMigrations, isMigration } from "./migrations.ts";
 import { listOutsideHosts } from "./outside-hosts.ts";
-import { createProcesses, findMain } from "./processes.ts";
+import { createCommandNodes } from "./programs/command-nodes.ts";
+import { draftDockerService } from "./programs/docker-service.ts";
+import { replaceLocalAddresses } from "./real-node.ts";
+import { createProcesses, findMain, hasProcess } from "./processes.ts";
 import {
   DEFAULT_PORT,
   findPortInCode,
@@ -22,6 +25,7 @@ import {
 } from "./project.ts";
 import {
   findFreeName,
+  isProcess,
   OPEN_FILE,
   toScenarioName,
   type FrontService,
@@ -43,8 +47,7 @@ const LOCAL_ENV_FILES = [".env.development", ".env.local", ".env.development.loc
 
 const isService = (part: Part): part is PlacedService => "actions" in part;
 const lacksEnvFile = (part: Part): part is PlacedService => isService(part) && part.lacksEnvFile === true;
-const isMainService = (part: Part): boolean =>
-  isService(part) && findMain(part.actions) !== undefined && part.node.isSetUp !== true;
+const isMainService = (part: Part): boolean => isService(part) && hasProcess(part) && part.node.isSetUp !== true;
 const toNode = (part: Part): NodeDraft => (isService(part) ? part.node : part);
 
 /**
@@ -67,8 +70,8 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
     notes.push(...(local.notes ?? []));
     if (local.parts.length === 0 && compose === undefined) return { gaps };
     if (local.parts.length === 0 && from.length > 0) {
-      const message = ["No service runs a Node.js file.", ...gaps].join("\n  ");
-      const expected = "a service that is built from Node.js code, or a start script in package.json";
+      const message = ["No service runs code of this project.", ...gaps].join("\n  ");
+      const expected = "a service that is built from a Dockerfile, or a start script in package.json";
       throw new ScenarioError({ code: "COMPOSE", file: from.join(", "), message, expected });
     }
     parts = [...parts, ...(local.parts.length > 0 ? local.parts : [createOpenService(project, parts.map(toNode))])];
@@ -82,7 +85,8 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
   const files = [compose?.dotEnv ?? [], joined.nodes.flatMap(({ envFile = [] }) => envFile)].flat();
   for (const example of new Set(files.filter((path) => isExampleEnv(path) && !isFile(join(path, "../.env")))))
     notes.push(`${formatPath(project, example)} stands in for .env, which does not exist.`);
-  const own = isFile(join(project, "package.json")) ? "package.json" : "server.js";
+  const ofNode = isFile(join(project, "package.json")) ? "package.json" : "server.js";
+  const own = joined.nodes.some(({ foreign }) => foreign !== undefined) ? "Dockerfile" : ofNode;
   const origin = [
     ...(found?.paths ?? []).map((path) => formatPath(project, resolve(path))),
     ...(isLocal && (found === undefined || isFile(join(project, own))) ? [own] : []),
@@ -163,7 +167,7 @@ function draftLocalService(
   const { actions, context, gap } = found;
   const gaps = gap === undefined ? [] : [gap];
   const main = findMain(actions);
-  if (main === undefined) return { parts: [], gaps };
+  if (main === undefined) return draftDockerService(start, nodes) ?? { parts: [], gaps };
   const folders = [...new Set([start.folder, main.cwd])];
   const defaults = folders
     .flatMap((folder) =>
@@ -219,6 +223,11 @@ function withMigrations(parts: readonly Part[], front: FrontService | undefined)
   return parts.map((part) => (part === service ? { ...service, actions } : part));
 }
 
+function withoutLocalhost(node: NodeDraft): NodeDraft {
+  if (node.real === undefined) return node;
+  return { ...node, env: { ...node.env, ...replaceLocalAddresses(node) }, localhost: {} };
+}
+
 function joinParts(parts: readonly Part[], project: string, isLocal: boolean): { nodes: NodeDraft[]; gaps: string[] } {
   const nodes: NodeDraft[] = [];
   const gaps: string[] = [];
@@ -229,7 +238,9 @@ function joinParts(parts: readonly Part[], project: string, isLocal: boolean): {
       nodes.push(part);
       continue;
     }
-    const own = createProcesses(part, { project, others: [...parts.map(toNode), ...nodes] });
+    const context = { project, others: [...parts.map(toNode), ...nodes] };
+    const own =
+      part.start === undefined ? createProcesses(part, context) : createCommandNodes(part, part.start, context);
     nodes.push(...own.nodes);
     replaced.set(part.node.name, own.replaced);
     gaps.push(...own.gaps.map((gap) => `${part.node.name}: ${gap}`));
@@ -241,7 +252,7 @@ function joinParts(parts: readonly Part[], project: string, isLocal: boolean): {
       gaps.push(`${part.node.name}: its migrations are left out, because the stack has no SQL database.`);
   }
   const connected = nodes.map((node) =>
-    node.run === undefined ? (prepared.get(node.name) ?? node) : connectProcess(node, nodes, isLocal),
+    isProcess(node) ? withoutLocalhost(connectProcess(node, nodes, isLocal)) : (prepared.get(node.name) ?? node),
   );
   const final = settleAccounts(connected, () => readProjectCode(project));
   for (const [name, keys] of replaced) {

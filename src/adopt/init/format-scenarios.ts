@@ -1,11 +1,12 @@
 // Turns a draft into the data and the text of scenarios.
 import { isAbsolute } from "node:path";
-import { Document, isCollection, isScalar, visit } from "yaml";
+import { Document, isCollection, isScalar, isSeq, visit } from "yaml";
 import { findPackageFolder, formatPath } from "./files.ts";
 import {
   createBalancer,
   findFreeName,
   OPEN_FILE,
+  OPEN_PROGRAM,
   type FrontService,
   type NodeDraft,
   type StackDraft,
@@ -15,6 +16,8 @@ import { quotePlaceholders } from "../../sim/node/loader/environment.ts";
 
 /** Without a health check the path is a guess, so every answer of the service itself counts. */
 const ANY_ANSWER = ["2xx", "3xx", 400, 401, 403, 404];
+
+const ONE_ROUND = { rounds: 1 };
 
 export const EXAMPLE_STEP = '- { request: POST /orders, json: { id: "{uuid}" } }';
 
@@ -31,14 +34,14 @@ export function formatScenarios(stack: StackDraft, folder: string, withDeploymen
 type Scenario = { readonly name: string } & Readonly<Record<string, unknown>>;
 
 /** The stack without faults, with paths that start at a folder. */
-export function createScenario({ name, nodes, front }: StackDraft, folder: string): Scenario {
+export function createScenario({ name, nodes, front }: StackDraft, folder: string, load: object = ONE_ROUND): Scenario {
   const common = { name, about: "The services start and run without faults.", nodes: formatNodes(nodes, folder) };
   if (front === undefined) return { ...common, checks: ["all"], duration: SLOW_LOAD_LENGTH };
   const balancer = nodes.find(({ program }) => program === "load-balancer");
   const target = balancer === undefined ? `http://${front.name}:${front.port}` : `http://${balancer.name}`;
   return {
     ...common,
-    workload: [{ kind: "http", target, clients: 1, rounds: 1, mayEndEarly: true, steps: [createStep(front)] }],
+    workload: [{ kind: "http", target, clients: 1, ...load, mayEndEarly: true, steps: [createStep(front)] }],
     checks: ["all"],
   };
 }
@@ -46,8 +49,7 @@ export function createScenario({ name, nodes, front }: StackDraft, folder: strin
 function asSuite(scenario: Scenario, { nodes }: StackDraft): Scenario {
   const workload = (scenario["workload"] as object[] | undefined)?.map(asSlowLoad);
   const awaited = nodes.flatMap(({ after = [] }) => after);
-  // A real process boots in every run, also from a snapshot.
-  const hasSetUp = nodes.some(({ name, isSetUp, real }) => isSetUp && real === undefined && awaited.includes(name));
+  const hasSetUp = nodes.some(({ name, isSetUp }) => isSetUp === true && awaited.includes(name));
   return {
     ...scenario,
     about: "The services survive each incident.",
@@ -102,10 +104,10 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
   const toPath = (path: string): string =>
     isAbsolute(path) ? formatPath(folder, path).replace(/^(?!\.\.(\/|$))/, "./") : path;
   const shared = new Map(
-    nodes.map(({ env }) => [
-      JSON.stringify(env),
-      env && Object.fromEntries(Object.entries(env).map(([name, value]) => [name, escapeBraces(value)])),
-    ]),
+    nodes.map((node) => {
+      const env = escapeVariables(node);
+      return [JSON.stringify(env), env];
+    }),
   );
   return nodes.map(
     ({ name, program, run, args, cwd, count, aliases, after, ready, restart, localhost, real, ...node }) => {
@@ -133,7 +135,7 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
         localhost,
         envFile: node.envFile?.map(toPath),
         files: Object.fromEntries(Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)])),
-        env: shared.get(JSON.stringify(node.env)),
+        env: shared.get(JSON.stringify(escapeVariables({ ...node, name, ...(real && { real }) }))),
         config: withoutEmpty({
           folder: real && toPath(real.project),
           ...node.config,
@@ -143,6 +145,11 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
       return withoutEmpty(all);
     },
   );
+}
+
+function escapeVariables({ env, real }: NodeDraft): Record<string, string> | undefined {
+  const escape = real === undefined ? escapeBraces : quotePlaceholders;
+  return env && Object.fromEntries(Object.entries(env).map(([name, value]) => [name, escape(value)]));
 }
 
 /** A scenario would replace these names by those of the node. */
@@ -165,6 +172,8 @@ function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): st
     Pair(_, { key, value }, path) {
       if (String(key) === "run" && isScalar(value) && String(value.value).endsWith(OPEN_FILE))
         value.comment = " Fill in the Node.js file that starts this service.";
+      if (String(key) === "command" && isSeq(value) && String(value.items[0]) === OPEN_PROGRAM)
+        value.comment = " Fill in the program that starts this service, and its arguments.";
       if (String(key) === "expect" && isCollection(value)) value.flow = true;
       if (["duration", "until"].includes(String(key)) && isScalar(value) && value.value === SLOW_LOAD_LENGTH)
         value.comment = " at least three turns of your slowest job";

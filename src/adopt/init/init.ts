@@ -12,8 +12,9 @@ import { formatPath, readCode } from "./files.ts";
 import { findStack } from "./find-stack.ts";
 import { formatScenarios } from "./format-scenarios.ts";
 import { describeNextStep, describeStack, listCommands } from "./next-step.ts";
+import { findOwnSource, formatOwnInstall } from "./own-source.ts";
 import { completePackage, newPackage, type TestRunner } from "./package-file.ts";
-import { findPreparation, listPreparation } from "./preparation.ts";
+import { findPreparation, listForeignInstalls, listPreparation } from "./preparation.ts";
 import { hasServerPackage } from "./project.ts";
 import { findRepositoryPlace } from "./repository-place.ts";
 import type { NodeDraft } from "./stack-draft.ts";
@@ -59,7 +60,8 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
     terminal.print(describeMissingStart(found.gaps));
     return;
   }
-  const packageFile = packageStep(folder, found.nodes !== undefined);
+  const lacksPackage = found.nodes !== undefined && !existsSync(join(folder, "package.json"));
+  const packageFile = lacksPackage ? undefined : packageStep(folder);
   const booted = found.nodes !== undefined && boots && !isDryRun ? await bootStack(found, folder, terminal) : undefined;
   const stack = booted?.stack ?? (found.nodes === undefined ? undefined : found);
   const style = findStyle(folder, packageFile, stack?.nodes ?? []);
@@ -67,7 +69,12 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
   if (["install", "build", "source", "open"].includes(booted?.obstacle?.kind ?? ""))
     for (const [name, text] of scenarios ?? []) scenarios?.set(name, markAsDraft(text));
   const templates = scenarios === undefined ? createExamples(style) : createTemplates(scenarios, style);
-  for (const step of [packageFile, ...templates.map((template) => templateStep(folder, template))]) {
+  const steps = templates.map((template) => templateStep(folder, template, lacksPackage));
+  // A project in another language gets no workflow that could only fail. A scenario that stays may have been repaired by hand.
+  const isForeign = stack?.nodes.some(({ foreign }) => foreign !== undefined) === true;
+  const isPostponed = lacksPackage && isForeign && booted?.obstacle !== undefined && steps[0]?.text !== undefined;
+  const due = steps.filter(({ path }) => !isPostponed || path.startsWith("scenarios/"));
+  for (const step of [packageFile ?? [], due].flat()) {
     const file = join(folder, step.path);
     const needsWrite = step.text !== undefined && !isDryRun;
     const hasAppeared = needsWrite && !(await terminal.writing(file, () => write(file, step)));
@@ -78,10 +85,12 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
   for (const gap of [...(stack ?? found).gaps, ...(booted?.gaps ?? [])])
     terminal.print(`${colors.yellow("!")} ${gap}\n`);
   if (isDryRun) terminal.print("\nNothing was written.\n");
-  else if (stack === undefined) terminal.print(describeExamples(folder, packageFile));
+  else if (stack === undefined) terminal.print(describeExamples(folder, packageFile as PackageStep));
   else {
     const summary = { folder, scenario: templates[0]?.path ?? "", stack, booted, again: formatCommand(options) };
     terminal.print(describeNextStep(summary, colors));
+    if (booted?.obstacle !== undefined) terminal.print(describeFailure(isPostponed, colors));
+    else if (lacksPackage) terminal.print(describeOwnInstall(folder));
   }
 }
 
@@ -90,15 +99,23 @@ function formatCommand({ folder, composeFiles, hasDeployment }: InitOptions): st
   return `npx faultline init${from.join("")}${hasDeployment ? " --deploy" : ""}`;
 }
 
-function findStyle(folder: string, { runner, hasOwnTest }: PackageStep, nodes: readonly NodeDraft[]): ProjectStyle {
+/** @param packageFile  `undefined` for a project that has no package.json, and gets none. */
+function findStyle(folder: string, packageFile: PackageStep | undefined, nodes: readonly NodeDraft[]): ProjectStyle {
+  const { runner = "none", hasOwnTest = true } = packageFile ?? {};
   const { installs, builds } = listPreparation(folder, nodes);
+  const source = findOwnSource(folder);
+  const ownInstall =
+    source === undefined ? { fillIn: `install Faultline with ${formatOwnInstall()}` } : formatOwnInstall(source);
   return {
     runner,
     hasTsconfig: existsSync(join(folder, "tsconfig.json")),
+    lacksPackage: packageFile === undefined,
     preparation: [
+      ...(packageFile === undefined ? [ownInstall] : []),
       ...installs.map((install) =>
         install.startsWith("npm ") ? `${install} --no-audit --no-fund` : `corepack enable && ${install}`,
       ),
+      ...listForeignInstalls(nodes),
       ...builds,
     ],
     build: builds.join(" && "),
@@ -109,13 +126,13 @@ function findStyle(folder: string, { runner, hasOwnTest }: PackageStep, nodes: r
 
 const LEFT_ALONE = "exists and is unchanged";
 
-function packageStep(folder: string, hasService: boolean): PackageStep {
+function packageStep(folder: string): PackageStep {
   const path = "package.json";
   const file = join(folder, path);
   if (!existsSync(file))
     return {
       path,
-      text: newPackage(folder, toolVersion(), hasService),
+      text: newPackage(folder, toolVersion()),
       isThere: false,
       note: "",
       hasOwnTest: false,
@@ -128,13 +145,16 @@ function packageStep(folder: string, hasService: boolean): PackageStep {
   return { path, text, isThere: true, note: `gets ${added.join(", ")}${stays}`, hasOwnTest, runner };
 }
 
-function templateStep(folder: string, { path, text, or = [] }: FileTemplate): Step {
+function templateStep(folder: string, { path, text, or = [] }: FileTemplate, lacksPackage: boolean): Step {
   const there = [path, ...or].find((one) => existsSync(join(folder, one)));
   if (there === undefined) return { path, text, isThere: false, note: "" };
   if (isUneditedDraft(readCode(join(folder, there)).replaceAll("\r\n", "\n")))
     return { path, text, isThere: true, note: "gets a new version in place of its draft" };
-  const isMissingLine = path === ".gitignore" && !/^\/?reports\/?$/m.test(readFileSync(join(folder, path), "utf8"));
-  return { path: there, isThere: true, note: `${LEFT_ALONE}${isMissingLine ? "; consider adding reports/" : ""}` };
+  const isIgnored = (name: string): boolean => new RegExp(`^/?${name}/?$`, "m").test(readCode(join(folder, path)));
+  const wanted = lacksPackage ? ["node_modules", "reports"] : ["reports"];
+  const missing = path === ".gitignore" ? wanted.filter((name) => !isIgnored(name)) : [];
+  const advice = missing.length > 0 ? `; consider adding ${missing.map((name) => `${name}/`).join(" and ")}` : "";
+  return { path: there, isThere: true, note: LEFT_ALONE + advice };
 }
 
 /** @returns false when the file has come since it was looked for. */
@@ -162,6 +182,17 @@ function formatStep({ path, text, isThere, note }: Step, isDryRun: boolean, colo
   const done = isThere ? note : "written";
   const planned = isThere ? note.replace(/^gets/, "would get") : "would be written";
   return `${colors.green(isDryRun ? "+" : "✓")} ${colors.bold(path)}  ${colors.dim(isDryRun ? planned : done)}`;
+}
+
+/** The exit code is 0 all the same, so the last line has to say it. */
+function describeFailure(isPostponed: boolean, colors: Colors): string {
+  const rest = isPostponed ? " It wrote only the scenario. Once that starts, run init again for the workflow." : "";
+  return `\n${colors.red("✗")} init could not start the service.${rest}\n`;
+}
+
+function describeOwnInstall(folder: string): string {
+  const commands = [formatOwnInstall(findOwnSource(folder)), "npx faultline run"];
+  return `\nThis project needs no package.json. With Node.js installed, each member of your team runs:\n${listCommands(".", commands)}`;
 }
 
 function describeMissingStart(gaps: readonly string[]): string {

@@ -51,7 +51,11 @@ export function describeNextStep({ folder, scenario, stack, booted, again }: Ini
   ];
   const seen = `\nIn the simulator:\n${lines.map((line) => `${line}\n`).join("")}`;
   const command = findTestCommand(folder);
-  const orRecord = `\nOr take the schema and the variables from your tests:\n${listCommands(folder, [`npx faultline record -- ${command ?? "YOUR TEST COMMAND"}`])}`;
+  // Only the requests of a Node.js program can be recorded.
+  const canRecord = stack.nodes.some((node) => node.run !== undefined);
+  const orRecord = !canRecord
+    ? ""
+    : `\nOr take the schema and the variables from your tests:\n${listCommands(folder, [`npx faultline record -- ${command ?? "YOUR TEST COMMAND"}`])}`;
   if (obstacle?.commands !== undefined)
     return (
       seen +
@@ -72,12 +76,14 @@ export function describeNextStep({ folder, scenario, stack, booted, again }: Ini
     collection === undefined
       ? "record the requests of your tests"
       : "start the service, record the requests of its Postman collection";
+  const record =
+    `\nThen ${text}, and search them for races:\n` +
+    listCommands(".", [`npx faultline record -- ${sender ?? "YOUR TEST COMMAND"}`, "npx faultline explore"]);
   return (
     seen +
     step("see what each incident costs the service", run) +
     `\nThat load has one request, which may reach neither a store nor a queue. Add a few of yours to its steps:\n  ${EXAMPLE_STEP}\n` +
-    `\nThen ${text}, and search them for races:\n` +
-    listCommands(".", [`npx faultline record -- ${sender ?? "YOUR TEST COMMAND"}`, "npx faultline explore"])
+    (canRecord ? record : "")
   );
 }
 

@@ -4,6 +4,7 @@ import { basename, dirname, join, parse, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import type { RunResult } from "../../results/result.ts";
+import type { Micros } from "../../trace/record.ts";
 import { findPackageFolder, formatPath, isFolder, listAncestors, listDependencies } from "./files.ts";
 import { findBuild, findPreparation } from "./preparation.ts";
 import type { NodeDraft, Obstacle, StackDraft } from "./stack-draft.ts";
@@ -23,8 +24,10 @@ export interface BootObservations {
   readonly steady: ReadonlyMap<string, boolean>;
   /** The native add-ons that failed to load on each node. */
   readonly refusedAddons: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The answer to the first request; 0 for none. */
+  /** The answer to the last request; 0 for none. */
   readonly status: number | undefined;
+  /** The time from the start of the front service until it first gave that answer. */
+  readonly statusAfter: Micros;
 }
 
 const ERROR_LINE = /error|fail|invalid|missing|required|cannot|could not|unable|not (found|set|defined)|E[A-Z]{5,}/i;
@@ -68,6 +71,7 @@ export function findObstacle(
   const summary = summarize(id, observed);
   const text = mask([summary, ...quoted.map((line) => `    ${line.slice(0, 200)}`)].join("\n"));
   const node = findDraft(stack, id);
+  if (node?.foreign !== undefined) return { text, ...diagnoseForeign(printed.join("\n"), node) };
   const missing = node && diagnoseMissingFile(quoted.join("\n"), node, project);
   return { text, ...(missing ?? diagnose(quoted.join("\n"), node?.name ?? id, node?.variables ?? {})) };
 }
@@ -116,6 +120,20 @@ function describeAbort({ code, message, node, facts }: NonNullable<RunResult["er
   const own = placeOf(programFrames(stack).filter((frame) => !frame.includes("node_modules")));
   const chain = [...callers.slice(0, CALLERS_SHOWN), ...(own === undefined ? [] : [own])];
   return `${node} uses ${api}, which is not simulated.${chain.length === 0 ? "" : ` It is called by ${chain.join(", from ")}.`}`;
+}
+
+/** Other languages word their errors in too many ways, so only a missing package and a missing file get advice. */
+function diagnoseForeign(output: string, { name, foreign }: NodeDraft): Omit<Obstacle, "text"> {
+  const install = foreign?.install ?? [];
+  const module = /No module named '?([\w.]+)/.exec(output)?.[1];
+  if (module !== undefined && install.length > 0) return { kind: "install", commands: install };
+  const file =
+    /No such file or directory[^\n/]*?\s'?(\/[\w./-]+)|(?<![\w.])(\/[\w./-]+)'?: no such file or directory/i.exec(
+      output,
+    );
+  const path = file?.[1] ?? file?.[2];
+  if (path === undefined) return { kind: "other" };
+  return { kind: "other", advice: `supply ${path} with files: { ${path}: FILE } on ${name}` };
 }
 
 function diagnoseMissingFile(

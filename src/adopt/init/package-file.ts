@@ -26,12 +26,8 @@ interface PackageChange {
   readonly runner: TestRunner;
 }
 
-/**
- * A `package.json` for a folder that has none.
- *
- * @param hasCode  True if the folder has a service, whose files must not turn into ES modules.
- */
-export function newPackage(folder: string, version: string, hasCode = false): string {
+/** A `package.json` for a folder that has neither one nor a service. */
+export function newPackage(folder: string, version: string): string {
   const name = basename(resolve(folder))
     .toLowerCase()
     .replace(/[^a-z0-9._~-]+/g, "-")
@@ -40,7 +36,7 @@ export function newPackage(folder: string, version: string, hasCode = false): st
     name: name === "" ? "scenarios" : name,
     version: "0.0.0",
     private: true,
-    ...(hasCode ? {} : { type: "module" }),
+    type: "module",
     scripts: { test: TEST_SCRIPTS.vitest, ...SCRIPTS },
     devDependencies: { faultline: `^${version}`, vitest: VITEST },
   });

@@ -4,7 +4,8 @@ import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
 import { shellWord } from "../../results/replay-line.ts";
 import { listWorkspaces } from "./commands/workspaces.ts";
 import { findPackageFolder, formatPath, isFile, isFolder, listAncestors, readPackage } from "./files.ts";
-import { OPEN_FILE, type NodeDraft, type Obstacle } from "./stack-draft.ts";
+import { OPEN_FILE, OPEN_PROGRAM, type NodeDraft, type Obstacle } from "./stack-draft.ts";
+import type { WorkflowStep } from "./workflow-template.ts";
 
 /** The commands for one package, to be run in the project's folder. */
 export interface Preparation {
@@ -42,15 +43,28 @@ export function listPreparation(
   project: string,
   nodes: readonly NodeDraft[],
 ): { readonly installs: string[]; readonly builds: string[] } {
-  const folders = [resolve(project), ...listPackages(nodes)];
+  const hasRoot = nodes.length === 0 || isFile(join(project, "package.json"));
+  const folders = [...(hasRoot ? [resolve(project)] : []), ...listPackages(nodes)];
   const builds = [
     findPreparation(project).build,
     ...nodes.map(({ run = "" }) => (BUILT_FILE.test(formatPath(project, run)) ? findBuild(project, run) : undefined)),
+    ...nodes.flatMap(({ foreign }) => foreign?.builds ?? []),
   ];
   return {
     installs: [...new Set(folders.map((folder) => findPreparation(project, folder).install))],
     builds: [...new Set(builds.filter((build) => build !== undefined))],
   };
+}
+
+/** The steps that give a new machine the packages of the programs in other languages. A compiled program needs only its build. */
+export function listForeignInstalls(nodes: readonly NodeDraft[]): WorkflowStep[] {
+  const commands = nodes.flatMap(({ foreign }) => (foreign?.isInstalledInProject === true ? foreign.install : []));
+  const unknown = nodes.filter(({ foreign }) => foreign?.isInstalledInProject === false && foreign.builds.length === 0);
+  const programs = [...new Set(unknown.map(({ name, owner = name }) => owner))];
+  const tools = commands.some((command) => command.includes("uv sync")) ? ["pipx install uv"] : [];
+  const open =
+    programs.length === 0 ? [] : [{ fillIn: `install the runtime and the packages of ${programs.join(", ")}` }];
+  return [...tools, ...new Set(commands), ...open];
 }
 
 const BUILT_FILE = /(^|\/)(dist|build|out|lib)\/.*\.[cm]?js$/;
@@ -59,6 +73,8 @@ const BUILT_FILE = /(^|\/)(dist|build|out|lib)\/.*\.[cm]?js$/;
 export function findUnprepared(project: string, nodes: readonly NodeDraft[]): Obstacle | undefined {
   const open = nodes.filter(({ run }) => run?.endsWith(OPEN_FILE));
   if (open.length > 0) return describeOpenFiles(open);
+  const foreign = findUnpreparedPrograms(nodes);
+  if (foreign !== undefined) return foreign;
   const missing = [...new Set(nodes.flatMap(({ run }) => run ?? []))].filter((run) => findEntryFile(run) === undefined);
   const tools = missing.filter((file) => file.includes("node_modules"));
   const unbuilt = missing.filter((file) => !tools.includes(file));
@@ -80,6 +96,19 @@ export function findUnprepared(project: string, nodes: readonly NodeDraft[]): Ob
   return { kind: installs.length > 0 ? "install" : "build", text, commands };
 }
 
+function findUnpreparedPrograms(nodes: readonly NodeDraft[]): Obstacle | undefined {
+  const open = nodes.filter(({ real }) => real?.command[0] === OPEN_PROGRAM).map(({ name }) => name);
+  if (open.length > 0) {
+    const text = `The command that starts ${open.join(", ")} is not known, because neither Compose nor the Dockerfile names one.`;
+    return { kind: "open", text, advice: `replace ${OPEN_PROGRAM} by that command` };
+  }
+  const all = nodes.flatMap(({ foreign }) => foreign?.missing ?? []);
+  const [first] = all;
+  if (first?.commands === undefined) return first;
+  const text = [...new Set(all.map((missing) => missing.text))].join(" ");
+  return { kind: first.kind, text, commands: [...new Set(all.flatMap(({ commands = [] }) => commands))] };
+}
+
 function describeOpenFiles(nodes: readonly NodeDraft[]): Obstacle {
   const text = `The file that starts ${nodes.map(({ name }) => name).join(", ")} is not known.`;
   const commands = [...new Set(nodes.flatMap(({ build }) => build ?? []))];
@@ -98,7 +127,9 @@ export function findBuild(project: string, file: string): string | undefined {
 }
 
 function listPackages(nodes: readonly NodeDraft[]): string[] {
-  const folders = nodes.flatMap(({ cwd }) => (cwd === undefined ? [] : (findPackageFolder(cwd) ?? [])));
+  const folders = nodes.flatMap(({ run, cwd }) =>
+    run === undefined || cwd === undefined ? [] : (findPackageFolder(cwd) ?? []),
+  );
   return [...new Set(folders)].filter((folder) => Object.keys(readPackage(folder).dependencies ?? {}).length > 0);
 }
 

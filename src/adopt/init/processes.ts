@@ -2,9 +2,10 @@
 import { basename, dirname, join } from "node:path";
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
 import { findCustomLoader, type CommandEffect, type Start } from "./commands/follow.ts";
-import { redact } from "./compose/variables.ts";
+import { maskArguments } from "./compose/variables.ts";
 import { createEnvironment, readLayer, type VariableLayer } from "./environment.ts";
 import { formatPath, readCode } from "./files.ts";
+import type { ContainerStart } from "./programs/find-program.ts";
 import { findFreeName, OPEN_FILE, toScenarioName, type NodeDraft } from "./stack-draft.ts";
 
 /** A service that runs code of the project. */
@@ -13,6 +14,8 @@ export interface ServiceDraft {
   readonly node: NodeDraft;
   /** Its commands, in order. Unless they only apply SQL, the last one is the service itself. */
   readonly actions: readonly CommandEffect[];
+  /** Present for a program in another language, which has no actions. */
+  readonly start?: ContainerStart;
   /** Variables that the program reads from files, which all others override. */
   readonly defaults: readonly VariableLayer[];
   readonly layers: readonly VariableLayer[];
@@ -43,6 +46,11 @@ const SKIPPED_SHOWN = 3;
 export function findMain(actions: readonly CommandEffect[]): Start | undefined {
   const last = actions.at(-1);
   return last?.type === "node" ? last : undefined;
+}
+
+/** True if a service ends in a process of its own, and does not only apply SQL. */
+export function hasProcess({ actions, start }: Pick<ServiceDraft, "actions" | "start">): boolean {
+  return start !== undefined || findMain(actions) !== undefined;
 }
 
 export function findRole({ file, args, cwd }: Pick<Start, "file" | "args" | "cwd">): "seed" | "migrate" | undefined {
@@ -123,11 +131,4 @@ export function createProcesses(
     replaced: [...replaced],
     gaps: [...gaps],
   };
-}
-
-function maskArguments(args: readonly string[]): string[] {
-  return args.map((arg, i) => {
-    const flag = args[i - 1];
-    return redact(flag?.startsWith("-") === true && !flag.includes("=") ? flag.replaceAll("-", "_") : "", arg);
-  });
 }

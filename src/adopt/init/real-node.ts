@@ -53,7 +53,7 @@ function toStepCommand(step: NodeDraft, { cwd = "", env = {} }: NodeDraft): stri
 }
 
 /** The `localhost` of a command is its own machine, so its variables must name the stores. */
-function replaceLocalAddresses({ name, variables = {}, localhost = {} }: NodeDraft): Record<string, string> {
+export function replaceLocalAddresses({ name, variables = {}, localhost = {} }: NodeDraft): Record<string, string> {
   const replaced: Record<string, string> = {};
   for (const [key, value] of Object.entries(variables)) {
     const match = LOCAL_ADDRESS.exec(value);

@@ -3,6 +3,20 @@
 /** The name of the file of a service whose command could not be followed. The user replaces it. */
 export const OPEN_FILE = "FILL-IN.js";
 
+/** The same for the program of a command. */
+export const OPEN_PROGRAM = "FILL-IN";
+
+/** What a program in another language than Node.js needs. The commands run in the project's folder. */
+export interface ForeignProgram {
+  /** Present if this machine lacks it. */
+  readonly missing: Obstacle | undefined;
+  /** The commands that install its packages into the project; empty if they are not known. */
+  readonly install: readonly string[];
+  /** False if it runs with the packages of this machine. */
+  readonly isInstalledInProject: boolean;
+  readonly builds: readonly string[];
+}
+
 /** A group of nodes. */
 export interface NodeDraft {
   readonly name: string;
@@ -12,12 +26,13 @@ export interface NodeDraft {
   readonly cwd?: string;
   /** The loaders and compilers that the real Node.js needs for it. */
   readonly loaders?: readonly string[] | undefined;
-  /** Present if its file runs on the real Node.js: its whole command, and those that prepare a new disk. */
+  /** Present for a command, also for a file that runs on the real Node.js: its whole command, and those that prepare a new disk. */
   readonly real?: {
     readonly command: readonly string[];
     readonly init: readonly (readonly string[])[];
     readonly project: string;
   };
+  readonly foreign?: ForeignProgram;
   /** The service in whose container it runs, if it is not that service itself. */
   readonly owner?: string;
   /** The folders that its container gets as volumes. */
@@ -27,7 +42,7 @@ export interface NodeDraft {
   readonly count?: number | undefined;
   readonly aliases?: readonly string[] | undefined;
   readonly after?: readonly string[] | undefined;
-  readonly ready?: string | undefined;
+  readonly ready?: string | { readonly request: string } | { readonly exec: readonly string[] } | undefined;
   readonly restart?: string | undefined;
   readonly stopGrace?: string | undefined;
   readonly localhost?: Readonly<Record<string, string>>;
@@ -85,6 +100,11 @@ export interface Obstacle {
   readonly advice?: string;
   /** The commands that install or build what is missing. */
   readonly commands?: readonly string[];
+}
+
+/** True for a node that runs code of the project. */
+export function isProcess({ run, real }: NodeDraft): boolean {
+  return run !== undefined || real !== undefined;
 }
 
 /** A scenario's name for any text. */

@@ -1,7 +1,7 @@
 import type { TestRunner } from "./package-file.ts";
 import type { RepositoryPlace } from "./repository-place.ts";
 import { TICKETS } from "./tickets-template.ts";
-import { formatWorkflow, listWorkflowPaths } from "./workflow-template.ts";
+import { formatWorkflow, listWorkflowPaths, type WorkflowStep } from "./workflow-template.ts";
 
 /** Files of a new project, by their path in it. */
 export interface FileTemplate {
@@ -55,8 +55,10 @@ reports/
 export interface ProjectStyle {
   readonly runner: TestRunner;
   readonly hasTsconfig: boolean;
+  /** True for a service without a package.json, which gets none. */
+  readonly lacksPackage?: boolean;
   /** Commands that install and build it. */
-  readonly preparation: readonly string[];
+  readonly preparation: readonly WorkflowStep[];
   /** The command that only builds it; empty if it has no build. */
   readonly build?: string;
   /** True if `npm test` runs only the tests that `init` writes. */
@@ -75,10 +77,11 @@ function createTest(path: string, tests: Readonly<Record<string, string>>, runne
   return [{ path: runner === "vitest" ? path : plain, text, or: [path, plain] }];
 }
 
-function createSetup({ hasTsconfig, preparation, build = "", hasOnlyOurTests, place }: ProjectStyle): FileTemplate[] {
+function createSetup(style: ProjectStyle): FileTemplate[] {
+  const { hasTsconfig, lacksPackage = false, preparation, build = "", hasOnlyOurTests, place } = style;
   const or = ["ts", "mts", "js", "mjs", "yaml", "yml", "json"].map((extension) => `faultline.config.${extension}`);
   return [
-    hasTsconfig
+    hasTsconfig || lacksPackage
       ? { path: "faultline.config.yaml", text: formatYamlConfig(build), or }
       : { path: "faultline.config.ts", text: formatConfig(build), or },
     {

@@ -2,22 +2,30 @@
 import { posix } from "node:path";
 import type { RepositoryPlace } from "./repository-place.ts";
 
+/** A command, or a step that only the user can write, by what it has to do. That step fails until then. */
+export type WorkflowStep = string | { readonly fillIn: string };
+
 interface WorkflowCommands {
   /** They install and build the project. */
-  readonly preparation: readonly string[];
+  readonly preparation: readonly WorkflowStep[];
   /** True if `npm test` is to run too. */
   readonly hasTests: boolean;
   readonly place: RepositoryPlace;
 }
 
-const formatSetUp = (commands: readonly string[]): string => `      - uses: actions/checkout@v5
+function formatStep(step: WorkflowStep): string {
+  if (typeof step === "string") return `      - run: ${/: | #/.test(step) ? JSON.stringify(step) : step}`;
+  return `      - name: ${quote(`FILL IN: ${step.fillIn}`)}\n        run: echo "Fill in this step of the workflow." && exit 1`;
+}
+
+const formatSetUp = (commands: readonly WorkflowStep[]): string => `      - uses: actions/checkout@v5
         with:
           # In a pull request, the commit before the checked-out merge is the base branch. A merge queue may have rebased many commits.
           fetch-depth: \${{ github.event_name == 'merge_group' && 200 || 2 }}
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-${commands.map((command) => `      - run: ${command}`).join("\n")}`;
+${commands.map(formatStep).join("\n")}`;
 
 const formatUpload = (name: string, reports: string): string => `      - if: always()
         uses: actions/upload-artifact@v7

@@ -195,7 +195,7 @@ networks: { back: }
   mixed: {
     "result/server.js": SERVER,
     "result/Dockerfile": DOCKERFILE,
-    "vote/Dockerfile": 'FROM python:3.12\nCMD ["gunicorn", "app:app"]\n',
+    "vote/Dockerfile": 'FROM python:3.12\nCMD ["vote-server", "app:app"]\n',
     "next/Dockerfile": DOCKERFILE,
     "next/package.json": scripts({ start: "next start" }),
     "compose.yaml": `services:

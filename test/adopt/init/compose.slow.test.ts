@@ -142,7 +142,10 @@ describe("init --from", () => {
       "unbuilt",
       [/^nest: the env_file \.env does not/, /^nest: "extra_hosts"/, /^nest: dist.main does not exist; build/],
     ],
-    ["mixed", [/^vote: .*python/, /^site: .*leads to no Node\.js file/]],
+    [
+      "mixed",
+      [/^vote: left out, .*(vote-server is not on this machine|needs Linux)/, /^site: .*leads to no Node\.js file/],
+    ],
   ] as const)("names in one line each thing that %s lacks", async (name, lines) => {
     expect((await init(PROJECTS[name])).gaps).toEqual(lines.map((line): unknown => expect.stringMatching(line)));
   });
@@ -220,7 +223,7 @@ describe("init --from", () => {
     ["services:\n  a:\n    restart: sometimes\n", /^compose\.yaml:3:14 COMPOSE: Invalid "services\.a\.restart"/],
     ["services:\n  a:\n    image: ${IMAGE\n", /^compose\.yaml:3:12 COMPOSE: Invalid variable/],
     ["services:\n  a: { extends: b }\n  b: { extends: a }\n", /Cannot extend/],
-    ["services:\n  a: { image: memcached }\n", /No service runs a Node\.js file\.\n {2}a: left out/],
+    ["services:\n  a: { image: memcached }\n", /No service runs code of this project\.\n {2}a: left out/],
   ])("refuses %j, and writes nothing", async (text, message) => {
     const { code, stderr, folder } = await init({ "compose.yaml": text });
     expect([code, readdirSync(folder)]).toEqual([2, ["compose.yaml"]]);

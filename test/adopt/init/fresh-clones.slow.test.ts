@@ -30,7 +30,7 @@ describe("a project that is not built", () => {
       "yarn --cwd jobs install",
       "npm run build --prefix api",
       "yarn --cwd jobs run build",
-      "npx faultline init --from compose.yaml",
+      "npx faultline init --from compose.yaml\n\n✗ init could not start the service.",
     ]);
     const workflow = readFileSync(join(folder, ".github/workflows/faultline.yml"), "utf8");
     expect(workflow).toMatch(/npm install --prefix api[^]*npm run build --prefix api[^]*npx faultline run/);

@@ -42,9 +42,11 @@ export type CommandEffect =
   | { readonly type: "skipped"; readonly text: string };
 
 /** Programs that run the rest of their line. */
-const WRAPPERS = /^(exec|env|cross-env|npx|pnpx|dumb-init|tini|nohup|time|nice|corepack|docker-entrypoint\.sh)$/;
+export const WRAPPERS = /^(exec|env|cross-env|npx|pnpx|dumb-init|tini|nohup|time|nice|corepack|docker-entrypoint\.sh)$/;
 /** The same, after the name of a user. */
-const AS_USER = /^(gosu|su-exec)$/;
+export const AS_USER = /^(gosu|su-exec)$/;
+/** The same after `--`, once a store listens. */
+export const WAITER = /wait-?for|^wait-on$|^dockerize$/;
 /** The same, with the variables of a file. */
 const ENV_LOADERS = /^(dotenv|dotenvx|env-cmd)$/;
 const RUNNERS =
@@ -120,7 +122,7 @@ function followProgram(
   const program = basename(first).replace(/(?<=.)@.*/, "");
   const next = (words: readonly string[], from = context): CommandEffect[] => followCommand(words, from, depth);
   const afterDashes = rest.includes("--") ? rest.slice(rest.indexOf("--") + 1) : undefined;
-  if (/wait-?for|^wait-on$|^dockerize$/.test(program)) return next(afterDashes ?? []);
+  if (WAITER.test(program)) return next(afterDashes ?? []);
   const own = locateProgram(first, context);
   const text = own === undefined || own.includes("node_modules") ? undefined : readScript(own);
   if (own !== undefined && text !== undefined)
@@ -143,7 +145,7 @@ function followProgram(
 }
 
 /** @returns `undefined` for a file that is not a script. */
-function readScript(path: string): string | undefined {
+export function readScript(path: string): string | undefined {
   try {
     const text = readText(path);
     return text?.startsWith("#!") === true || path.endsWith(".sh") ? text : undefined;
@@ -322,7 +324,7 @@ function createStart(file: string, args: readonly string[], { folder, env = {}, 
   return { type: "node", file, cwd: folder, args, env, envFiles };
 }
 
-function dropFlags(words: readonly string[]): readonly string[] {
+export function dropFlags(words: readonly string[]): readonly string[] {
   const first = words.findIndex((word) => !word.startsWith("-"));
   return first < 0 ? [] : words.slice(first);
 }

@@ -16,6 +16,12 @@ export interface ContainerImage {
   readonly command?: readonly string[] | undefined;
   readonly ports: readonly number[];
   readonly copies: readonly Copy[];
+  /** As in a Compose file, with `CMD`, `CMD-SHELL` or `NONE` first. */
+  readonly healthTest?: readonly string[];
+  /** The folders of its `VOLUME` and `RUN mkdir`. */
+  readonly folders?: readonly string[];
+  /** The commands of `RUN` in all stages of its Dockerfile. */
+  readonly buildCommands?: readonly (readonly string[])[];
   /** The folder that it is built from; absent for a published image. */
   readonly context?: string;
 }
@@ -57,6 +63,7 @@ function readDockerfile(text: string, { context, target, args: given = {}, known
   let image: ContainerImage = { base: "", env: {}, ports: [], copies: [], context };
   const empty = image;
   let hasOwnCommand = false;
+  const buildCommands: string[][] = [];
   for (const instruction of DockerfileParser.parse(text).getInstructions()) {
     const known = { ...args, ...image.env };
     const expand = (value: string): string => expandLeniently(value, known);
@@ -76,6 +83,7 @@ function readDockerfile(text: string, { context, target, args: given = {}, known
     } else {
       const keyword = instruction.getKeyword();
       hasOwnCommand ||= keyword === "CMD";
+      if (keyword === "RUN") buildCommands.push(...splitCommands(expand(readArguments(instruction))));
       // An entry point resets the command that the stage inherited.
       if (keyword === "ENTRYPOINT" && !hasOwnCommand) image = { ...image, command: undefined };
       if (keyword === "COPY" || keyword === "ADD")
@@ -87,7 +95,11 @@ function readDockerfile(text: string, { context, target, args: given = {}, known
     }
     for (const name of names) if (name !== "") stages.set(name, image);
   }
-  return target === undefined ? image : (stages.get(target.toLowerCase()) ?? empty);
+  return { ...(target === undefined ? image : (stages.get(target.toLowerCase()) ?? empty)), buildCommands };
+}
+
+function readArguments(instruction: Instruction): string {
+  return (instruction.getArgumentsContent() ?? "").replace(/\\\s*\n/g, " ").trim();
 }
 
 function apply(image: ContainerImage, instruction: Instruction, expand: (value: string) => string): ContainerImage {
@@ -95,7 +107,7 @@ function apply(image: ContainerImage, instruction: Instruction, expand: (value: 
     const added = instruction.getProperties().map((one) => [one.getName(), expand(one.getValue() ?? "")] as const);
     return { ...image, env: { ...image.env, ...Object.fromEntries(added) } };
   }
-  const content = (instruction.getArgumentsContent() ?? "").replace(/\\\s*\n/g, " ").trim();
+  const content = readArguments(instruction);
   switch (instruction.getKeyword()) {
     case "WORKDIR":
       return { ...image, workdir: posix.resolve(image.workdir ?? "/", expand(content.replaceAll('"', ""))) };
@@ -105,12 +117,30 @@ function apply(image: ContainerImage, instruction: Instruction, expand: (value: 
     case "CMD":
       return { ...image, command: parseList(content) ?? ["sh", "-c", content] };
     case "RUN":
-      return splitCommands(expand(content)).reduce(applyCopyCommand, image);
+      return splitCommands(expand(content)).reduce(
+        (last, words) => applyMkdir(applyCopyCommand(last, words), words),
+        image,
+      );
+    case "VOLUME":
+      return applyMkdir(image, ["mkdir", ...(parseList(expand(content)) ?? expand(content).split(/\s+/))]);
+    case "HEALTHCHECK": {
+      const command = /(?:^|\s)CMD\s+(.*)/is.exec(content)?.[1];
+      if (command === undefined) return { ...image, healthTest: ["NONE"] };
+      const words = parseList(command);
+      return { ...image, healthTest: words === undefined ? ["CMD-SHELL", command] : ["CMD", ...words] };
+    }
     case "EXPOSE":
       return { ...image, ports: [...image.ports, ...(expand(content).match(/(?<![\d-])\d+/g) ?? []).map(Number)] };
     default:
       return image;
   }
+}
+
+function applyMkdir(image: ContainerImage, [program, ...args]: readonly string[]): ContainerImage {
+  if (program !== "mkdir") return image;
+  const paths = args.filter((word, i) => /^[\w./][\w./-]*$/.test(word) && args[i - 1] !== "-m");
+  const folders = paths.map((path) => posix.resolve(image.workdir ?? "/", path));
+  return { ...image, folders: [...(image.folders ?? []), ...folders] };
 }
 
 /** Follows `cp` and `mv` of one file, by which an image gets a config file from its example. */

@@ -1,18 +1,22 @@
 // Converts the services of a Compose file into the parts of a stack.
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, posix, resolve } from "node:path";
 import type { ShellContext } from "../commands/shell-context.ts";
-import { findMain, type ServiceDraft } from "../processes.ts";
+import { findMissingProgram } from "../programs/command-nodes.ts";
+import { CAN_RUN_COMMANDS } from "../real-node.ts";
+import { findMain, hasProcess, type ServiceDraft } from "../processes.ts";
 import { findRouteInCode } from "../project.ts";
-import { createBalancer, findFreeName, type FrontService, type NodeDraft } from "../stack-draft.ts";
+import { createBalancer, findFreeName, OPEN_PROGRAM, type FrontService, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { parseGoDuration } from "../../../lab/scenario/compose/service-node.ts";
+import { readCommandService } from "./command-service.ts";
+import { findHealthCommand, findHealthRequest, hasHealthTest } from "./health-check.ts";
 import { readImage, type ContainerImage } from "./dockerfile.ts";
 import { chooseFront, findGateway } from "./front.ts";
 import { findGroups, type ServiceGroup } from "./groups.ts";
 import { isMailCatcher, readMailService } from "./mail-service.ts";
 import { readMongodbService } from "./mongodb-service.ts";
 import { readMysqlService } from "./mysql-service.ts";
-import { readNodeService, type NodeService } from "./node-service.ts";
+import { listStartWords, readNodeService, type NodeService, type ServiceSource } from "./node-service.ts";
 import { findOwnServices, findProduct, readExtendedImage, readOwnImage } from "./own-image.ts";
 import { readPostgresService } from "./postgres-service.ts";
 import { describeOmitted, readRedisService } from "./redis-service.ts";
@@ -20,7 +24,7 @@ import { isSentinel, readSentinelService } from "./sentinel-service.ts";
 import type { StoreService } from "./store-service.ts";
 import { redact } from "./variables.ts";
 import { findBuild } from "../preparation.ts";
-import { isFile } from "../files.ts";
+import { isFile, readPackage } from "../files.ts";
 
 const REDIS = /^(redis|valkey|keydb|dragonfly|redismod|redis-stack|redis-stack-server|(redis|valkey)-sentinel)$/;
 const MYSQL = /^(mysql|mysql-server|mariadb|percona|percona-server)$/;
@@ -28,7 +32,9 @@ const MONGODB = /^(mongo|mongodb|mongodb-(community|enterprise)-server|mongodb-a
 const PROXY = /^(nginx|nginx-unprivileged|nginx-proxy|haproxy|traefik|caddy|envoy)$/;
 const POSTGRES = /^(postgres|postgresql|postgis|pgvector|timescaledb|timescaledb-ha)$/;
 const POOLER = /^(pgbouncer|pgcat|pgpool)$/;
-const OTHER_LANGUAGE = /^(python|golang|ruby|php|openjdk|eclipse-temurin|rust|bun|deno)$/;
+const OTHER_LANGUAGE =
+  /^(python|golang|ruby|php|openjdk|eclipse-temurin|amazoncorretto|rust|elixir|perl|aspnet|bun|deno)$/;
+const NODE_PROGRAM = /^(node|npm|npx|yarn|pnpm|next|nuxt)$/;
 /** Keys that change what a program sees, and that have no counterpart. The others only concern Docker. */
 const UNMODELLED = [
   "network_mode",
@@ -58,6 +64,7 @@ type Converted = NodeService &
     /** Directives of Redis that are not taken over. */
     readonly omitted?: readonly string[];
     readonly build?: string | undefined;
+    readonly image?: ContainerImage;
   };
 
 /**
@@ -70,7 +77,8 @@ export function draftFromCompose(paths: readonly string[], project: string, { ke
   const exact = readCompose(paths).services;
   const readNode = (key: string, image: ContainerImage): Converted => {
     const service = services.get(key) as Service;
-    const found = readNodeService({ service, exactVariables: exact.get(key)?.variables ?? {}, image, dotEnv });
+    const source = { service, exactVariables: exact.get(key)?.variables ?? {}, image, dotEnv };
+    const found = { ...readOwnService(source, project), image };
     if (found.open === undefined) return { ...found, kind: found.process === undefined ? "none" : "node" };
     const { reason, unbuilt } = found.open;
     if (!keepsOpen) return { kind: "none", gaps: [`left out, because ${reason}; add a node with run: FILE.`] };
@@ -93,10 +101,17 @@ export function draftFromCompose(paths: readonly string[], project: string, { ke
     const image = readOwnImage(project);
     const own = readNode(key, image);
     // Without a Dockerfile, nothing but a name suggests that the image is this project's.
-    if (image.base === "" && (own.kind !== "node" || own.open !== undefined)) continue;
+    if (image.base === "" && (own.kind !== "node" || own.open !== undefined || own.process?.start !== undefined))
+      continue;
     converted.set(key, own);
     if (own.kind !== "node") continue;
     notes.push(`${key}: the code of this repository runs in place of the image "${services.get(key)?.image ?? ""}".`);
+  }
+  const hasNodeService = [...converted.values()].some(({ process }) => findMain(process?.actions ?? []) !== undefined);
+  const hasNodeStart = hasNodeService || readPackage(project).scripts?.["start"] !== undefined;
+  for (const [key, own] of converted) {
+    const reason = hasNodeStart ? findReasonToOmit(own, hasNodeService) : undefined;
+    if (reason !== undefined) converted.set(key, { kind: "none", gaps: [`left out, because ${reason}.`] });
   }
   const stack = new ComposeStack(services, converted);
   const parts = [...services.keys()].flatMap((key) => stack.createPart(key) ?? []);
@@ -111,6 +126,36 @@ export function draftFromCompose(paths: readonly string[], project: string, { ke
     notes: [...notes, ...stack.notes],
     gaps: [...fileGaps, ...gaps],
   };
+}
+
+/** A command that leads to no Node.js file is a program in another language, unless its image or its first word is that of Node.js. */
+export function readOwnService(source: ServiceSource, project: string): NodeService {
+  const { service, image } = source;
+  const product = findProduct(image.base);
+  if (OTHER_LANGUAGE.test(product)) return readCommandService(source, project);
+  const found = readNodeService(source);
+  const [program] = listStartWords(service, image);
+  const isNode =
+    product.startsWith("node") ||
+    (program === undefined
+      ? isFile(resolve(image.context ?? project, "package.json"))
+      : NODE_PROGRAM.test(posix.basename(program)));
+  return found.open === undefined || isNode ? found : readCommandService(source, project);
+}
+
+/**
+ * A side program that cannot start here must not keep a Node.js service from its first run.
+ *
+ * @param isBeside  True if that service is in the Compose file. Otherwise `npm start` may as well be a front end.
+ */
+function findReasonToOmit({ process }: Converted, isBeside: boolean): string | undefined {
+  const start = process?.start;
+  if (start === undefined) return undefined;
+  if (start.steps[0]?.words[0] === OPEN_PROGRAM) return "only its base image knows its command";
+  if (!isBeside) return undefined;
+  if (!CAN_RUN_COMMANDS) return "a program in another language than Node.js needs Linux on x86-64";
+  const { text, commands, advice = `run ${commands?.join(" && ") ?? ""}` } = findMissingProgram(start) ?? {};
+  return text && `${text.replace(/^The/, "the")} To add it, ${advice}, delete the scenario and run init again`;
 }
 
 function convert(service: Service, readNode: (image: ContainerImage) => Converted): Converted {
@@ -131,9 +176,7 @@ function convert(service: Service, readNode: (image: ContainerImage) => Converte
   if (isMailCatcher(product, image)) return { kind: "store", ...readMailService(service, image) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
   if (POOLER.test(product)) return { kind: "pooler", gaps: [] };
-  if (OTHER_LANGUAGE.test(product))
-    return omit(`init follows only Node.js programs, and this is ${product}; add a node with command: [PROGRAM, …]`);
-  if (image.context !== undefined || product === "node") return readNode(image);
+  if (image.context !== undefined || product === "node" || OTHER_LANGUAGE.test(product)) return readNode(image);
   return { ...omit(`the image "${image.base}" is not simulated`), kind: "unknown" };
 }
 
@@ -199,7 +242,7 @@ class ComposeStack {
     const conditions = [...this.#services.values()].flatMap((other) => listDependencies(other)[key] ?? []);
     const isSetUp = conditions.includes("service_completed_successfully");
     // A worker never listens, and Compose only waits for its start.
-    const ready = port === undefined && conditions.length > 0 && !isSetUp ? "1s" : undefined;
+    const ready = this.#findReady(key) ?? (port === undefined && conditions.length > 0 && !isSetUp ? "1s" : undefined);
     const count = service.deploy?.replicas ?? service.scale;
     const volumes = (service.volumes ?? []).flatMap(({ source = "", target }) => (isFile(source) ? [] : target));
     const lifecycle = { restart: findRestart(service), stopGrace: findStopGrace(service) };
@@ -210,7 +253,7 @@ class ComposeStack {
   }
 
   listGaps(key: string): string[] {
-    const { kind, gaps, server, omitted = [] } = this.#converted.get(key) as Converted;
+    const { kind, gaps, server, omitted = [], process, image } = this.#converted.get(key) as Converted;
     const group = this.#findGroup(key);
     if (server?.program === "redis-sentinel" && group === undefined)
       return ["left out, because the Redis that it monitors is not in this file."];
@@ -225,8 +268,14 @@ class ComposeStack {
       return [`a pooler is not simulated, so its name leads straight to ${pooled ?? ""}; sessions are never shared.`];
     const unmodelled =
       kind === "store" || kind === "node" ? UNMODELLED.filter((one) => one in (this.#services.get(key) ?? {})) : [];
+    const isUnchecked =
+      process?.start !== undefined &&
+      image !== undefined &&
+      hasHealthTest(this.#services.get(key) as Service, image) &&
+      this.#findReady(key) === undefined;
     return [
       ...gaps,
+      ...(isUnchecked ? ["its health check is left out, because only its image has that program."] : []),
       ...describeOmitted(omitted, group !== undefined),
       ...unmodelled.map((one) => `"${one}" is not simulated.`),
     ];
@@ -239,6 +288,20 @@ class ComposeStack {
         ({ name, keys }) =>
           `${name}: one group of nodes stands for ${keys.join(", ")}, with the settings of the first.`,
       );
+  }
+
+  /** The health check. Only a command node can run one that is no HTTP request. */
+  #findReady(key: string): NodeDraft["ready"] {
+    const service = this.#services.get(key) as Service;
+    const { process, image, port } = this.#converted.get(key) as Converted;
+    if (image === undefined) return undefined;
+    const request = findHealthRequest(service, image);
+    // A worker inherits the HEALTHCHECK of its server's image.
+    const isInherited = service.healthcheck?.test === undefined && service.command !== undefined && !service.ports;
+    if (isInherited) return undefined;
+    if (request !== undefined) return port === undefined ? undefined : { request: `GET ${request.path}` };
+    const exec = process?.start && findHealthCommand(service, image);
+    return exec && exec.length > 0 ? { exec } : undefined;
   }
 
   #findGroup(key: string): ServiceGroup | undefined {
@@ -262,7 +325,7 @@ class ComposeStack {
       const { kind, process, group } = this.#converted.get(other) ?? {};
       const joined = this.#findGroup(other);
       if (joined !== undefined || group !== undefined) return joined?.name ?? [];
-      if (kind === "store" || findMain(process?.actions ?? []) !== undefined) return other;
+      if (kind === "store" || (process !== undefined && hasProcess(process))) return other;
       return kind === "proxy" ? [] : (this.#findPooled(other) ?? this.#listAwaited(other, [...chain, key]));
     });
     return [...new Set(awaited)].filter((other) => other !== key);
@@ -307,9 +370,8 @@ function findRestart({ restart, deploy }: Service): string | undefined {
   return ["always", "unless-stopped", "any"].includes(policy) ? "always" : undefined;
 }
 
-function createFront(name: string, service: Service, { port, process }: Converted): FrontService {
-  const test = [service.healthcheck?.test ?? []].flat().join(" ");
-  const health = /(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::[^\s/]*)?(\/[\w./-]*)/.exec(test)?.[1];
+function createFront(name: string, service: Service, { port, process, image }: Converted): FrontService {
+  const health = image && findHealthRequest(service, image)?.path;
   return {
     name,
     port: port as number,

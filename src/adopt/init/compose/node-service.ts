@@ -100,18 +100,23 @@ function explainOpenStart(last: CommandEffect | undefined, context: ShellContext
   return { reason: reason.startsWith(`"${program}`) ? reason : `${reason}, but to "${last.text}"` };
 }
 
-function followService(
-  service: Service,
-  image: ContainerImage,
-  context: ShellContext,
-): { words: readonly string[]; actions: readonly CommandEffect[] } {
+/** The entry point and the command of a container. Empty if only its base image knows them. */
+export function listStartWords(service: Service, image: ContainerImage): string[] {
   const toWords = (given: Service["command"]): readonly string[] | undefined =>
     typeof given === "string"
       ? splitCommands(given).flatMap((words, i) => (i === 0 ? words : ["&&", ...words]))
       : (given ?? undefined);
   const entrypoint = toWords(service.entrypoint);
   const command = toWords(service.command) ?? (entrypoint === undefined ? image.command : undefined) ?? [];
-  const given = [...(entrypoint ?? image.entrypoint ?? []), ...command];
+  return [...(entrypoint ?? image.entrypoint ?? []), ...command];
+}
+
+function followService(
+  service: Service,
+  image: ContainerImage,
+  context: ShellContext,
+): { words: readonly string[]; actions: readonly CommandEffect[] } {
+  const given = listStartWords(service, image);
   const words = given.length === 0 ? ["npm", "start"] : given;
   return {
     words,
@@ -120,7 +125,7 @@ function followService(
 }
 
 /** The variables of the image, and then those of Compose. The `.env` supplies the secrets that it passes on. */
-function listLayers({ service, exactVariables: exact, image, dotEnv }: ServiceSource): VariableLayer[] {
+export function listLayers({ service, exactVariables: exact, image, dotEnv }: ServiceSource): VariableLayer[] {
   const inDotEnv = dotEnv === undefined ? {} : readLayer(dotEnv).exact;
   const isPassedOn = Object.entries(exact).some(
     ([key, value]) => inDotEnv[key] === value && redact(key, value) !== value,

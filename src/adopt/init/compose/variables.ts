@@ -40,3 +40,11 @@ export function createPlaceholder(like = "x".repeat(KEY_LENGTH)): string {
   if (like.length < KEY_LENGTH) return PLACEHOLDER;
   return "".padEnd(Math.min(like.length, 128), /^[\da-f]+$/i.test(like) ? "0" : `${PLACEHOLDER}-`);
 }
+
+/** The arguments of a program without their secrets. */
+export function maskArguments(args: readonly string[]): string[] {
+  return args.map((arg, i) => {
+    const flag = args[i - 1];
+    return redact(flag?.startsWith("-") === true && !flag.includes("=") ? flag.replaceAll("-", "_") : "", arg);
+  });
+}

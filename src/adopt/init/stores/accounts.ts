@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { PLACEHOLDER } from "../compose/variables.ts";
 import { isFolder, readCode } from "../files.ts";
-import type { NodeDraft } from "../stack-draft.ts";
+import { isProcess, type NodeDraft } from "../stack-draft.ts";
 import { findAddresses, listConnections, type StoreAddress, type Variables } from "./addresses.ts";
 
 type Config = Record<string, string | undefined>;
@@ -68,7 +68,7 @@ export function settleAccounts(nodes: readonly NodeDraft[], readAll: () => strin
         if (key in env || value !== exact[key]) env[key] = value;
         settled.add(key);
       }
-    return node.run === undefined ? node : { ...node, env };
+    return isProcess(node) ? { ...node, env } : node;
   });
   return { nodes: processes.map((node) => servers.get(node.name)?.toNode() ?? node), settled };
 }

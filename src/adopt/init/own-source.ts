@@ -1,0 +1,24 @@
+// How a project without a package.json gets Faultline.
+import { join } from "node:path";
+import { shellWord } from "../../results/replay-line.ts";
+import { readCode } from "./files.ts";
+
+/** An address that works on every machine, and has no password or token. */
+const PUBLIC_ADDRESS = /^(?:git\+)?(?:https:\/\/|ssh:\/\/git@)[^@?\s]+$/;
+
+/** The address from which npm has installed Faultline into the project. */
+export function findOwnSource(project: string): string | undefined {
+  try {
+    const { packages } = JSON.parse(readCode(join(project, "node_modules/.package-lock.json"))) as {
+      packages: Record<string, { resolved?: string } | undefined>;
+    };
+    return PUBLIC_ADDRESS.exec(packages["node_modules/faultline"]?.resolved ?? "")?.[0];
+  } catch {
+    return undefined;
+  }
+}
+
+/** It writes only `node_modules`, where `npx faultline` looks first. */
+export function formatOwnInstall(source = "git+URL"): string {
+  return `npm install --no-save --prefix . ${shellWord(source)}`;
+}
