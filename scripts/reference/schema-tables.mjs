@@ -99,7 +99,7 @@ function textKind(pattern) {
   if (pattern.includes("us|µs")) return "duration";
   if (pattern.includes("xx")) return "status";
   if (pattern.includes("ppm")) return "share";
-  if (pattern.startsWith("^\\/")) return "path";
+  if (/^\^(\(\?:)?\\\//.test(pattern)) return "path";
   if (pattern.includes("\\/")) return "rate";
   if (pattern.includes("\\.\\.")) return "range";
   if (pattern.includes("random")) return "target";
