@@ -20,7 +20,14 @@ import { OUTPUT, stderr } from "../output/console/output.ts";
 import { findWorkerOptions } from "./survey-worker.ts";
 import type { Worker } from "../search/sweep/worker.ts";
 import { Progress } from "../output/console/progress.ts";
-import { prepareFiles, reporterChoice, reportingProblems, SWEEP_REPORTERS, withJson } from "../output/names.ts";
+import {
+  prepareFiles,
+  reporterChoice,
+  reportingProblems,
+  SWEEP_REPORTERS,
+  withJson,
+  type ReporterChoice,
+} from "../output/names.ts";
 import { reportSweep } from "../output/sweep-reporters.ts";
 import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
 import { loadScenarios, withVariants } from "./scenario-files.ts";
@@ -36,6 +43,7 @@ import type { IncidentEvent } from "../search/sweep/run-batch.ts";
 import { describeIncidentEvent, listBusyLoads, withPlayedRows } from "../output/console/explore-incidents.ts";
 import { listMetricUnits } from "../results/metrics.ts";
 import { parseMetrics } from "../output/console/metric-lines.ts";
+import { listingSimulations } from "../output/console/simulation-lines.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
 
@@ -64,7 +72,16 @@ interface Steps {
 }
 
 /** Loads scenarios, runs them at many seeds, and writes and prints the result. @returns the exit code. */
-export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: Steps): Promise<number> {
+export function runMany(verb: "sweep" | "explore", flags: Flags, steps: Steps): Promise<number> {
+  const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"], SWEEP_REPORTERS);
+  return listingSimulations(choice, () => runAndReport(verb, flags, { ...steps, choice }));
+}
+
+async function runAndReport(
+  verb: "sweep" | "explore",
+  flags: Flags,
+  { choice, ...steps }: Steps & { readonly choice: ReporterChoice },
+): Promise<number> {
   // Its reporter is its own: a config file names those of `run`.
   const settings = await settingsFor({ ...flags, reporter: undefined, "output-file": undefined });
   const { shard, resume, "last-failed": isRepeat, "require-coverage": isCoverageRequired } = flags;
@@ -72,7 +89,6 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   if (verb === "explore" && flags.paths.length === 0 && defaults === undefined && !isRepeat)
     (await import("../adopt/adopt.ts")).refuseStoppedRecording();
   const paths = pathsOf(flags.paths, defaults === undefined ? settings : { scenarios: defaults }, isRepeat);
-  const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"], SWEEP_REPORTERS);
   checkCoverageFlags(flags);
   const { checks, report, reports, bare: isBare } = settings;
   const last = isRepeat ? await lastFailedSweep(reports, paths, settings) : undefined;

@@ -33,6 +33,8 @@ import { NOT_REPEATABLE } from "../results/live-words.ts";
 import { parseRealTime, UsageError } from "./usage.ts";
 import { join } from "../text/paths.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
+import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
+import { describeSimulation, listingSimulations } from "../output/console/simulation-lines.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -72,7 +74,7 @@ export async function run(flags: Flags): Promise<number> {
     return watchScenarios(pathsOf(flags.paths, settings), settings.configFile);
   }
   const choice = reporterChoice(withJson(settings.reporters, flags.json), settings.outputFiles);
-  return reportingProblems(choice, () => runAll(flags, settings, choice));
+  return listingSimulations(choice, () => reportingProblems(choice, () => runAll(flags, settings, choice)));
 }
 
 async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoice): Promise<number> {
@@ -170,12 +172,15 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
   let verification: Verification | undefined;
   let result: RunResult;
   let trace: Trace | undefined;
+  const describe = (simulation: Simulation): string => {
+    const { purpose, now } = simulation;
+    if (purpose !== "run") return describeSimulation(simulation);
+    return `${formatSeconds(now)}${now > duration ? " of a longer run" : ofDuration}`;
+  };
+  let showProgress = (simulation: Simulation): void =>
+    line.update(() => `${name} seed ${seed}: ${describe(simulation)}`);
+  const unwatch = watchSimulations({ onProgress: (simulation) => showProgress(simulation) });
   try {
-    const onTime = (now: number): void => {
-      line.update(
-        () => `${name} seed ${seed}: ${formatSeconds(now)}${now > duration ? " of a longer run" : ofDuration}`,
-      );
-    };
     const keptMax = args.verify ? Infinity : REPORT_MAX;
     const readCpu = startCpuMeter();
     const startUp = new StartUpMeter(
@@ -193,8 +198,6 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
       isForPage: args.report,
       onExposed: printer?.mute,
       signal,
-      onTime,
-      onFurtherTime: (now) => line.update(() => `${name} seed ${seed}: ${formatSeconds(now)} of a further run`),
       listeners,
       guardsMemory: true,
       live: args.live,
@@ -209,13 +212,11 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
     result = requireListedRules(result);
     if (result.files !== undefined || result.outcome === "violated") {
       const { explainRun } = await import("../runner/explain-run.ts");
-      const progress = announceFailure(result, line);
-      ({ result } = await explainRun(
-        { result, ...(trace && { trace }) },
-        { isForPage: args.report, signal, onTime: progress },
-      ));
+      showProgress = announceFailure(result, line) ?? showProgress;
+      ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
     }
   } finally {
+    unwatch();
     line.clear();
     interruption.release();
   }

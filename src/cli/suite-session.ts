@@ -9,12 +9,15 @@ import type { RowRun } from "../suite/run-rows.ts";
 import type { SuiteSession } from "../suite/run-suites.ts";
 import { nameTest } from "../suite/suite.ts";
 import type { SuiteTest } from "../suite/tests.ts";
-import { formatCount, shortSeconds } from "../text/words.ts";
+import { formatCount } from "../text/words.ts";
 import { onSignals } from "./ending.ts";
 import { adviseOnSetUp, adviseOnSnapshot } from "./snapshot-advice.ts";
 import { adviseOnShards, describeEstimate, estimateTimeLeft, formatWait, type Table } from "./suite-estimate.ts";
 import { concludeSuite, type SuiteSettings } from "./suite-files.ts";
 import { openSuiteWorkers } from "./suite-workers.ts";
+import type { Simulation } from "../lab/run/simulations.ts";
+import { describeSimulation } from "../output/console/simulation-lines.ts";
+import type { DoJob } from "../suite/suite-jobs.ts";
 
 export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSettings): SuiteSession {
   const { report, reports, bare, isUpdate, requiresAccepted, isQuick, workers = availableParallelism() } = settings;
@@ -33,15 +36,19 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
   let isWholeTable = false;
   let estimate: string | undefined;
   let search: string | undefined;
+  let planning: Simulation | undefined;
   const endHeartbeat = line.keepAlive(
-    () => `${search ?? describeProgress(running, workers)}  ${Math.round((Date.now() - startedAtMs) / 1_000)} s`,
+    () =>
+      `${search ?? (running.length === 0 ? describePlanning(planning) : describeProgress(running, workers))}  ${Math.round((Date.now() - startedAtMs) / 1_000)} s`,
   );
   return {
     workers,
     signal,
     optionsOf({ loaded, folder }) {
       const output = report ? { reports, name: folder, isBare: bare } : undefined;
-      return { doJob: pool.jobsOf(loaded), output, isUpdate, requiresAccepted, isQuick };
+      const doJob: DoJob = (type, job, onProgress = (simulation) => (planning = simulation)) =>
+        pool.jobsOf(loaded)(type, job, onProgress);
+      return { doJob, output, isUpdate, requiresAccepted, isQuick };
     },
     onChosen(suites) {
       running = suites.flatMap(({ chosen }) => chosen);
@@ -84,20 +91,23 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
   };
 }
 
+function describePlanning(simulation: Simulation | undefined): string {
+  return `planning the rows${simulation === undefined ? "" : `: ${describeSimulation(simulation)}`}`;
+}
+
 function describeProgress(rows: readonly RowRun[], workers: number): string {
   const sum = (count: (row: RowRun) => number): string =>
     formatCount(rows.reduce((total, row) => total + count(row), 0));
-  if (rows.length === 0) return "running without faults";
   const current = describeJob(rows);
-  if (rows.every(({ isDone }) => isDone)) return `writing the timelines of failed rows${current}`;
+  if (rows.every(({ isDone }) => isDone)) return `explaining the failed rows${current}`;
   const leftMs = estimateTimeLeft(rows, workers);
   const left = leftMs === undefined ? "" : `  (about ${formatWait(leftMs)} left)`;
   return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows${left}${current}`;
 }
 
-/** The simulated time of a job that has been running for a while. */
+/** The simulation that a row is making. */
 function describeJob(rows: readonly RowRun[]): string {
   const { planned, progress } = rows.find((row) => row.progress !== undefined) ?? {};
   if (planned === undefined || progress === undefined) return "";
-  return `  ${planned.name}: at ${shortSeconds(progress.now)}${progress.isFurther ? " of a further run" : ""}`;
+  return `  ${planned.name}: ${describeSimulation(progress)}`;
 }

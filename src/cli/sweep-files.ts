@@ -19,6 +19,7 @@ import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
 import { StatusLine } from "../output/console/progress.ts";
 import { formatCsv } from "../output/csv.ts";
+import { watchSimulations } from "../lab/run/simulations.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 20;
@@ -62,12 +63,13 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
     }
     // The quickest run of each failure signature, as `run` writes it.
     for (const [index, failure] of shown.entries()) {
-      const onTime = (): void =>
+      const onProgress = (): void =>
         line.update(() => `writing report ${index + 1} of ${shown.length}, for seed ${failure.seed}`);
-      onTime();
+      const unwatch = watchSimulations({ onProgress });
       const scenario = scenarioAt(result, failure);
       const strategy = await findStrategy({ plan: result.plan, scenarios }, scenario);
-      const run = await explainRun(await strategy.run({ seed: failure.seed, keepTrace: true }), { onTime });
+      const repeated = strategy.run({ purpose: "timeline", seed: failure.seed, keepTrace: true });
+      const run = await repeated.then((trial) => explainRun(trial)).finally(unwatch);
       const folder = await writeSweptRun(run, { ...files, scenario, plans: result.plan.plans });
       reruns.push({ failure, result: maskRun(run).result, folder });
     }

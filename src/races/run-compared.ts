@@ -67,6 +67,7 @@ export async function analyzeInFreshRuns<Result>(
     const { scenario, delayMs } = isRepeat ? moveInTime(loaded) : { scenario: loaded };
     const { result } = await runReliably(scenario, {
       ...options,
+      purpose: "comparison",
       seed: isRepeat ? `${seed.slice(0, 40)}-again` : seed,
       strict: false,
       extensions: [followScript(script, delayMs)],

@@ -35,8 +35,6 @@ export interface ExplainOptions {
   /** Also repeat a run that passes, for the requests of its page, and a failed run of programs on ports, for its lines of code. */
   readonly isForPage?: boolean;
   readonly signal?: AbortSignal;
-  /** @internal Receives the simulated time of each further run, as it advances. */
-  readonly onTime?: ((now: number) => void) | undefined;
 }
 
 /**
@@ -79,7 +77,7 @@ interface Related {
 }
 
 /** The scenario is loaded at the first call. That gives `undefined` if it is no longer valid. */
-function createRelatedFinder(result: RunResult, { signal, onTime }: ExplainOptions): () => Related | undefined {
+function createRelatedFinder(result: RunResult, { signal }: ExplainOptions): () => Related | undefined {
   let related: Related | undefined;
   return () => {
     if (related !== undefined) return related;
@@ -96,7 +94,7 @@ function createRelatedFinder(result: RunResult, { signal, onTime }: ExplainOptio
       isLive: live !== undefined,
       signal,
     };
-    return (related = { loaded, runs: new RelatedRuns({ ...judged, onTime }), signal });
+    return (related = { loaded, runs: new RelatedRuns(judged), signal });
   };
 }
 
@@ -161,7 +159,7 @@ async function addPortLines(result: RunResult, trace: Trace, signal: AbortSignal
     extensions: [notePortLines],
     ...(signal && { signal }),
   };
-  const again = await runExclusively(() => runScenario(loaded, options));
+  const again = await runExclusively(() => runScenario(loaded, { ...options, purpose: "explanation" }));
   const origins = again.trace?.origins;
   if (origins !== undefined && again.result.digest === result.digest) trace.origins = origins;
 }

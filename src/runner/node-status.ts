@@ -63,7 +63,7 @@ export async function readStatus(
   try {
     const options = { seed: result.seed, strict: false, extensions: [() => ({ connect })], ...(signal && { signal }) };
     const again = await runExclusively(async () =>
-      runRepeated(await generatePlan(withTools(loaded), result.seed), options),
+      runRepeated(await generatePlan(withTools(loaded), result.seed), { ...options, purpose: "explanation" }),
     );
     obstacle = again.result.error?.message;
   } catch (error) {

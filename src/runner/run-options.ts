@@ -22,8 +22,6 @@ export interface RunOptions extends ReliableRunOptions {
   readonly onExposed?: (() => void) | undefined;
   /** @internal {@link ServiceOptions.createOtherRuns} */
   readonly createOtherRuns?: ServiceOptions["createOtherRuns"];
-  /** @internal {@link ServiceOptions.onFurtherTime} */
-  readonly onFurtherTime?: ServiceOptions["onFurtherTime"];
   /** @internal {@link ServiceOptions.confirmedRules} */
   readonly confirmedRules?: ServiceOptions["confirmedRules"];
   /** @internal {@link ServiceOptions.confirmedCounts} */
@@ -45,15 +43,7 @@ export interface RunOptions extends ReliableRunOptions {
 /** Translates the earlier names of options, and turns `notesOrigins` and the options of the analysis into their extensions. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
   const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...rest } = options;
-  const {
-    createOtherRuns,
-    onFurtherTime,
-    confirmedRules,
-    confirmedCounts,
-    soughtRule,
-    skipsLearnedCounts,
-    ...current
-  } = rest;
+  const { createOtherRuns, confirmedRules, confirmedCounts, soughtRule, skipsLearnedCounts, ...current } = rest;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../service/tasks/origin-log.ts")).noteOrigins);
   return {
@@ -65,7 +55,6 @@ export async function resolveRunOptions(options: RunOptions): Promise<ReliableRu
     extensions,
     analysis: analyseService({
       createOtherRuns,
-      onFurtherTime,
       confirmedRules,
       confirmedCounts,
       soughtRule,

@@ -31,8 +31,6 @@ import { isService } from "../lab/scenario/services.ts";
 export interface ServiceOptions {
   /** Makes the further runs that rules ask for. Without it, they judge by this run alone. */
   readonly createOtherRuns?: ((run: JudgedRun) => OtherRuns) | undefined;
-  /** {@link JudgedRun.onTime} */
-  readonly onFurtherTime?: JudgedRun["onTime"];
   /** {@link OtherRuns.confirmedRules} */
   readonly confirmedRules?: readonly string[] | undefined;
   /** Lost and repeated work that an earlier timing of the same incident has shown. It needs no second control run. */
@@ -152,7 +150,6 @@ class ServiceAnalysis implements RunAnalysis {
       files: run.files.all,
       isLive,
       signal,
-      onTime: this.#options.onFurtherTime,
       confirmedRules,
       readTasks: () => run.code?.readTasks(),
       // A limit needs the final value of its metric before the verdicts.

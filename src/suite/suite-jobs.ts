@@ -12,7 +12,7 @@ import { runWritten } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { nearest } from "../text/nearest.ts";
-import type { Micros } from "../trace/record.ts";
+import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
 import type { RunResult } from "../results/result.ts";
 import type { WorkCount } from "../results/work-counts.ts";
 import { findFormerOutcome, type JudgedTiming } from "./former-timing.ts";
@@ -56,12 +56,8 @@ export interface PlayedTiming extends JudgedTiming {
   readonly failureKey?: string | undefined;
 }
 
-/** The simulated time of the run that a job is making. */
-export interface JobProgress {
-  readonly now: Micros;
-  /** True for a run that only judges or explains another one. */
-  readonly isFurther: boolean;
-}
+/** The simulation that a job is making. */
+export type JobProgress = Simulation;
 
 const SUITE_JOBS = {
   plan: planSuite,
@@ -86,13 +82,13 @@ export type DoJob = <Type extends keyof Jobs>(
 
 export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): DoJob {
   return async (type, job, onProgress) => {
-    const watch: JobWatch = {
-      signal,
-      onTime: (now) => onProgress?.({ now, isFurther: false }),
-      onFurtherTime: (now) => onProgress?.({ now, isFurther: true }),
-    };
-    const answer = await SUITE_JOBS[type](loaded, job as never, watch);
-    return signal.aborted ? undefined : (answer as never);
+    const unwatch = watchSimulations({ ...(onProgress && { onProgress }) });
+    try {
+      const answer = await SUITE_JOBS[type](loaded, job as never, { signal });
+      return signal.aborted ? undefined : (answer as never);
+    } finally {
+      unwatch();
+    }
   };
 }
 
@@ -177,7 +173,9 @@ async function omitUnfoundedRemedy(
   const rest = ids.length === 0 ? undefined : withoutFaults(written(), ids);
   if (rest === undefined) return incident;
   const { what } = findReason(result);
-  const other = await runExclusively(() => runWritten(rest, { ...options, strict: false, confirmedRules: what }));
+  const other = await runExclusively(() =>
+    runWritten(rest, { ...options, purpose: "trial without a fault", strict: false, confirmedRules: what }),
+  );
   if (other.result.outcome !== "violated" || !findReason(other.result).what.some((rule) => what.includes(rule)))
     return incident;
   return { ...incident, remedies: (incident.remedies ?? []).filter(({ onlyAfter }) => onlyAfter !== kind) };
@@ -185,7 +183,7 @@ async function omitUnfoundedRemedy(
 
 async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRun): Promise<boolean> {
   const calm = withoutFaults(loaded, "all");
-  const other = calm && (await runAlone(calm, { seed: result.seed })).result;
+  const other = calm && (await runAlone(calm, { purpose: "control", seed: result.seed })).result;
   return other?.outcome === "violated" && findReason(other).what.some((rule) => findReason(result).what.includes(rule));
 }
 

@@ -7,17 +7,14 @@ import { writeRun } from "../report/write-run.ts";
 import { explainRun } from "../runner/explain-run.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import { runAlone } from "../runner/run-alone.ts";
-import type { Micros } from "../trace/record.ts";
 import type { Regression, RunSketch } from "../results/regression.ts";
 import type { RunResult } from "../results/result.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import type { Trace } from "../trace/trace.ts";
 
-/** The options with which the runs of a job are interrupted and watched. */
+/** The options with which the runs of a job are interrupted. */
 export interface JobWatch {
   readonly signal: AbortSignal;
-  readonly onTime: (now: Micros) => void;
-  readonly onFurtherTime: (now: Micros) => void;
 }
 
 /** A timing as an ordinary scenario. */
@@ -45,11 +42,11 @@ export interface ExplainedTiming {
 export async function writeTimeline(
   loaded: LoadedScenario,
   job: TimelineJob,
-  { signal, onFurtherTime: onTime }: JobWatch,
+  { signal }: JobWatch,
 ): Promise<ExplainedTiming> {
   const { seed, output, regression } = job;
-  const detail = { isForPage: output !== undefined, signal, onTime };
-  const options = { ...detail, seed, keepTrace: true, onFurtherTime: onTime };
+  const detail = { isForPage: output !== undefined, signal };
+  const options = { ...detail, seed, keepTrace: true, purpose: "timeline" } as const;
   const run = await explainRun(await runAlone(withCheck(loaded, job), options), detail);
   const result = { ...run.result, ...(regression && { regression }) };
   // A replay of this seed compares nothing, and its page must not replace this one.
@@ -72,7 +69,7 @@ export async function sketchTiming(
   { signal }: JobWatch,
 ): Promise<RunSketch> {
   const { sketchRun } = await import("../report/model/sketch.ts");
-  const options = { seed, keepTrace: true, strict: false, signal };
+  const options = { seed, keepTrace: true, strict: false, signal, purpose: "timeline" } as const;
   const { result, trace } = await runAlone(recheck(loaded, written), options);
   const run = { result, trace: trace as Trace };
   return maskTexts(sketchRun(run, regression), findSecrets(run).mask);

@@ -145,6 +145,8 @@ export interface RunFacts {
     readonly resumable?: readonly string[];
     /** True if a generator chooses the operations of a workload, whose own rules then judge the recovery. */
     readonly hasGenerator?: boolean;
+    /** @internal True if that holds for every workload. No client then goes on in a long run. */
+    readonly hasOnlyGenerators?: boolean;
     /** True also if all steps of a workload are marked as reads and writes. */
     readonly hasHistory?: boolean;
   };

@@ -89,6 +89,7 @@ export function checkerRequest(
         loads: listLoads(scenario, nodes),
         resumable: listResumableClients(scenario),
         hasGenerator: scenario.workload.some(hasGenerator),
+        hasOnlyGenerators: scenario.workload.length > 0 && scenario.workload.every(hasGenerator),
         hasHistory: scenario.workload.some((spec) => hasGenerator(spec) || hasMarkedSteps(spec.fields)),
         hasRequests: scenario.nodeList.workloads.some(
           ({ spec }) =>

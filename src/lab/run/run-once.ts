@@ -33,6 +33,7 @@ import type { AnalysisExtension, RunAnalysis } from "./analysis.ts";
 import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
 import { createResult } from "./run-result.ts";
+import { accountFor, type Purpose } from "./simulations.ts";
 
 export interface RunOnceOptions extends AssembleOptions {
   /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
@@ -41,6 +42,8 @@ export interface RunOnceOptions extends AssembleOptions {
   readonly guardsMemory?: boolean;
   /** Called at the end with everything that programs threw, or rejected without a handler. */
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
+  /** @internal Why it is made. Default: `run`. */
+  readonly purpose?: Purpose;
   /** @internal Replaces the analysis of the catalog, which judges by this run alone. */
   readonly analysis?: AnalysisExtension;
   /** @internal Lets the analysis assume an answer. It is called if the result is void, and the run must be made again. */
@@ -60,7 +63,16 @@ export interface FinishedRun {
  *
  * The result depends on the scenario and the seed alone, and contains any error that ended the run.
  */
-export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
+export function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
+  const { purpose = "run", seed } = options;
+  return accountFor({ purpose, seed }, (onTime) => simulateAndJudge(loaded, options, onTime));
+}
+
+async function simulateAndJudge(
+  loaded: LoadedScenario,
+  options: RunOnceOptions,
+  reportTime: (now: Micros) => void,
+): Promise<FinishedRun> {
   const { scenario } = loaded;
   const { seed, signal, onWrongAssumption, analysis: extension = scenario.catalog.analysis.extension } = options;
   const analysisHooks = extension(scenario);
@@ -72,7 +84,11 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
   if (memory !== undefined) listeners.push(memory.watchBuffers());
   if (guard !== undefined) listeners.push(guard);
 
-  const run = await assemble(scenario, { ...options, listeners }, analysisHooks);
+  const onTime = (now: Micros): void => {
+    reportTime(now);
+    options.onTime?.(now);
+  };
+  const run = await assemble(scenario, { ...options, listeners, onTime }, analysisHooks);
   const analysis = analysisHooks.begin(run, { seed, signal, onWrongAssumption, isLive: options.pacer !== undefined });
   let result: RunResult;
   let trace: Trace | undefined;
@@ -93,6 +109,7 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
     result = await conclusion.complete(result, trace, secrets.maskValues);
   } finally {
     analysis.close();
+    reportTime(run.kernel.now);
   }
   saveCompiledChunks();
   return trace === undefined ? { result } : { result, trace };

@@ -5,6 +5,7 @@ import { formatSeconds } from "../../text/units.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { assemble, type AssembleOptions } from "./assemble.ts";
 import { isOwnStack, placeOf, programFrames } from "./stack-frames.ts";
+import { accountFor } from "./simulations.ts";
 
 /** Profiling times for code in an endless loop, real ms. On a busy machine the first can end before the loop begins. */
 const LOOKS_MS = [1_000, 4_000];
@@ -79,7 +80,9 @@ async function look(
   });
   const sampler = new StackSampler();
   sampler.start();
-  const thrown = await kernel.run(scenario.duration).catch((error: unknown) => error);
+  const thrown = await accountFor({ purpose: "diagnosis", seed: options.seed }, (onTime) =>
+    kernel.run(scenario.duration).finally(() => onTime(kernel.now)),
+  ).catch((error: unknown) => error);
   const seen = sampler.stop(LAST_MS);
   cluster.close();
   return { stop: thrown instanceof KernelError ? thrown : undefined, seen };

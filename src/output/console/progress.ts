@@ -2,9 +2,10 @@ import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { RunEvent } from "../../search/sweep/run-batch.ts";
 import { isHopelessStart, listOwnVerdicts } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
-import { formatSeconds } from "../../text/units.ts";
 import { formatCount, listWords, plural } from "../../text/words.ts";
 import { inert } from "./output.ts";
+import type { Simulation } from "../../lab/run/simulations.ts";
+import { describeSimulation } from "./simulation-lines.ts";
 
 /** Between two updates, real ms: often enough to look alive, on a terminal; rarely enough not to fill a log, elsewhere. */
 const TERMINAL_MS = 100;
@@ -69,12 +70,12 @@ export class StatusLine {
  *
  * @returns a function that shows the progress of those runs.
  */
-export function announceFailure(result: RunResult, line: StatusLine): ((now: number) => void) | undefined {
+export function announceFailure(result: RunResult, line: StatusLine): ((simulation: Simulation) => void) | undefined {
   const rules = listOwnVerdicts(result).flatMap(({ checker, violation }) => (violation === undefined ? [] : checker));
   if (rules.length === 0 || isHopelessStart(result)) return undefined;
   const verdict = `${result.scenarioName} seed ${result.seed}: ${listWords(rules)} failed; looking for the cause`;
   line.replace(verdict);
-  return (now) => line.update(() => `${verdict}, at ${formatSeconds(now)} of a further run`);
+  return (simulation) => line.update(() => `${verdict}, ${describeSimulation(simulation)}`);
 }
 
 /** Values of a progress line. */

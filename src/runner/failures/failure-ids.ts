@@ -100,7 +100,9 @@ async function followCode(
   if (!hasCode || result.counts.records > FOLLOWED_RECORDS_MAX) return undefined;
   if (trace?.origins !== undefined) return trace;
   const detail = { keepTrace: true, notesOrigins: true, createOtherRuns: undefined, strict: false };
-  return (await runAlone(written, { ...detail, seed: result.seed, ...(signal && { signal }) })).trace;
+  return (
+    await runAlone(written, { ...detail, purpose: "trace of tasks", seed: result.seed, ...(signal && { signal }) })
+  ).trace;
 }
 
 function findFamily(id: string): string {

@@ -79,8 +79,17 @@ export interface JudgedFailure {
 export function createRerun(
   seed: string,
   signal?: AbortSignal,
-  more: Pick<RunOptions, "notesOrigins" | "isForPage" | "extensions" | "confirmedRules" | "soughtRule"> = {},
+  more: Pick<
+    RunOptions,
+    "purpose" | "notesOrigins" | "isForPage" | "extensions" | "confirmedRules" | "soughtRule"
+  > = {},
 ): Rerun {
   return async (scenario) =>
-    (await runAlone(scenario, { ...more, seed, keepTrace: true, ...(signal && { signal }) })) as Required<FinishedRun>;
+    (await runAlone(scenario, {
+      purpose: "explanation",
+      ...more,
+      seed,
+      keepTrace: true,
+      ...(signal && { signal }),
+    })) as Required<FinishedRun>;
 }

@@ -76,7 +76,9 @@ async function runProbe(template: LoadedScenario, survey: SurveyWithCluster, see
     });
   };
   const extensions = [() => ({ addsFaults: true, connect })];
-  const { result } = await runWritten(loaded, { seed, strict: false, extensions });
+  // Only the times of its own violations are read. Its baseline would last for all of WAIT_MAX, under the raised load.
+  const options = { seed, strict: false, extensions, createOtherRuns: undefined };
+  const { result } = await runWritten(loaded, { ...options, purpose: "failover probe" });
   return (
     probe?.finish(result.verdicts.flatMap(({ violation }) => violation?.time ?? [])) ?? { findings: {}, isSlow: false }
   );

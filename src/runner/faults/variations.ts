@@ -83,9 +83,10 @@ export async function isOwnFailure(
   const reference = createReference(written(), searched);
   if (reference === undefined) return true;
   const options = { seed, strict: false, ...(signal && { signal }) };
-  if (!isSound((await runWritten(reference, options)).result, result, searched)) return false;
+  if (!isSound((await runWritten(reference, { ...options, purpose: "control" })).result, result, searched))
+    return false;
   const patient = isCrowdTurnedAway(result, searched.template) ? withPatientClients(written()) : undefined;
-  return patient === undefined || !hasPassed((await runWritten(patient, options)).result);
+  return patient === undefined || !hasPassed((await runWritten(patient, { ...options, purpose: "long run" })).result);
 }
 
 /** A slow service works off a crowd that waits long enough, and one that is stuck does not. The run ends with its clients. */

@@ -10,9 +10,11 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import { groupBy } from "../../data/maps.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
 import type { NodeSurvey } from "./survey.ts";
+import type { TraceRecord } from "../../trace/record.ts";
 
 export class ProtectedWrites implements TraceListener {
-  readonly triggers = [];
+  readonly triggers = ["point:breaker.config"];
+  readonly #breakerNodes = new Set<string>();
   readonly #run;
   readonly #leases;
   readonly #work;
@@ -29,8 +31,8 @@ export class ProtectedWrites implements TraceListener {
     });
   }
 
-  on(): void {
-    // The tracker delivers the calls.
+  on({ node }: TraceRecord): void {
+    this.#breakerNodes.add(node);
   }
 
   /** @returns a function that gives `Site.permitMs` for a step of the site. */
@@ -53,7 +55,7 @@ export class ProtectedWrites implements TraceListener {
     };
   }
 
-  describeNode(id: string): Pick<NodeSurvey, "lockMs" | "hasLock" | "hasFence"> {
+  describeNode(id: string): Pick<NodeSurvey, "lockMs" | "hasLock" | "hasFence" | "hasBreaker"> {
     const own = this.#leases.all.filter((lease) => lease.node === id && this.#leases.isLock(lease));
     // A lock that ends with its connection has no lifetime that a fault could outlast.
     const locks = own.filter(({ kind, session }) => kind === "lock" && session === undefined);
@@ -61,6 +63,7 @@ export class ProtectedWrites implements TraceListener {
       ...(locks.length > 0 && { lockMs: findLongestMs(locks) }),
       ...(own.some(({ kind }) => kind === "lock") && { hasLock: true }),
       ...(own.some(({ kind }) => kind === "fence") && { hasFence: true }),
+      ...(this.#breakerNodes.has(id) && { hasBreaker: true }),
     };
   }
 }

@@ -57,6 +57,8 @@ export interface NodeSurvey {
   readonly hasLock?: boolean;
   /** True if it opened a fence. */
   readonly hasFence?: boolean;
+  /** True if it created a circuit breaker. */
+  readonly hasBreaker?: boolean;
   /** The longest time without an activity; absent for one that it never showed. */
   readonly gaps: Readonly<Partial<Record<Activity, Micros>>>;
 }

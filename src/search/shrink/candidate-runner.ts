@@ -141,8 +141,8 @@ export class CandidateRunner {
     const { loaded } = checkScenario(input, this.#written.scenario.catalog);
     if (loaded === undefined) return undefined;
     const confirmedRules = rule === undefined || this.#options.isThorough === true ? [] : [rule];
-    const rerun = createRerun(seed, signal, { confirmedRules });
-    const aimed = { confirmedRules, soughtRule: this.aim.isViolated ? rule : undefined };
+    const rerun = createRerun(seed, signal, { purpose: "shrinking", confirmedRules });
+    const aimed = { purpose: "shrinking", confirmedRules, soughtRule: this.aim.isViolated ? rule : undefined } as const;
     // A crowd's failure is judged by the share of all its requests, and a comparison by further runs.
     const needsEnd = isWhole || hasComparedStep(loaded.scenario) || (searched && isCrowd(input, searched.template));
     if (rule !== undefined && needsEnd !== true) {
@@ -176,7 +176,7 @@ export class CandidateRunner {
     if (reference === undefined) return failure;
     const key = JSON.stringify(reference.input);
     const options = { seed, strict: false, ...(signal && { signal }) };
-    const result = this.#references.get(key) ?? (await runAlone(reference, options)).result;
+    const result = this.#references.get(key) ?? (await runAlone(reference, { ...options, purpose: "control" })).result;
     this.#references.set(key, result);
     return isSound(result, judged.run.result, searched) ? failure : undefined;
   }

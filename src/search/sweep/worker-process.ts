@@ -11,6 +11,7 @@ import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.t
 import type { ShrinkStep } from "../shrink/shrink.ts";
 import type { Surveyed } from "../../runner/run-scenario.ts";
 import { assert } from "../../system/ports/errors.ts";
+import { watchSimulations, type EndedSimulation, type Simulation } from "../../lab/run/simulations.ts";
 
 /** A failed run of a search that is to be shrunk, and the name of the result. */
 export interface ShrinkJob extends Focus, Pick<ShrinkRunOptions, "runs" | "goal" | "earlier" | "input"> {
@@ -40,6 +41,8 @@ export type ToWorker =
   | { readonly type: "unit"; readonly unit: RunRange }
   /** Other work on the plan's scenarios, which the worker's script defines. */
   | { readonly type: "job"; readonly job: unknown }
+  /** Asks for a message about each simulation that ends. */
+  | { readonly type: "list-simulations" }
   /** Ends the batch before its next run. */
   | { readonly type: "stop" }
   | { readonly type: "shrink"; readonly job: ShrinkJob }
@@ -51,7 +54,8 @@ export type FromWorker =
   | { readonly type: "start"; readonly place: RunNumber }
   | { readonly type: "run"; readonly run: RunEvent }
   | { readonly type: "incident"; readonly incident: IncidentEvent }
-  | { readonly type: "progress"; readonly progress: unknown }
+  | { readonly type: "progress"; readonly progress: Simulation }
+  | { readonly type: "simulated"; readonly simulation: EndedSimulation }
   | { readonly type: "answered"; readonly answer: unknown }
   | { readonly type: "done"; readonly part: BatchResult }
   | { readonly type: "surveyed"; readonly surveyed: TimedSurvey }
@@ -63,7 +67,7 @@ export type FromWorker =
 export interface JobContext {
   readonly signal: AbortSignal;
   /** Tells the parent how far the job has come. It may be called as often as is convenient. */
-  readonly onProgress: (progress: unknown) => void;
+  readonly onProgress: (progress: Simulation) => void;
 }
 
 /** The least real time between two messages about the progress of a job. */
@@ -90,6 +94,8 @@ export function serveBatches(
     if (message.type === "stop") controller.abort(130);
     else if (message.type === "plan")
       await (source = open(message.plan).then((opened) => ({ ...opened, isBailing: message.isBailing })));
+    else if (message.type === "list-simulations")
+      watchSimulations({ onEnd: (simulation) => send({ type: "simulated", simulation }) });
     else if (message.type === "enough") shrinking.abort(130);
     else if (source === undefined) return;
     else if (message.type === "survey") {
@@ -125,8 +131,11 @@ export function serveBatches(
 
 function createProgressSender(send: (message: FromWorker) => void): JobContext["onProgress"] {
   let sentAtMs = Date.now();
+  let sentPurpose: string | undefined;
   return (progress) => {
-    if (Date.now() - sentAtMs < PROGRESS_MS) return;
+    // A program may boot for many seconds before the next call.
+    if (progress.purpose === sentPurpose && Date.now() - sentAtMs < PROGRESS_MS) return;
+    sentPurpose = progress.purpose;
     sentAtMs = Date.now();
     send({ type: "progress", progress });
   };

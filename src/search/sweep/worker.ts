@@ -4,6 +4,7 @@ import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
 import type { RunNumber } from "../../runner/failures/failure.ts";
 import type { FromWorker, ToWorker } from "./worker-process.ts";
+import { announceEnd, areSimulationsListed } from "../../lab/run/simulations.ts";
 
 export interface WorkerOptions {
   /** The script of a worker, which calls `serveBatches`. */
@@ -56,6 +57,7 @@ export class Worker {
     this.#child.on("exit", (code, signal) => {
       this.#lose(signal ?? `exit ${String(code)}`, false);
     });
+    if (areSimulationsListed()) this.send({ type: "list-simulations" });
   }
 
   work(order: ToWorker, onMessage: (message: FromWorker) => void): Promise<WorkerOutcome> {
@@ -100,6 +102,7 @@ export class Worker {
       message.type === "answered"
     )
       this.#send(message);
+    else if (message.type === "simulated") announceEnd(message.simulation);
     else if (message.type === "broken") this.#lose(message.message, true, message.problems);
     else this.#onMessage?.(message);
   }

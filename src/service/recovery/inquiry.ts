@@ -98,7 +98,11 @@ export class Inquiry implements TraceListener {
     const { value: learned, problem = "it was interrupted" } = await runs.readBaseline(ROUTINE);
     if (learned === undefined) return { ...NOTHING, stopped: { type: "unchecked", reason: problem } };
     // The rules of such a workload judge whether its clients are served again.
-    const own = learned.work.filter(({ needsLoad }) => !needsLoad || log.run.stack?.hasGenerator !== true);
+    // If the load of the baseline lasts until its end, even the clients' requests seem to need no load.
+    const { hasGenerator = false, hasOnlyGenerators = false } = log.run.stack ?? {};
+    const own = learned.work.filter(
+      ({ needsLoad, type }) => !(needsLoad && hasGenerator) && !(type === "request" && hasOnlyGenerators),
+    );
     const suspicion = this.createSuspicion(runs, own, endTime);
     const routine = { ...learned, work: suspicion.all };
     const recovery = new Recovery(routine.work);
@@ -110,7 +114,10 @@ export class Inquiry implements TraceListener {
     const isCalm = areBackInTime(back, recovery, suspicion);
     const quiet = excuses.some(Boolean) ? [] : this.#listQuietReplicas(routine, endTime);
     suspicion.laterStates = recovery.states;
-    const { value: glance, problem: obstacle } = await this.#glance(suspicion, [...open, ...quiet], isCalm);
+    const seemsEndless = hasGenerator && learned.work.some(({ type, needsLoad }) => type === "request" && !needsLoad);
+    const isFutile = seemsEndless && (await this.#endsWithLoad(suspicion, [...open, ...quiet]));
+    const watched = isFutile ? [] : [...open, ...quiet];
+    const { value: glance, problem: obstacle } = await this.#glance(suspicion, watched, isCalm);
     const seen = { ...(glance ?? ASSUMED), states: suspicion.laterStates };
     const excused = recovery.open.filter((work) => !open.includes(work));
     const judged = routine.work.filter((work) => back.includes(work) || work.id in (glance?.states ?? {}));
@@ -181,6 +188,16 @@ export class Inquiry implements TraceListener {
     suspicion.isPending = result.value === ASSUMED;
     if (result.value !== undefined && !suspicion.isPending) suspicion.noteLater(result.value);
     return result;
+  }
+
+  /**
+   * Generated clients never go on, so a long run would wait in vain for the work that they cause. The shared control would clear that
+   * work afterwards. It serves all seeds, so it is asked first.
+   */
+  async #endsWithLoad(suspicion: Suspicion, open: readonly RegularWork[]): Promise<boolean> {
+    if (open.length === 0 || open.some(({ id }) => suspicion.laterStates[id]?.type === "multiplied")) return false;
+    const { value: control } = await suspicion.probeSharedControl();
+    return control !== undefined && keepRegular(open, control).length === 0;
   }
 
   /** A second leader no longer polls for the lock, and without a leader all replicas do. So the work that says most is judged first. */

@@ -15,8 +15,6 @@ export interface JudgedRun {
   readonly files: RunResult["files"];
   readonly isLive: boolean;
   readonly signal: AbortSignal | undefined;
-  /** Called now and then with the simulated time of a further run. */
-  readonly onTime?: ((now: Micros) => void) | undefined;
   readonly confirmedRules?: readonly string[] | undefined;
   /** Its tasks, if it has followed them itself. */
   readonly readTasks?: () => FollowedTasks | undefined;

@@ -12,11 +12,19 @@ import { KernelError } from "../../sim/kernel/kernel.ts";
 import type { Micros } from "../../trace/record.ts";
 import { createBaselineInput, createControl, createStaggeredInput, loadBaseline } from "./related-scenarios.ts";
 import type { RunCache } from "./run-cache.ts";
+import type { Purpose } from "../../lab/run/simulations.ts";
 
 const SHARED_SEED = "control";
 const OF_SEED = {};
 const SHARED = {};
 const INVALID = { problem: "the scenario is invalid without its faults" };
+
+interface LongRunOptions extends Pick<RunHooks, "connect"> {
+  readonly purpose: Purpose;
+  readonly seed: string;
+  /** That which it must have at its ordinary end. */
+  readonly digest?: string;
+}
 
 export class LongRuns {
   readonly #run: JudgedRun;
@@ -42,11 +50,13 @@ export class LongRuns {
         resumeClients({ scenario: loaded.scenario, steering }, loadGoesOnAt);
         steering.cluster.kernel.endAt(endTime);
       };
-      return this.#cache.get(OF_SEED, name, () => this.#simulate(loaded, probe, { seed, connect }));
+      return this.#cache.get(OF_SEED, name, () =>
+        this.#simulate(loaded, probe, { purpose: "long run", seed, connect }),
+      );
     }
     const find = (run?: ContinuedRun): Promise<ProbeResult<Value>> =>
       this.#cache.get(OF_SEED, name, () =>
-        run === undefined ? this.#simulate(loaded, probe, { seed, digest }) : run.carryOut(probe),
+        run === undefined ? this.#simulate(loaded, probe, { purpose: "long run", seed, digest }) : run.carryOut(probe),
       );
     const check = (run: ContinuedRun | undefined): Promise<boolean> =>
       find(run).then(({ value }) => value !== undefined && confirm(value), askForRepetition);
@@ -57,14 +67,18 @@ export class LongRuns {
   probeControl<Value>(probe: Probe<Value>): Promise<ProbeResult<Value>> {
     const { loaded, seed, digest } = this.#run;
     const name = JSON.stringify(["control", probe.name, seed, digest, createBaselineInput(loaded)]);
-    return this.#cache.get(OF_SEED, name, () => this.#simulate(createControl(loaded), probe, { seed }));
+    return this.#cache.get(OF_SEED, name, () =>
+      this.#simulate(createControl(loaded), probe, { purpose: "control", seed }),
+    );
   }
 
   probeShared<Value>(probe: Probe<Value>, period: Micros): Promise<ProbeResult<Value>> {
     const { loaded } = this.#run;
     return this.#cache.get(SHARED, this.#nameShared(probe, period), async () => {
       const staggered = loadBaseline(loaded, createStaggeredInput(loaded, period));
-      return staggered === undefined ? INVALID : this.#simulate(staggered, probe, { seed: SHARED_SEED });
+      return staggered === undefined
+        ? INVALID
+        : this.#simulate(staggered, probe, { purpose: "shared control", seed: SHARED_SEED });
     });
   }
 
@@ -76,11 +90,11 @@ export class LongRuns {
     return JSON.stringify([name, createStaggeredInput(this.#run.loaded, period)]);
   }
 
-  /** Makes a run without rules, and continues it. @param digest  That which it must have at its ordinary end. */
+  /** Makes a run without rules, and continues it. */
   async #simulate<Value>(
     loaded: LoadedScenario,
     probe: Probe<Value>,
-    { seed, digest, connect }: { readonly seed: string; readonly digest?: string } & Pick<RunHooks, "connect">,
+    { purpose, seed, digest, connect }: LongRunOptions,
   ): Promise<ProbeResult<Value>> {
     let found: ProbeResult<Value> | undefined;
     const atEnd = async (world: EndedWorld): Promise<void> => {
@@ -92,11 +106,11 @@ export class LongRuns {
       ...(connect && { connect }),
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
     };
-    const { signal, onTime } = this.#run;
+    const { signal } = this.#run;
     try {
       const analysis = analyseService({ atEnd });
-      const options = { seed, strict: false, extensions: [() => hooks], analysis, ...(signal && { signal }) };
-      const { error } = (await runReliably(loaded, { ...options, ...(onTime && { onTime }) })).result;
+      const options = { purpose, seed, strict: false, extensions: [() => hooks], analysis, ...(signal && { signal }) };
+      const { error } = (await runReliably(loaded, options)).result;
       if (found !== undefined && error === undefined) return found;
       return { problem: `a further run ended with the error ${error?.code ?? "INTERNAL"}` };
     } catch (error) {

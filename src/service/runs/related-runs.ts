@@ -42,11 +42,8 @@ export class RelatedRuns implements OtherRuns {
   readonly #longRuns: LongRuns;
   readonly #run: JudgedRun;
   readonly #cache: RunCache;
-  readonly #progress: Pick<ReliableRunOptions, "onTime">;
 
   constructor(run: JudgedRun) {
-    const { onTime } = run;
-    this.#progress = onTime === undefined ? {} : { onTime };
     this.#run = run;
     this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
     this.#longRuns = new LongRuns(run, this.#cache);
@@ -98,7 +95,7 @@ export class RelatedRuns implements OtherRuns {
     const name = this.#nameRepetition();
     return this.#cache.getLatest(FOLLOWED_TASKS, name, async () => {
       const follower = createFollower({ hasSteps: true, hasLines: expectsFailure, listsMessages: true });
-      const again = await this.#repeat(follower.extension, { keepTrace: expectsFailure });
+      const again = await this.#repeat(follower.extension, { keepTrace: expectsFailure, purpose: "trace of tasks" });
       noteExposure(loaded.scenario, follower);
       if (again.result.digest !== digest) return undefined;
       if (expectsFailure) this.#cache.keepRecorded(name, again);
@@ -118,16 +115,22 @@ export class RelatedRuns implements OtherRuns {
       if (!listsMessages) kept.trace.origins = withoutMessages;
       return kept;
     }
-    return this.#repeat(createFollower({ hasSteps: false, listsMessages }).extension, { keepTrace: true });
+    return this.#repeat(createFollower({ hasSteps: false, listsMessages }).extension, {
+      keepTrace: true,
+      purpose: "explanation",
+    });
   }
 
-  async #repeat(extension: RunExtension, { keepTrace }: { readonly keepTrace: boolean }): Promise<FinishedRun> {
+  async #repeat(
+    extension: RunExtension,
+    { keepTrace, purpose }: Required<Pick<ReliableRunOptions, "keepTrace" | "purpose">>,
+  ): Promise<FinishedRun> {
     const { loaded, seed, signal } = this.#run;
     const extensions = [extension];
     if (hasComparedStep(loaded.scenario))
       extensions.unshift((await import("../../races/races.ts")).followWrittenExperiment);
     return runReliably(loaded, {
-      ...this.#progress,
+      purpose,
       seed,
       strict: false,
       keepTrace,
@@ -159,7 +162,7 @@ export class RelatedRuns implements OtherRuns {
     const { seed, signal } = this.#run;
     return runReliably(loaded, {
       ...detail,
-      ...this.#progress,
+      purpose: "trial without a fault",
       seed,
       strict: false,
       analysis: analyseService({ createOtherRuns, skipsLearnedCounts: true }),
@@ -192,7 +195,7 @@ export class RelatedRuns implements OtherRuns {
     const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
     try {
       const { result } = await runReliably(loaded, {
-        ...this.#progress,
+        purpose: "baseline",
         seed: BASELINE_SEED,
         analysis: analyseService({ isBaseline: true }),
         strict: false,

@@ -76,7 +76,7 @@ export async function playWritten(
   const recorder = new ChartRecorder();
   const activity = new ActivityWatch();
   const extensions = [recorder.extension, activity.extension, ...keepMeasures(kept)];
-  const run = await runWritten(loaded, { ...options, extensions });
+  const run = await runWritten(loaded, { purpose: "timing", ...options, extensions });
   const faults = loaded.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
   const trial = { ...run, family: findFamily(faults, loaded.scenario.catalog.faultKinds), written: () => loaded };
   const outcomes = run.result.faults.filter((_, i) => faults.includes(loaded.input.faults?.[i] as FaultInput));
@@ -134,7 +134,7 @@ export async function playIncidents(
     ...keepMeasures(kept),
     ...(options.extensions ?? []),
   ];
-  const run = await runWritten(open, { ...options, extensions });
+  const run = await runWritten(open, { purpose: "timing", ...options, extensions });
   const { played = [], faults: added = [], endedAt } = player ?? {};
   const { faultIds = [], preludeIds = [], cost = {}, doubt } = played[0] ?? {};
   const evidence = {
@@ -220,9 +220,9 @@ function startAt(fault: FaultDraft, start: Micros): object {
 }
 
 /** The work that the rules would wait for. They read the same two runs afterwards, from the cache. */
-async function readUsual(
+export async function readUsual(
   base: IncidentBase,
-  { seed, signal, onFurtherTime: onTime }: TrialOptions,
+  { seed, signal }: TrialOptions,
 ): Promise<Pick<PlayerOptions, "work" | "baseline">> {
   const loaded = prepare(base, []);
   const files = base.survey.service?.files;
@@ -230,15 +230,14 @@ async function readUsual(
     loaded,
     seed,
     signal,
-    onTime,
     files,
     digest: "",
     endTime: 0,
     recordCount: 0,
     isLive: false,
   });
-  // The rules about locks need a baseline that follows the tasks. If they ask first, that one run serves all readers.
-  if (base.survey.nodes.some(({ lockMs = 0 }) => lockMs > 0))
+  // The rules about locks, fences and breakers need a baseline that follows the tasks. If they ask first, that one run serves all readers.
+  if (base.survey.nodes.some(({ hasLock, hasFence, hasBreaker }) => hasLock ?? hasFence ?? hasBreaker))
     for (const pack of loaded.scenario.catalog.packs) await pack.readLockBaseline?.(runs);
   const { work = [], replicas = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
   const { value: replies } = await runs.readBaseline(USUAL);

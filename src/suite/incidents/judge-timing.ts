@@ -121,7 +121,12 @@ export async function blameLoad(
 ): Promise<Judged | undefined> {
   const reference = showsBug(result) && signal?.aborted !== true ? createReference(written(), base) : undefined;
   if (reference === undefined) return undefined;
-  const { result: calm } = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
+  const { result: calm } = await runWritten(reference, {
+    purpose: "control",
+    seed,
+    strict: false,
+    ...(signal && { signal }),
+  });
   if (!showsBug(calm) || isSound(calm, result, base)) return undefined;
   const reason = `with more requests, the scenario fails even without faults: ${quoteFailure(calm)}`;
   return { verdict: "inconclusive", reason };

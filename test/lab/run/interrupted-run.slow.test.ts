@@ -1,6 +1,7 @@
 // A run whose verdicts need further runs, which a user may have to wait for.
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import type { RunExtension } from "../../../src/lab/run/extension.ts";
+import { watchSimulations, type Simulation } from "../../../src/lab/run/simulations.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { project } from "../../lab/stack/project.ts";
 
@@ -40,7 +41,11 @@ it.each([
 
 it("reports the progress of further runs", async () => {
   const interruption = new AbortController();
-  const options = { seed: "3", signal: interruption.signal, onFurtherTime: () => interruption.abort(130) };
+  const options = { seed: "3", signal: interruption.signal };
+  const onProgress = ({ purpose, now }: Simulation): void => {
+    if (purpose !== "run" && now > 0) interruption.abort(130);
+  };
+  onTestFinished(watchSimulations({ onProgress }));
   // Progress is reported between batches. The ticks fill a batch, however fast the machine is.
   await runScenario(await load(SCENARIO.replace("./worker.mjs", "./worker.mjs, env: { TICKS: on }")), options);
   expect(interruption.signal.aborted).toBe(true);

@@ -22,10 +22,10 @@ it("shows every failed rule at once on a terminal, since the headline may be abo
 
 it("writes the verdict to a log only if its explanation takes long", () => {
   const { written, onTime } = announce([DAMAGE], { isTTY: false });
-  onTime?.(1_000_000);
+  onTime?.({ purpose: "baseline", seed: "survey", now: 1_000_000 });
   vi.advanceTimersByTime(5_000);
-  onTime?.(2_000_000);
-  expect(written).toEqual(["shop seed 7: finally failed; looking for the cause, at 2.000 s of a further run\n"]);
+  onTime?.({ purpose: "baseline", seed: "survey", now: 2_000_000 });
+  expect(written).toEqual(["shop seed 7: finally failed; looking for the cause, baseline at 2 s\n"]);
 });
 
 it("announces nothing for a run that passes", () => {

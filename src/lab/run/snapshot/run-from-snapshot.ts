@@ -3,11 +3,13 @@ import type { LoadedScenario } from "../../scenario/model.ts";
 import type { AssembleOptions } from "../assemble.ts";
 import { checkSnapshot } from "./check-snapshot.ts";
 import { findSnapshot } from "./find-snapshot.ts";
+import type { RunOnceOptions } from "../run-once.ts";
 
 /** A set-up is not repeated if the machine starves it, so it has the real time of a run's last attempt. */
 const TIMEOUT_FACTOR = 16;
 
-type Options = Pick<AssembleOptions, "seed" | "snapshot" | "timeoutFactor"> & { readonly signal?: AbortSignal };
+type Options = Pick<AssembleOptions, "seed" | "snapshot" | "timeoutFactor"> &
+  Pick<RunOnceOptions, "signal" | "purpose">;
 
 /** Runs a scenario that has `snapshot: true`. @throws {ScenarioError} if it fails only because of that. */
 export async function runFromSnapshot<Finished extends { readonly result: RunResult }>(
@@ -26,7 +28,7 @@ export async function runFromSnapshot<Finished extends { readonly result: RunRes
   }
   const finished = await run(loaded, { ...options, snapshot });
   await checkSnapshot({ loaded, snapshot, result: finished.result }, async (quiet, seed, from) => {
-    const { result } = await run(quiet, { ...interruption, seed, snapshot: from });
+    const { result } = await run(quiet, { ...interruption, purpose: "snapshot", seed, snapshot: from });
     return result;
   });
   return finished;

@@ -14,6 +14,7 @@ import { createCluster, findEpochMs, shimsFor } from "../create-cluster.ts";
 import type { RunFiles } from "../files-of-run.ts";
 import type { Machines } from "../machines.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { accountFor } from "../simulations.ts";
 
 /** An unlikely seed, because a run with the same one would draw the ids that are already in the stores. */
 const SEED = "snapshot-5f0c9d27b1e84a36";
@@ -57,7 +58,10 @@ export async function takeSnapshot(
   const stop = (): void => kernel.stop();
   signal?.addEventListener("abort", stop);
   try {
-    if (signal?.aborted !== true) await kernel.run(OVERTIME);
+    if (signal?.aborted !== true)
+      await accountFor({ purpose: "snapshot", seed: SEED }, (onTime) =>
+        kernel.run(OVERTIME).finally(() => onTime(kernel.now)),
+      );
     const obstacle = setUp.findObstacle();
     if (obstacle !== undefined) return obstacle;
     const started = specs.filter(({ id }) => cluster.node(id).incarnation > 0);

@@ -1,0 +1,103 @@
+// Accounts for the simulations of this process: why each is made, how far it has come, and what it has cost.
+//
+// One result may take several simulations, and a baseline is made in the middle of the run that asks for it. Progress lines,
+// `--reporter verbose` and the tests that count runs all listen here. Nothing of this enters a result.
+import { readCpuByNode } from "../../sim/real-processes.ts";
+import type { Micros } from "../../trace/record.ts";
+
+/** Why a simulation is made. `docs/reference/simulations.md` describes each. */
+export type Purpose =
+  | "run"
+  | "timing"
+  | "survey"
+  | "failover probe"
+  | "baseline"
+  | "shared control"
+  | "control"
+  | "long run"
+  | "trace of tasks"
+  | "trial without a fault"
+  | "explanation"
+  | "timeline"
+  | "comparison"
+  | "shrinking"
+  | "snapshot"
+  | "diagnosis";
+
+export interface Simulation {
+  readonly purpose: Purpose;
+  readonly seed: string;
+  /** The simulated time that it has reached, also beyond the end of its scenario. */
+  readonly now: Micros;
+}
+
+export interface EndedSimulation extends Simulation {
+  /** With its real processes, and without the simulations that it has asked for. */
+  readonly cpuMs: number;
+}
+
+export interface SimulationWatcher {
+  /** Called when a simulation begins or resumes, and between its batches of events. */
+  readonly onProgress?: (simulation: Simulation) => void;
+  readonly onEnd?: (simulation: EndedSimulation) => void;
+}
+
+interface Account {
+  now: Micros;
+  nestedCpuMs: number;
+  readonly report: () => void;
+}
+
+/** A run replaces this function for its programs. */
+const readCpuUsage = process.cpuUsage.bind(process);
+const watchers = new Set<SimulationWatcher>();
+/** The simulations that are under way, the innermost last. */
+const open: Account[] = [];
+
+/** @returns the function that ends the watch. */
+export function watchSimulations(watcher: SimulationWatcher): () => void {
+  watchers.add(watcher);
+  return () => void watchers.delete(watcher);
+}
+
+/** True if somebody lists the ended simulations, so that worker processes should send theirs. */
+export function areSimulationsListed(): boolean {
+  return [...watchers].some(({ onEnd }) => onEnd !== undefined);
+}
+
+/** Tells the watchers of a simulation that has ended, here or in a worker process. */
+export function announceEnd(simulation: EndedSimulation): void {
+  for (const { onEnd } of watchers) onEnd?.(simulation);
+}
+
+/** @param simulate  Reports its simulated time as it advances, and once more at its end. */
+export async function accountFor<Value>(
+  { purpose, seed }: Omit<Simulation, "now">,
+  simulate: (onTime: (now: Micros) => void) => Promise<Value>,
+): Promise<Value> {
+  const report = (): void => {
+    for (const { onProgress } of watchers) onProgress?.({ purpose, seed, now: account.now });
+  };
+  const account: Account = { now: 0, nestedCpuMs: 0, report };
+  const cpuMsBefore = readCpuMs();
+  open.push(account);
+  try {
+    report();
+    return await simulate((now) => {
+      account.now = now;
+      report();
+    });
+  } finally {
+    const cpuMs = readCpuMs() - cpuMsBefore;
+    open.splice(open.indexOf(account), 1);
+    announceEnd({ purpose, seed, now: account.now, cpuMs: cpuMs - account.nestedCpuMs });
+    const outer = open.at(-1);
+    if (outer !== undefined) outer.nestedCpuMs += cpuMs;
+    outer?.report();
+  }
+}
+
+function readCpuMs(): number {
+  const { user, system } = readCpuUsage();
+  return [...readCpuByNode().values()].reduce((sum, ms) => sum + ms, (user + system) / 1_000);
+}

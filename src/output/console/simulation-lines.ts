@@ -1,0 +1,47 @@
+// The simulations of a command in words: the one that is under way, and the list of `--reporter verbose`.
+import { watchSimulations, type EndedSimulation, type Simulation } from "../../lab/run/simulations.ts";
+import { groupBy } from "../../data/maps.ts";
+import { formatCount, plural, shortSeconds } from "../../text/words.ts";
+import type { ReporterChoice } from "../names.ts";
+import { stderr } from "./output.ts";
+
+/** A longer list has one line for each purpose. */
+const LISTED_MAX = 40;
+
+/** Such as `baseline at 12 s`. */
+export function describeSimulation({ purpose, now }: Simulation): string {
+  return `${purpose} at ${shortSeconds(now)}`;
+}
+
+export function formatSimulations(all: readonly EndedSimulation[]): string {
+  const lines =
+    all.length <= LISTED_MAX
+      ? all.map((simulation) => ({ name: `${simulation.purpose}, seed ${simulation.seed}`, own: [simulation] }))
+      : [...groupBy(all, ({ purpose }) => purpose)].map(([purpose, own]) => ({
+          name: `${purpose} × ${formatCount(own.length)}`,
+          own,
+        }));
+  const rows = [...lines, { name: plural(all.length, "simulation"), own: all }];
+  const width = Math.max(...rows.map(({ name }) => name.length));
+  const format = (name: string, simulated: string, cpu: string): string =>
+    `  ${name.padEnd(width)}  ${simulated.padStart(11)}  ${cpu.padStart(7)}\n`;
+  const body = rows.map(({ name, own }) => {
+    const simulated = own.reduce((sum, { now }) => sum + now / 1_000_000, 0);
+    const cpu = own.reduce((sum, { cpuMs }) => sum + cpuMs / 1_000, 0);
+    return format(name, simulated.toFixed(1), cpu.toFixed(1));
+  });
+  return `\n${format("", "simulated s", "CPU s")}${body.join("")}`;
+}
+
+/** Does the work of a command, and then lists its simulations on stderr if the reporter is verbose. */
+export async function listingSimulations<Value>({ names }: ReporterChoice, work: () => Promise<Value>): Promise<Value> {
+  if (!names.includes("verbose")) return work();
+  const all: EndedSimulation[] = [];
+  const unwatch = watchSimulations({ onEnd: (simulation) => all.push(simulation) });
+  try {
+    return await work();
+  } finally {
+    unwatch();
+    if (all.length > 0) stderr.write(formatSimulations(all));
+  }
+}
