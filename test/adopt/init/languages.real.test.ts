@@ -99,6 +99,16 @@ describe.runIf(IS_SUPPORTED)("init", () => {
     await runRow(folder, { step: "{ request: POST /notes, expect: 201 }", row: "redis restarts" });
   });
 
+  it("runs an intricate start script as it is, with its names for Python and for itself", async () => {
+    const folder = writeFiles(join(root, "script", "shop"), {
+      Dockerfile: 'FROM python:3\nCOPY docker/start /usr/local/bin/\nEXPOSE 8000\nCMD ["start"]\n',
+      "docker/start": "#!/bin/sh\nexec python -m http.server $(expr 7999 + 1)\n",
+    });
+    const { stdout, scenario } = await init(folder);
+    expect(scenario.nodes).toMatchObject([{ command: ["sh", "/usr/local/bin/start"] }]);
+    expect(stdout).toContain("✓ app answers GET / with 200");
+  });
+
   it("names the packages to install if Python misses a module", async () => {
     const folder = writeFiles(join(root, "unprepared", "shop"), {
       Dockerfile: 'FROM python:3\nWORKDIR /app\nCOPY . .\nEXPOSE 80\nCMD ["python", "app.py"]\n',

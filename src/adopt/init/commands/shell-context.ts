@@ -29,7 +29,7 @@ export interface ShellContext {
   readonly dotEnv?: string | undefined;
 }
 
-const PATH = ["/usr/local/bin", "/usr/bin", "/bin"];
+export const PATH = ["/usr/local/bin", "/usr/bin", "/bin"];
 
 /** The paths on this machine that a path of a container may be a copy of, the latest copy first. */
 export function listCopiedPaths(path: string, copies: readonly Copy[]): string[] {

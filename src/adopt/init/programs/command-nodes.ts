@@ -115,6 +115,7 @@ function createProcess(
   const onNode = environment && (files.findOnNode(environment) ?? MOUNTED_ENVIRONMENT);
   const mounts = {
     ...files.listMounts(),
+    ...listProgramMounts(start),
     ...(environment && onNode === MOUNTED_ENVIRONMENT && { [onNode]: formatPath(files.root, environment) }),
   };
   const folders = [...(node.volumes ?? []), ...start.folders].map((path) => files.translate(path.replace(/\/$/, "")));
@@ -148,29 +149,32 @@ function createProcess(
 
 function listGivenFiles(start: ContainerStart): Record<string, string> {
   const { files, steps } = start;
-  const scripts = steps.filter(({ inner }) => inner !== undefined);
+  const hasScript = steps.some(({ inner }) => inner !== undefined);
   const named = steps.flatMap(({ words }) => words).join(" ");
-  const binaries = steps.map((step) => findProgram(step, start).binary);
+  const binaries = steps.map((step) => findProgram(step.inner ?? step, start).binary);
   const isNeeded = (path: string, source: string): boolean =>
-    scripts.length > 0 || (!binaries.includes(source) && (!path.endsWith(".sh") || named.includes(basename(path))));
+    !binaries.includes(source) && (hasScript || !path.endsWith(".sh") || named.includes(basename(path)));
   const copied = Object.entries(files.listFiles()).filter(([path, source]) => isNeeded(path, source));
-  // A script that runs as it is written looks for its programs where the image has them.
-  const programs = scripts.flatMap(({ inner }) => {
-    const {
-      words: [word = ""],
-      workdir,
-    } = inner as ProgramStep;
-    const found = findProgram(inner as ProgramStep, start);
-    const isRenamed = !word.includes("/") && found.words[0] !== word;
-    const source = found.binary ?? (isRenamed ? findInstalled(found.words[0] ?? "") : undefined);
-    const path = word.includes("/") ? files.translate(posix.resolve(workdir, word)) : `/usr/local/bin/${word}`;
-    return source === undefined || files.findOnNode(source) === path ? [] : [[path, source] as const];
-  });
   const namesakes = listImageFiles(start).flatMap((path) => {
     const source = findNamesake(path, start);
     return source === undefined ? [] : [[files.translate(path), source] as const];
   });
-  return Object.fromEntries([...copied, ...namesakes, ...programs]);
+  return Object.fromEntries([...copied, ...namesakes]);
+}
+
+/** A script that runs as it is written looks for its program under the name and the path that the image has. */
+function listProgramMounts(start: ContainerStart): Record<string, string> {
+  const { files, steps } = start;
+  const mounts = steps.flatMap(({ inner }) => {
+    if (inner === undefined) return [];
+    const [word = ""] = inner.words;
+    const { binary, words } = findProgram(inner, start);
+    const path = word.includes("/") ? files.translate(posix.resolve(inner.workdir, word)) : `/usr/local/bin/${word}`;
+    if (binary !== undefined) return files.findOnNode(binary) === path ? [] : [[path, formatPath(files.root, binary)]];
+    const renamed = word.includes("/") || words[0] === word ? undefined : findInstalled(words[0] ?? "");
+    return renamed === undefined ? [] : [[path, renamed]];
+  });
+  return Object.fromEntries(mounts) as Record<string, string>;
 }
 
 /** One step is the node's command. Several are joined by a shell, which the last one replaces so that it receives the signals. */

@@ -2,7 +2,7 @@
 // because a command node has a real shell.
 import { posix } from "node:path";
 import { AS_USER, dropFlags, readScript, WAITER, WRAPPERS } from "../commands/follow.ts";
-import { locateProgram, type ShellContext } from "../commands/shell-context.ts";
+import { listCopiedPaths, locateProgram, PATH, type ShellContext } from "../commands/shell-context.ts";
 import { listScriptCommands } from "../commands/shell-script.ts";
 import { parseShell } from "../commands/shell-words.ts";
 
@@ -46,7 +46,10 @@ export function listSteps(words: readonly string[], context: ShellContext, depth
   if (script !== undefined) {
     // The Dockerfile may have made it executable, and its interpreter may lie elsewhere on this machine.
     const interpreter = /^#!\s*(?:\S*\/env\s+(?:-S\s+)?)?(\S+)/.exec(script)?.[1] ?? "sh";
-    const written = { ...step, words: [posix.basename(interpreter), ...words] };
+    // Unlike Docker, an interpreter does not search the PATH.
+    const onPath = first.includes("/") ? [] : PATH.map((folder) => `${folder}/${first}`);
+    const path = onPath.find((one) => listCopiedPaths(one, context.copies ?? []).includes(own ?? "")) ?? first;
+    const written = { ...step, words: [posix.basename(interpreter), path, ...rest] };
     return SHELL.test(written.words[0] ?? "")
       ? followScript(written, { script, args: rest, context, depth })
       : [written];
