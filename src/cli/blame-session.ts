@@ -38,13 +38,30 @@ interface SessionOptions extends BaseChoice {
 }
 
 /** Searches once for each cause, the worst first. Whatever goes wrong here, the rows keep their verdicts. */
-export async function blameSuites(suites: readonly SuiteRun[], options: SessionOptions): Promise<void> {
+export function blameSuites(suites: readonly SuiteRun[], options: SessionOptions): Promise<void> {
+  return inSession(suites, options, async (session) => {
+    for (const suite of suites) for (const run of suite.listWorstRows()) await session.blame(suite, run);
+  });
+}
+
+/** A row that cannot run on the base stays uncompared, and its table says so. */
+export function measureBase(suites: readonly SuiteRun[], options: SessionOptions): Promise<void> {
+  return inSession(suites, options, async (session) => {
+    for (const suite of suites) for (const run of suite.listUncomparedRows()) await session.measure(suite, run);
+  });
+}
+
+async function inSession(
+  suites: readonly SuiteRun[],
+  options: SessionOptions,
+  work: (session: BlameSession) => Promise<void>,
+): Promise<void> {
   const session = new BlameSession(suites, options);
   // A second Ctrl-C ends the process at once.
   process.once("exit", session.removeFiles);
   process.once("SIGHUP", endAtHangup);
   try {
-    for (const suite of suites) for (const run of suite.listWorstRows()) await session.blame(suite, run);
+    await work(session);
   } finally {
     await session.close();
     process.off("exit", session.removeFiles).off("SIGHUP", endAtHangup);
@@ -98,6 +115,20 @@ class BlameSession {
     }
     if (report === undefined || regression === undefined || this.#options.interruption.aborted) return;
     await addToPage(dirname(report), { ...regression, blame: run.blame, onBase: search?.onBase }, settings.bare);
+  }
+
+  async measure({ loaded, plan }: SuiteRun, run: RowRun): Promise<void> {
+    const { ref: base, onProgress } = this.#options;
+    try {
+      this.#signal.throwIfAborted();
+      onProgress(`${run.planned.name}: running the row on ${base}`);
+      const versions = await (this.#unpacked ??= Promise.resolve().then(() => this.#unpack()));
+      const jobsIn = (folder: string): DoVersionJob => this.#createJobs(loaded, folder);
+      const cost = await new BlameSearch(run, { base, versions, plan, jobsIn, onProgress }).measureBase();
+      if (cost !== undefined) run.compareWithBase(cost);
+    } catch (error) {
+      if (!(error instanceof BlameObstacle || error instanceof BrokenVersion || this.#signal.aborted)) throw error;
+    }
   }
 
   #unpack(): Versions {

@@ -7,7 +7,7 @@ import { DEFAULT_TIMINGS } from "../lab/scenario/suite-schema.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { readAccepted } from "../suite/accepted-file.ts";
 import { compareCosts, type Comparison } from "../suite/compare.ts";
-import { createRange } from "../suite/ranges.ts";
+import { createRange, listNeverSeen } from "../suite/ranges.ts";
 import { CHANGE_EXIT_CODES } from "../suite/judge-row.ts";
 import { describeMove } from "../suite/suite-table.ts";
 import { nameTest, SUITE_VERSION, type Accepted, type Cost, type Margins, type SuiteResult } from "../suite/suite.ts";
@@ -17,6 +17,7 @@ import { join } from "../text/paths.ts";
 import { plural } from "../text/words.ts";
 import { MARKS } from "../output/console/incident-lines.ts";
 import { forPeople, pc, stdout } from "../output/console/output.ts";
+import { readMargins } from "../suite/conditions.ts";
 
 interface CostTable {
   readonly rows: Accepted;
@@ -44,10 +45,12 @@ export function diffTables(flags: Paths): number | undefined {
       first === undefined ? flags.first : flags.second,
       "It is missing, or not the same kind of result as the other.",
     );
-  const margins = second.margins ?? first.margins ?? { own: {}, requestRate: 0 };
+  const neverSeen = listNeverSeen(first.rows);
   const rows = [...new Set([...first.rows.keys(), ...second.rows.keys()])].map((name) => {
     const old = first.rows.get(name);
     const now = second.rows.get(name);
+    const own = second.margins ?? readMargins(now);
+    const margins = { ...own, requestRate: (second.margins ?? first.margins ?? own).requestRate, neverSeen };
     const compare = [first, second].some(({ endedEarly }) => endedEarly?.includes(name))
       ? compareFailures
       : compareCosts;

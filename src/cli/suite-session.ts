@@ -69,6 +69,13 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
       estimate = describeEstimate(table);
       if (estimate !== undefined) line.say(estimate);
     },
+    async measureBase(suites) {
+      const { base } = settings;
+      if (base === undefined || suites.every((suite) => suite.listUncomparedRows().length === 0)) return;
+      line.say(`Another version of Faultline accepted some results, so those rows also run on ${base.ref}.`);
+      const { measureBase } = await import("./blame-session.ts");
+      await measureBase(suites, { ...base, settings, interruption: signal, onProgress: (text) => (search = text) });
+    },
     async blame(suites) {
       const { base } = settings;
       if (base === undefined) return;

@@ -69,6 +69,8 @@ export interface WorkMeasurement {
   readonly jitter?: number;
   /** True if the faults were shorter than that gap, so that they can fall between two turns. */
   readonly isRare?: true;
+  /** True for a call that users feel only through other work: one that serves a request, or waits for a job. */
+  readonly isInternal?: true;
 }
 
 /** The value of one metric in one run. */

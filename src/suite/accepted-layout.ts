@@ -123,13 +123,16 @@ function listSpellings(metric: string, work: string | undefined): string[] {
 }
 
 function parseRanges(written: Record<string, unknown>): Cost["metrics"] {
-  return Object.fromEntries(Object.entries(written).map(([metric, range]) => [metric, parseRange(range) as Range]));
+  return Object.fromEntries(
+    Object.entries(written).map(([metric, range]) => [metric, parseRange(range, metric) as Range]),
+  );
 }
 
-function parseRange(written: unknown): Range | undefined {
+function parseRange(written: unknown, metric = ""): Range | undefined {
   if (written === ENDLESS) return { ...createRange([0], "us"), isOpen: true };
   if (!Array.isArray(written) || written.length !== 3) return undefined;
-  const unit = written.every((value) => typeof value === "number") ? "requests" : "us";
+  const ofNumbers = metric === "unserved" ? "requests" : "count";
+  const unit = written.every((value) => typeof value === "number") ? ofNumbers : "us";
   const read = (value: unknown): number => (typeof value === "string" ? (parseDuration(value) ?? NaN) : NaN);
   const [least = NaN, typical = NaN, most = NaN] = unit === "us" ? written.map(read) : (written as number[]);
   return least >= 0 && typical >= least && most >= typical && most < Infinity

@@ -4,22 +4,23 @@ import { listWords } from "../text/words.ts";
 import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
 import { formatAmount } from "./incidents/row-words.ts";
-import { exceeds, findFloor, type Subject } from "./ranges.ts";
+import { exceeds, findLimit, judgeRange, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { listRedefinedMetrics } from "./revisions.ts";
 import type { Change, Cost, Margins, Move, Range, WorkCost } from "./suite.ts";
-import { WORK_METRICS } from "../results/work-counts.ts";
 
 /** Gaps that differ by less are those of the same work. */
 const GAP_TOLERANCE = 0.05;
-/** A cost that stays within this multiple of its margin is *narrow*. */
-const NARROW_SLACK = 2;
 
 export interface Comparison {
   readonly change: Extract<Change, "worse" | "incomparable" | "better" | "same">;
   readonly differences: readonly string[];
   /** The costs that are beyond their margins, from the largest growth. */
   readonly regressions: readonly Move[];
+  /** The costs that exceed their limits at too few timings to be worse. */
+  readonly rare: readonly Move[];
+  /** The metrics that the two sides have measured in different ways. */
+  readonly uncompared: readonly string[];
   /** The ids of the failures that are new, or have spread. */
   readonly worseFailures: readonly string[];
   /** Sentences about what was not compared, or has changed without being better or worse. Other rows may have the same. */
@@ -41,8 +42,8 @@ interface Pair extends Subject {
   readonly after: Range | undefined;
   /** True if the work now comes at another rate, so that a lower count is no gain. */
   readonly isRescaled?: boolean;
-  /** The factor by which further replicas may raise the cost. */
-  readonly growth?: number;
+  /** What stands for the accepted range, after a change of the scenario that a notice names. Default: `before`. */
+  readonly allowed?: Range;
 }
 
 export function compareCosts(accepted: Cost, now: Cost, margins: Margins, options: CompareOptions = {}): Comparison {
@@ -55,10 +56,8 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const work = pairWork(accepted, now, margins);
   const pairs = [...work.pairs, ...pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 })];
   const compared = pairs.filter(({ metric }) => !redefined.includes(metric));
-  const regressions = listMoves(
-    compared,
-    (pair, after) => exceeds(after, scale(pair.before, pair.growth ?? 1), pair) && !isShifted(pair, compared),
-  );
+  const regressions = listMoves(compared, (pair, after) => judgeRange(after, findAllowed(pair), pair) === "worse");
+  const rare = listMoves(compared, (pair, after) => judgeRange(after, findAllowed(pair), pair) === "rare");
   const gains = listMoves(compared, (pair, after) => isGain(pair, after, options));
   // Work that has stopped for good has no downtime to measure.
   const lacking = now.fails.length > 0 ? [] : compared.filter(({ after }) => after === undefined);
@@ -90,10 +89,12 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
     ),
     ...describeUncompared(accepted, now, redefined),
     ...work.notices,
+    ...work.rhythms,
     ...lacking.filter((pair) => !isDemanded(pair)).map(({ metric }) => `No longer measured: ${metric}.`),
   ];
   const worseFailures = [...fresh, ...spread.map(({ id }) => id)];
-  return { change: decide(), differences, regressions, worseFailures, notices };
+  const uncompared = Object.keys(now.metrics).filter((metric) => redefined.includes(metric));
+  return { change: decide(), differences, regressions, rare, uncompared, worseFailures, notices };
 }
 
 /** A component may be removed on purpose, so the loss of its metric is only listed, unless a margin names the metric. */
@@ -105,39 +106,34 @@ function isDemanded({ metric, work, margins }: Pair): boolean {
   );
 }
 
-/**
- * The recovery is the part of the downtime that follows the fault. Under a flapping link, luck decides whether a pause after an error
- * falls before or after the last cut. So a longer recovery counts only if the work is also down for longer than luck explains.
- */
-function isShifted({ metric, work, margins }: Pair, all: readonly Pair[]): boolean {
-  if (metric !== "recovery" || margins.own[metric] !== undefined) return false;
-  const downtime = all.find((other) => other.metric === "downtime" && other.work === work);
-  if (work === undefined || downtime?.after === undefined) return false;
-  const { least, typical, most } = downtime.before;
-  return downtime.after.typical - typical <= Math.max(findFloor("us", downtime), (most - least) / 2);
+function findAllowed({ before, allowed = before }: Pair): Range {
+  return allowed;
 }
 
+/** The rule with its sides exchanged. The accepted side may have had more timings, so its highest value says nothing. */
 function isGain(pair: Pair, after: Range, { isDoubtful = false }: CompareOptions): boolean {
   if (isDoubtful || pair.isRescaled === true || after.isOpen === true) return false;
-  return exceeds({ ...pair.before, unit: after.unit }, after, pair);
+  const { before } = pair;
+  return exceeds({ ...before, most: before.typical, high: before.typical, unit: after.unit }, after, pair);
 }
 
 function listMoves(pairs: readonly Pair[], hasMoved: (pair: Pair, after: Range) => boolean): Move[] {
   const moves = pairs.flatMap((pair): Move[] => {
-    const { metric, work, formerWork, before, after, slack = 1 } = pair;
+    const { metric, work, formerWork, before, after } = pair;
     if (after === undefined || !hasMoved(pair, after)) return [];
-    // The first unit that a row loses or repeats is a fact, however few timings show it.
-    const isFirstUnit = WORK_METRICS.includes(metric) && before.most === 0;
-    const isNarrow = !isFirstUnit && !hasMoved({ ...pair, slack: slack * NARROW_SLACK }, after);
+    const limit = findLimit({ ...findAllowed(pair), unit: after.unit }, pair);
+    const isNarrow = after.typical <= limit && pair.margins.neverSeen?.includes(metric) !== true;
     const names = { metric, ...(work !== undefined && { work }), ...(formerWork !== undefined && { formerWork }) };
-    return [{ ...names, before: { ...before, unit: after.unit }, after, ...(isNarrow && { isNarrow }) }];
+    return [{ ...names, before: { ...before, unit: after.unit }, after, limit, ...(isNarrow && { isNarrow }) }];
   });
   return moves.sort((a, b) => weighMove(b) - weighMove(a));
 }
 
 /** Lost work matters most, then downtime, then any other time, and then a count. */
-export function weighMove({ metric, before, after }: Move): number {
-  const change = Math.abs(after.typical - before.typical);
+export function weighMove(move: Move): number {
+  const { metric, after } = move;
+  const { from, to } = findShownValues(move);
+  const change = Math.abs(to - from);
   if (metric === "lost" || metric === "repeated") return 1e9 + change;
   if (after.unit !== "us") return change;
   return (metric === "downtime" ? 2e6 : 1e6) + change / 1e6;
@@ -169,20 +165,23 @@ function pairOverall(
     return count === 0 || (metric === "unserved" && count > 1 && hasSameWork);
   });
   // The metric of a component is a sum or a maximum over the nodes, so a third replica may raise it by half. It also changes which
-  // replica meets the fault at which moment, and no further timing evens that out.
+  // replica meets the fault, so the worst accepted timing may become the usual one.
   const growth = Math.max(1, ...listResizedGroups(accepted, now).map(({ before, after }) => after / before));
   if (growth === 1) return pairs;
-  return pairs.map((pair) => (pair.metric in METRIC_UNITS ? pair : { ...pair, growth, slack: NARROW_SLACK }));
+  return pairs.map((pair) => {
+    const allowed = scale({ ...pair.before, typical: pair.before.most }, growth);
+    return pair.metric in METRIC_UNITS ? pair : { ...pair, allowed };
+  });
 }
 
 function pairWork(
   accepted: Cost,
   now: Cost,
   margins: Margins,
-): { pairs: Pair[]; notices: string[]; hasLostAll: boolean } {
+): { pairs: Pair[]; notices: string[]; rhythms: string[]; hasLostAll: boolean } {
   const { byWork: before } = accepted;
   const { byWork: after } = now;
-  if (before === undefined || after === undefined) return { pairs: [], notices: [], hasLostAll: false };
+  if (before === undefined || after === undefined) return { pairs: [], notices: [], rhythms: [], hasLostAll: false };
   const renames = findWorkRenames(before, after);
   const kept = Object.entries(before).flatMap(([name, old]) => {
     const work = renames.get(name) ?? name;
@@ -190,22 +189,26 @@ function pairWork(
   });
   // A round with fewer steps sends each of them more often.
   const [step] = kept.filter(({ old }) => "unserved" in old.metrics);
-  const isRescaled =
-    step !== undefined && areSameLoads(accepted.load, now.load) && findChangedGap(step.old, step.own) > 0;
+  const isRescaled = step !== undefined && areSameLoads(accepted.load, now.load) && hasNewGap(step.old, step.own);
   const speedUp = isRescaled ? (step.old.gap ?? 1) / (step.own.gap ?? 1) : 1;
   const pairs = kept.flatMap(({ work, name, old, own }) => {
-    const subject = {
-      work,
-      ...(name !== work && { formerWork: name }),
-      margins,
-      gap: own.gap,
-      drift: findDrift(old, own),
-    };
-    return pairRanges(old.metrics, own.metrics, subject).map((pair) =>
-      pair.before.unit === "us" || speedUp === 1
-        ? pair
+    const subject = { work, ...(name !== work && { formerWork: name }), margins, gap: own.gap };
+    const pairs = pairRanges(old.metrics, own.metrics, subject);
+    if (!isRescaled) return pairs;
+    // The workload shows the start and the end of an outage only at its next request.
+    const delay = "unserved" in old.metrics ? Math.max(old.gap ?? 0, own.gap ?? 0) : 0;
+    return pairs.map((pair) =>
+      pair.before.unit === "us"
+        ? { ...pair, allowed: { ...pair.before, typical: pair.before.typical + delay, most: pair.before.most + delay } }
         : { ...pair, before: scale(pair.before, speedUp), isRescaled: true },
     );
+  });
+  const rhythms = kept.flatMap(({ work, old, own }) => {
+    const isStep = "unserved" in old.metrics;
+    if (isStep ? !isRescaled : !hasNewGap(old, own) || own.jitter !== undefined) return [];
+    const [before, after] = [old, own].map(({ gap = 0 }) => formatAmount(gap, "us"));
+    const change = `comes every ${after} instead of every ${before}`;
+    return isStep ? `Each step ${change}, so its times may grow by that much.` : `${work} ${change}.`;
   });
   const added = Object.keys(after).filter((work) => !kept.some((pair) => pair.work === work));
   // A timing that fails may not count its units of work.
@@ -215,16 +218,11 @@ function pairWork(
     ...[...renames].map(([old, work]) => `${work} is taken to be the renamed ${old}.`),
     ...(now.fails.length > 0 ? [] : removed).map((work) => `No longer measured: ${work}.`),
   ];
-  return { pairs, notices, hasLostAll: kept.length === 0 && removed.length > 0 };
+  return { pairs, notices, rhythms: [...new Set(rhythms)], hasLostAll: kept.length === 0 && removed.length > 0 };
 }
 
-/** Work with a new rhythm may be a whole gap later, and work that comes at random as much as its gaps vary. */
-function findDrift(old: WorkCost, now: WorkCost): number {
-  return Math.max(findChangedGap(old, now), Math.min(now.jitter ?? 0, now.gap ?? 0));
-}
-
-function findChangedGap({ gap: before = 0 }: WorkCost, { gap: after = 0 }: WorkCost): number {
-  return Math.abs(after - before) > GAP_TOLERANCE * before ? Math.max(before, after) : 0;
+export function hasNewGap({ gap: before = 0 }: WorkCost, { gap: after = 0 }: WorkCost): boolean {
+  return before > 0 && after > 0 && Math.abs(after - before) > GAP_TOLERANCE * before;
 }
 
 /** A slower load leaves the accepted counts as they are, since a timer may drive the work. */
@@ -252,7 +250,7 @@ export function describeMove(move: Move): string {
   const subject = work === undefined ? "" : ` for ${nameWork(work, after)}`;
   if (before.isOpen === true || after.isOpen === true)
     return `${metric} ${formatTypical(before)} → ${formatTypical(after)}${subject}`;
-  const { from, to, isAtWorst } = findShownValues(move);
+  const { from, to, isTypical } = findShownValues(move);
   // A multiple of a value near zero says nothing.
   const share =
     from === 0 || to > 100 * from
@@ -260,15 +258,15 @@ export function describeMove(move: Move): string {
       : ` (${to > from ? "+" : "−"}${Math.round((100 * Math.abs(to - from)) / from)}%)`;
   const amounts = `${formatAmount(from, after.unit)} → ${formatAmount(to, after.unit)}`;
   const unit = after.unit === "requests" ? " requests" : "";
-  return `${metric} ${amounts}${unit}${share}${isAtWorst ? " at its worst timing" : ""}${subject}`;
+  return `${metric} ${amounts}${unit}${share}${isTypical ? " at a typical timing" : ""}${subject}`;
 }
 
-/** The typical values, unless only the greatest value has moved, or a typical timing has only a fraction of a lost unit. */
-export function findShownValues({ before, after }: Move): { from: number; to: number; isAtWorst: boolean } {
-  const isFraction =
-    after.unit === "count" && Math.max(before.typical, after.typical) < 1 && before.most !== after.most;
-  const key = before.typical === after.typical || isFraction ? "most" : "typical";
-  return { from: before[key], to: after[key], isAtWorst: key === "most" };
+/** The highest values, as in the table. If only the cheaper timings have moved, the typical ones. */
+export function findShownValues({ before, after, limit = 0 }: Move): { from: number; to: number; isTypical: boolean } {
+  const hasGrown = after.typical >= before.typical;
+  const isTypical = hasGrown ? after.most <= limit && before.least < before.most : after.most >= before.most;
+  const key = isTypical ? "typical" : "most";
+  return { from: before[key], to: after[key], isTypical };
 }
 
 function formatTypical({ typical, unit, isOpen }: Range): string {

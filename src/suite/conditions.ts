@@ -97,6 +97,15 @@ export function findMargins({ margin = {}, workload }: Scenario): Margins {
   return { own: margin, requestRate: rates.reduce((sum, rate) => sum + rate, 0) };
 }
 
+/** The margins under which a stored row was measured. Its load is known only for each kind of work. */
+export function readMargins({ margin }: Settings = {}): Margins {
+  const entries = (margin?.split(", ") ?? []).map((text) => {
+    const [metric = "", amount = ""] = text.split(" ");
+    return [metric, Number.isNaN(Number(amount)) ? amount : Number(amount)] as const;
+  });
+  return { own: Object.fromEntries(entries), requestRate: 0 };
+}
+
 /** The notice for a load that makes incidents slow, as the default rate does. */
 export function describeBusyLoad(scenario: Scenario): string[] {
   const { requestRate } = findMargins({

@@ -4,11 +4,11 @@ import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { groupBy } from "../data/maps.ts";
 import { plural } from "../text/words.ts";
-import { compareCosts, type Comparison } from "./compare.ts";
-import { isAddedSince, type Revision } from "./revisions.ts";
-import { measureCost } from "./row-cost.ts";
-import type { Accepted, Change, Cost, Margins, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
-import { findWorst } from "./worst-timing.ts";
+import { compareCosts, describeMove, type Comparison } from "./compare.ts";
+import { isAddedSince, REVISION, type Revision } from "./revisions.ts";
+import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
+import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
+import { findHighest, findWorst, readMove } from "./worst-timing.ts";
 
 const FAILED = exitCodeOf("violated");
 const INCONCLUSIVE = exitCodeOf("inconclusive");
@@ -18,8 +18,13 @@ export const CHANGE_EXIT_CODES: Partial<Record<Change, number>> = {
   incomparable: INCONCLUSIVE,
 };
 
+/** A row whose costs vary gets this multiple of its timings, when it is accepted or close to its limit. */
+const FURTHER_FACTOR = 3;
+
 export interface RowContext {
   readonly accepted: Accepted | undefined;
+  /** The row's cost on the base branch. It stands in for accepted costs whose metrics have been redefined since. */
+  readonly onBase?: Cost | undefined;
   readonly margins: Margins;
   /** Known failures fail too, and a warning is inconclusive. */
   readonly isStrict: boolean;
@@ -56,6 +61,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
 
   const comparison = compareRow({ row, outcomes, judged, failures, cost }, context);
   const { change, differences = [], regressions = [], worseFailures = [], notices = [] } = comparison;
+  const { rare: [rare] = [], uncompared = [] } = comparison;
   const isUnaccepted = requiresAccepted && old === undefined && isDecided(judged);
   const acceptable = worstExitCode([
     failures.fresh.length > 0 || (isStrict && failures.all.length > 0) ? FAILED : 0,
@@ -70,6 +76,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
       (id) => `At one timing, it has a failure that only another row has accepted: ${id}`,
     ),
     ...describeFurtherFailures(further, old),
+    ...(rare === undefined || change === "worse" || isUpdate ? [] : [describeRare(rare, all)]),
     ...(isExcused ? ["Faultline has added or changed this incident since the last update, so it only warns."] : []),
   ];
 
@@ -77,7 +84,14 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
   const hasNewFailure = refusals.length > 0 || failures.fresh.some(({ known }) => known.length === 0);
   const mayEnd = hasNewFailure && outcomes.length < row.timings && !isUpdate && !isExcused;
   const endsEarly = mayEnd && !hasGrownCost(row, outcomes, context);
-  const worst = findWorst(outcomes, { verdict: judged.verdict, fresh: failures.fresh, regressions, margins });
+  // What the further timings cost counts, so a row that only costs more may be shown by one of them.
+  const shown = judged.verdict === "failed" ? outcomes : [...outcomes, ...further];
+  const worst = findWorst(regressions.length > 0 ? shown : outcomes, {
+    verdict: judged.verdict,
+    fresh: failures.fresh,
+    regressions,
+    margins,
+  });
   return {
     ...row,
     verdict: judged.verdict,
@@ -86,6 +100,8 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
     failed: outcomes.filter(({ verdict }) => verdict === "failed").length,
     ...(endsEarly && { failedAt: outcomes.length }),
     worst,
+    highest: worst?.metrics && findHighest(all.filter(isDecided), worst.metrics),
+    ...(uncompared.length > 0 && { uncompared }),
     workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
     cost: endsEarly && refusals.length === 0 ? measureCost(row, outcomes.filter(isDecided)) : cost,
     change,
@@ -100,16 +116,29 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
 }
 
 /**
- * The number of timings that a row needs. A new failure may end the row. If its planned timings make it worse only by narrow costs, it
- * gets as many again, and the costs of all decide. Fewer than three timings have no typical value that further ones could refine.
+ * The number of timings that a row needs. A new failure may end the row. Only a row whose costs vary gets further timings: to find its
+ * highest cost before that is stored, or to tell luck from harm. Fewer than three timings ask for a quick answer.
  */
 export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): number {
   const { timings } = row;
   if (outcomes.length < timings) return judgeRow(row, outcomes, context).failedAt ?? timings;
   if (timings < 3) return timings;
-  const { exitCode, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
-  const isNarrow = regressions.length > 0 && regressions.every((move) => move.isNarrow) && worseFailures === undefined;
-  return exitCode === FAILED && isNarrow ? 2 * timings : timings;
+  const { cost, differences, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
+  if (cost === undefined) return timings;
+  const { accepted, margins, isUpdate } = context;
+  const old = accepted?.get(row.name);
+  const isClose = old !== undefined && compareCosts(old, cost, margins).rare.length + regressions.length > 0;
+  const isKept = old?.revision === REVISION && differences.length === 0 && !hasLooseLimit(old, cost, margins);
+  const isOpen = isUpdate
+    ? isClose || !isKept
+    : isClose && worseFailures === undefined && regressions.every(({ isNarrow }) => isNarrow);
+  return isOpen && hasVaryingCost(cost, margins) ? FURTHER_FACTOR * timings : timings;
+}
+
+function describeRare(move: Move, outcomes: readonly TimingOutcome[]): string {
+  const seeds = outcomes.flatMap((outcome) => ((readMove(outcome, move) ?? 0) > (move.limit ?? 0) ? outcome.seed : []));
+  const share = `${seeds.length} of ${outcomes.length} timings`;
+  return `Only ${share} cost more than accepted, which may be luck: ${describeMove(move)}. To see one, use --seed ${seeds[0] ?? ""}`;
 }
 
 /**
@@ -155,7 +184,7 @@ interface JudgedTimings {
 
 function compareRow(
   { row, outcomes, judged, failures, cost }: JudgedTimings,
-  { accepted, margins }: RowContext,
+  { accepted, margins, onBase }: RowContext,
 ): Partial<Omit<Comparison, "change">> & { readonly change?: Change } {
   const old = accepted?.get(row.name);
   if (old === undefined) return accepted !== undefined && isDecided(judged) ? { change: "new" } : {};
@@ -174,7 +203,12 @@ function compareRow(
   // Before revision 1, a later call with the id of a lost unit hid that loss.
   const wasHidden =
     old.revision === undefined && outcomes.some(({ workCounts }) => workCounts?.some((count) => count.hasLaterCall));
-  return compareCosts(old, now, margins, { isDoubtful, redefined: wasHidden ? ["lost"] : [] });
+  const comparison = compareCosts(old, now, margins, { isDoubtful, redefined: wasHidden ? ["lost"] : [] });
+  if (onBase === undefined || comparison.change in CHANGE_EXIT_CODES) return comparison;
+  const { fails, failedTimings } = now;
+  const withBase = compareCosts({ ...onBase, fails, failedTimings }, now, margins, { isDoubtful: true });
+  const notices = [`Another version of Faultline accepted these results, so their costs were compared with the base.`];
+  return { ...(withBase.change === "worse" ? withBase : comparison), uncompared: [], notices };
 }
 
 function isDecided({ verdict }: Verdict): boolean {

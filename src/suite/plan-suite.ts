@@ -23,7 +23,7 @@ import {
 } from "./incidents/incident-base.ts";
 import { formatLength, type Incident } from "./incidents/incident.ts";
 import { applyRenames, findRenames } from "./renames.ts";
-import { ignoresNodes, waitsWholeTurn } from "./revisions.ts";
+import { followsRevision2, waitsWholeTurn } from "./revisions.ts";
 import type { Accepted, Cost, Margins, PlannedRow } from "./suite.ts";
 import type { KeptConditions } from "./incidents/timings.ts";
 
@@ -136,7 +136,7 @@ function keepConditions(accepted: Cost | undefined): KeptConditions {
   if (accepted === undefined) return {};
   return {
     ...(waitsWholeTurn(accepted) && { waitsWholeTurn: true }),
-    ...(ignoresNodes(accepted) && { ignoresNodes: true }),
+    ...(followsRevision2(accepted) && { followsRevision2: true }),
   };
 }
 

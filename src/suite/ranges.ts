@@ -1,12 +1,15 @@
-// The values of one metric over the timings of a row, and the rule that says whether they have grown.
+// The values of one metric over the timings of a row, and the one rule that says whether they have grown.
+//
+// The highest accepted value plus the margin is the *limit*. A cost is worse if a quarter of its timings, and at least two, exceed that limit, or if every
+// timing exceeds the typical accepted value by the margin. `test/costs/changes` counts the misses and the false alarms of this rule.
 import { parseMargin } from "../lab/scenario/suite-schema.ts";
 import type { MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import { WORK_METRICS } from "../results/work-counts.ts";
 import type { Accepted, Margins, Range } from "./suite.ts";
 
-/** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. */
-const FLOOR = { us: 1_000_000, count: 2 };
+/** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. One more lost order must. */
+const FLOOR = { us: 1_000_000, count: 2, units: 1 / 2 };
 const SHARE = 1 / 10;
 
 export interface Subject {
@@ -14,11 +17,10 @@ export interface Subject {
   readonly margins: Margins;
   /** For the cost of one kind of work: the usual time between two of its successes. */
   readonly gap?: Micros | undefined;
-  /** By how much a time may move only because the work meets the fault at other moments. */
-  readonly drift?: Micros;
-  /** Multiplies every margin. Default: 1. */
-  readonly slack?: number;
 }
+
+/** `rare`: some timings exceed the limit, but fewer than a quarter. */
+export type Excess = "none" | "rare" | "worse";
 
 export function createRange(values: readonly number[], unit: MetricUnit): Range {
   const sorted = values.toSorted((a, b) => a - b);
@@ -26,40 +28,49 @@ export function createRange(values: readonly number[], unit: MetricUnit): Range 
   const mean = middle.reduce((sum, value) => sum + value, 0) / middle.length;
   const round = (value = 0): number =>
     unit === "us" ? Math.round(value / 10_000) * 10_000 : Math.round(value * 10) / 10;
-  return { unit, least: round(sorted[0]), typical: round(mean), most: round(sorted.at(-1)) };
+  const most = round(sorted.at(-1));
+  const high = round(sorted.at(sorted.length > 2 ? -Math.max(2, Math.ceil(sorted.length / 4)) : -1));
+  return { unit, least: round(sorted[0]), typical: round(mean), most, ...(high < most && { high }) };
 }
 
 /** The smallest change of a metric that counts. */
-export function findFloor(unit: MetricUnit, { metric, margins, gap, drift = 0 }: Subject): number {
-  if (WORK_METRICS.includes(metric)) return 1;
-  if (unit === "us") return FLOOR.us + drift;
-  if (unit === "count") return FLOOR.count;
+export function findFloor(unit: MetricUnit, { metric, margins, gap }: Subject): number {
+  if (WORK_METRICS.includes(metric)) return FLOOR.units;
+  if (unit !== "requests") return FLOOR[unit];
   return Math.max(FLOOR.count, gap === undefined || gap === 0 ? margins.requestRate : FLOOR.us / gap);
 }
 
-/**
- * A kill costs nothing between two jobs, and a whole lease within one. Any commit changes how many timings hit a job, which moves the
- * typical value but neither end of the range. A longer lease moves an end too.
- *
- * The first lost or repeated unit has no floor. But a bug that needs luck moves between the rows, as a failure does. So once any row has
- * accepted such a count, another row is worse only if about half of its timings have one.
- */
-export function exceeds(now: Range, old: Range, subject: Subject): boolean {
-  const { metric, margins, slack = 1 } = subject;
+function findMargin({ unit, typical }: Range, subject: Subject): number {
+  const own = parseMargin(subject.margins.own[subject.metric] ?? "", unit);
+  if (own === undefined) return Math.max(findFloor(unit, subject), SHARE * typical);
+  return "share" in own ? own.share * typical : own.amount;
+}
+
+export function findLimit(old: Range, subject: Subject): number {
+  return old.most + findMargin(old, subject);
+}
+
+export function judgeRange(now: Range, accepted: Range, subject: Subject): Excess {
   // An outage that never ends has only the length of the run.
-  if (old.isOpen === true) return false;
-  if (now.isOpen === true && now.typical > old.most) return true;
-  const growth = now.typical - old.typical;
-  const own = parseMargin(margins.own[metric] ?? "", now.unit);
-  if (own !== undefined) return growth > slack * ("share" in own ? own.share * old.typical : own.amount);
-  const isCount = WORK_METRICS.includes(metric);
-  if (isCount && old.most === 0)
-    return now.typical >= 1 / 2 || (now.most > 0 && margins.neverSeen?.includes(metric) === true);
-  const margin = slack * Math.max(findFloor(now.unit, subject), SHARE * old.typical);
-  // One more lost order is a whole step.
-  const isBeyond = (change: number, limit: number): boolean => (isCount ? change >= limit : change > limit);
-  const hasMoved = isBeyond(now.most - old.most, margin) || isBeyond(now.least - old.least, margin);
-  return hasMoved && isBeyond(growth, Math.max(margin, (slack * (old.most - old.least)) / 2));
+  if (accepted.isOpen === true) return "none";
+  if (now.isOpen === true && now.typical > accepted.most) return "worse";
+  // The file does not say whether a number counts requests.
+  const old = { ...accepted, unit: now.unit };
+  if (now.least > old.typical + findMargin(old, subject)) return "worse";
+  const limit = findLimit(old, subject);
+  if (now.most <= limit) return "none";
+  // The first unit that a service loses or repeats is a fact, however few timings show it.
+  const isFirstUnit = subject.margins.neverSeen?.includes(subject.metric) === true;
+  return isFirstUnit || (now.high ?? now.most) > limit ? "worse" : "rare";
+}
+
+export function exceeds(now: Range, old: Range, subject: Subject): boolean {
+  return judgeRange(now, old, subject) === "worse";
+}
+
+/** True if the timings differ by more than the margin, so that luck may decide a comparison. */
+export function varies(range: Range, subject: Subject): boolean {
+  return range.isOpen !== true && range.most - range.least > findMargin(range, subject);
 }
 
 /** The counts of work that no row has accepted. */

@@ -64,12 +64,13 @@ function renameWords(text: string, renames: Renames): string {
  * work that has come or gone is as similar.
  */
 export function findWorkRenames(before: WorkCosts, after: WorkCosts): Renames {
+  const pace = findPace(before, after);
   const gone = Object.entries(before).filter(([work]) => !Object.hasOwn(after, work));
   const added = Object.entries(after).filter(([work]) => !Object.hasOwn(before, work));
   const pairs = gone.flatMap(([old, oldCost]) =>
     added.flatMap(([work, cost]) => {
       const likeness = measureLikeness(old, work);
-      return likeness >= 1 / 2 && isSameKind(oldCost, cost) ? { old, work, likeness } : [];
+      return likeness >= 1 / 2 && isSameKind(oldCost, cost, pace) ? { old, work, likeness } : [];
     }),
   );
   const clear = pairs.filter((pair) =>
@@ -81,17 +82,28 @@ export function findWorkRenames(before: WorkCosts, after: WorkCosts): Renames {
   return new Map(clear.map(({ old, work }) => [old, work]));
 }
 
-function isSameKind(old: WorkCost, now: WorkCost): boolean {
+/** A further step slows a round down, and with it the calls that its requests cause. @returns the factor of their gaps. */
+function findPace(before: WorkCosts, after: WorkCosts): number {
+  const [old, now] = [before, after].map((all) => Object.values(all).find(({ metrics }) => "unserved" in metrics)?.gap);
+  return old === undefined || now === undefined ? 1 : now / old;
+}
+
+function isSameKind(old: WorkCost, now: WorkCost, pace: number): boolean {
   const { gap: before = 0 } = old;
   const { gap: after = 0 } = now;
   const isStep = "unserved" in old.metrics;
   // The gap of a step changes with the other steps of its round.
-  const hasSameRhythm = isStep || Math.abs(after - before) <= GAP_CHANGE_MAX * before;
+  const hasSameRhythm = isStep || [before, pace * before].some((gap) => Math.abs(after - gap) <= GAP_CHANGE_MAX * gap);
   return hasSameRhythm && KIND_METRICS.every((metric) => metric in old.metrics === metric in now.metrics);
 }
 
-/** The share of their words that two names have in common. */
+/**
+ * The share of their words that two names have in common. Unrelated calls share a verb and "to", so those do not count.
+ */
 function measureLikeness(first: string, second: string): number {
-  const [some, others] = [first, second].map((name) => new Set(name.split(/[\s/:]+/))) as [Set<string>, Set<string>];
-  return [...some].filter((word) => others.has(word)).length / Math.min(some.size, others.size);
+  const listWords = (name: string): Set<string> =>
+    new Set(name.split(/[\s/:(),]+/).filter((word, i) => i > 0 && !["", "to", "→"].includes(word)));
+  const some = listWords(first);
+  const others = listWords(second);
+  return [...some].filter((word) => others.has(word)).length / Math.max(1, Math.min(some.size, others.size));
 }

@@ -22,8 +22,8 @@ export interface Revision {
   readonly nodeChanges?: readonly NodeChange[];
   /** True if its incidents no longer wait for a whole turn of the slowest job. */
   readonly beginsSooner?: true;
-  /** True if it adds probes to the incidents of a cluster, and measures a cluster by which of its nodes serve. */
-  readonly watchesNodes?: true;
+  /** True if it changes what an incident sends and measures. See `KeptConditions`. */
+  readonly changesMeasuring?: true;
 }
 
 /** Append an entry for each such change. Version 1 of the accepted results has revision 0, which precedes them all. */
@@ -53,8 +53,9 @@ export const REVISIONS: readonly Revision[] = [
       "the leader of * is cut off behind slow links",
       "a voter of * restarts during a cut",
       "the link of a follower of * flaps",
+      "* never answers after an outage",
     ],
-    watchesNodes: true,
+    changesMeasuring: true,
   },
 ];
 
@@ -70,9 +71,9 @@ export function waitsWholeTurn({ revision = 0 }: Cost): boolean {
   return REVISIONS.slice(revision).some(({ beginsSooner }) => beginsSooner);
 }
 
-/** The same for the probes of a cluster, and for the definition of its downtime. */
-export function ignoresNodes({ revision = 0 }: Cost): boolean {
-  return REVISIONS.slice(revision).some(({ watchesNodes }) => watchesNodes);
+/** The same for what it sends, and for the work whose downtime counts. */
+export function followsRevision2({ revision = 0 }: Cost): boolean {
+  return REVISIONS.slice(revision).some(({ changesMeasuring }) => changesMeasuring);
 }
 
 /** The revision that has measured a row, or for a new row the oldest of the file. */

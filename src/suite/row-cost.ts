@@ -3,11 +3,12 @@ import { toolVersion } from "../lab/run/tool-version.ts";
 import { groupBy } from "../data/maps.ts";
 import type { Measurement, MetricUnit, WorkMeasurement } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
-import { createRange } from "./ranges.ts";
+import { createRange, findLimit, varies, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { REVISION } from "./revisions.ts";
 import type { Cost, Margins, PlannedRow, Range, TimingOutcome, WorkCost } from "./suite.ts";
 import { listResizedGroups } from "./conditions.ts";
+import { hasNewGap } from "./compare.ts";
 
 /** A shorter time is stored as no cost, unless the scenario gives its metric a margin. */
 const NOTABLE_US: Micros = 100_000;
@@ -69,27 +70,37 @@ function sumUp(samples: readonly Sample[]): Record<string, Range> {
   return Object.fromEntries(byMetric.map(([metric, own]) => [metric, toRange(own)]));
 }
 
-/**
- * A timing that fails never lowers a range. Where its work has stopped for good, its value only says how long the run has waited, so it
- * counts as the greatest value that did end. Any other failed timing counts at least as a typical one.
- */
+/** Work that has stopped for good is a failure, and its value only says how long the run has waited. */
 function toRange(samples: readonly Sample[]): Range {
   const [{ unit }] = samples as [Sample];
   const isEndless = ({ isOpen, hasFailed }: Sample): boolean => isOpen === true && hasFailed && unit === "us";
-  const listValues = (some: readonly Sample[]): number[] => some.map(({ value }) => value);
   const [server, ...otherServers] = new Set(samples.flatMap((sample) => (sample.value > 0 ? [sample.server] : [])));
   const place = server !== undefined && otherServers.length === 0 && { server };
   const ended = samples.filter((sample) => !isEndless(sample));
-  if (ended.length === 0) return { ...createRange(listValues(samples), unit), isOpen: true, ...place };
+  const values = (ended.length === 0 ? samples : ended).map(({ value }) => value);
+  return { ...createRange(values, unit), ...(ended.length === 0 && { isOpen: true }), ...place };
+}
 
-  const passed = samples.filter(({ hasFailed }) => !hasFailed);
-  const typical = passed.length === 0 ? 0 : createRange(listValues(passed), unit).typical;
-  const most = Math.max(...listValues(ended));
-  const values = samples.map((sample) => {
-    if (isEndless(sample)) return most;
-    return sample.hasFailed ? Math.max(sample.value, typical) : sample.value;
+/** The ranges that a comparison reads: those of each kind of work, and those that belong to none. */
+function listRanges({ metrics, byWork = {} }: Cost, margins: Margins): (Subject & { work?: string; range: Range })[] {
+  const ofWork = Object.entries(byWork).flatMap(([work, { gap, metrics: own }]) =>
+    Object.entries(own).map(([metric, range]) => ({ metric, margins, gap, work, range })),
+  );
+  const others = Object.entries(metrics).filter(([name]) => ofWork.every(({ metric }) => metric !== name));
+  return [...ofWork, ...others.map(([metric, range]) => ({ metric, margins, range }))];
+}
+
+export function hasVaryingCost(cost: Cost, margins: Margins): boolean {
+  return listRanges(omitNoise(cost, margins), margins).some((subject) => varies(subject.range, subject));
+}
+
+/** True if the highest value of some cost has fallen by more than its margin, so that the accepted limit would hide its return. */
+export function hasLooseLimit(old: Cost, now: Cost, margins: Margins): boolean {
+  return listRanges(now, margins).some((subject) => {
+    const { metric, work, range } = subject;
+    const earlier = work === undefined ? old.metrics[metric] : old.byWork?.[work]?.metrics[metric];
+    return earlier !== undefined && earlier.most > findLimit(range, subject);
   });
-  return { ...createRange(values, unit), ...place };
 }
 
 /**
@@ -105,13 +116,19 @@ export function updateCost(
   const cost = omitNoise(measured, margins);
   if (old?.byWork === undefined || hasMoved || old.revision !== cost.revision || old.load !== cost.load) return cost;
   if (listResizedGroups(old, cost).length > 0) return cost;
+  if (hasLooseLimit(old, cost, margins) || hasLooseLimit(cost, old, margins)) return cost;
   const renames = findWorkRenames(old.byWork, cost.byWork ?? {});
   const kept = new Map(Object.entries(old.byWork).map(([work, own]) => [renames.get(work) ?? work, own]));
   const keep = (ranges: Cost["metrics"], earlier: Cost["metrics"] = {}): Cost["metrics"] =>
     Object.fromEntries(Object.entries(ranges).map(([metric, range]) => [metric, earlier[metric] ?? range]));
   const byWork = Object.entries(cost.byWork ?? {}).map(([work, own]): [string, WorkCost] => [
     work,
-    { ...own, ...kept.get(work), metrics: keep(own.metrics, kept.get(work)?.metrics) },
+    {
+      ...own,
+      ...kept.get(work),
+      ...(own.gap !== undefined && hasNewGap(kept.get(work) ?? own, own) && { gap: own.gap }),
+      metrics: keep(own.metrics, kept.get(work)?.metrics),
+    },
   ]);
   const failedTimings = Object.entries(cost.failedTimings ?? {}).map(([id, count]): [string, number] => [
     id,

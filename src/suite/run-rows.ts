@@ -4,7 +4,7 @@ import type { Survey } from "../runner/survey/survey.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, JobProgress, PlayedTiming } from "./suite-jobs.ts";
 import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
-import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
+import type { Cost, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import type { Blame, Regression } from "../results/regression.ts";
 import { listGrownCounts } from "./causes.ts";
 import { findRevision } from "./revisions.ts";
@@ -30,7 +30,7 @@ export class RowRun {
   needed: number;
   /** How far the job that is now running has come. */
   progress: JobProgress | undefined;
-  readonly #settings: RowSettings;
+  #settings: RowSettings;
   /** The timings of its sample; empty if it runs all timings. */
   #sampled: readonly number[];
   #bySample: RowResult | undefined;
@@ -62,6 +62,11 @@ export class RowRun {
   judge(): RowResult {
     const row = this.#bySample ?? judgeRow(this.planned, this.outcomes, this.#settings);
     return { ...row, report: this.explained?.result.seed === row.worst?.seed ? this.explained?.report : undefined };
+  }
+
+  /** See {@link RowContext.onBase}. */
+  compareWithBase(onBase: Cost): void {
+    this.#settings = { ...this.#settings, onBase };
   }
 
   /** @returns false after an interruption. */

@@ -18,6 +18,8 @@ export interface SuiteSession {
   onChosen(suites: readonly SuiteRun[]): void;
   /** A row has news: its first timing has ended, or its state has changed. */
   onRowNews(suite: SuiteRun, name: string, row: SuiteIncident): void;
+  /** Runs the rows with redefined metrics on the base, if the command has one. */
+  measureBase(suites: readonly SuiteRun[]): Promise<void>;
   /** Looks for the changed lines behind the rows that have got worse, if the command has a base. */
   blame(suites: readonly SuiteRun[]): Promise<void>;
   /** Ends the workers. */
@@ -54,6 +56,7 @@ export async function runSuites(
     chosen = session.signal.aborted ? NO_TESTS : chooseTests(planned, suites, options);
     session.onChosen([...suites.values()]);
     await playRows([...suites.values()], session, options.bail ?? 0);
+    if (!session.signal.aborted) await session.measureBase([...suites.values()]);
     await Promise.all([...suites.values()].map((suite) => suite.explainAll()));
     const hasGotWorse = [...suites.values()].some((suite) => suite.listWorstRows().length > 0);
     if (session.signal.aborted) signalExitCode = Number(session.signal.reason);

@@ -3,7 +3,7 @@
 import { compareCosts } from "./compare.ts";
 import { judgeRow, type RowContext } from "./judge-row.ts";
 import { measureCost } from "./row-cost.ts";
-import type { Cost, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
+import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 
 /** These timings are aimed at the most telling call, and at the slowest job. */
 const SAMPLED_TIMINGS: readonly number[] = [1, 3];
@@ -24,7 +24,7 @@ export function judgeSample(
   if (!hasPassed || result.exitCode !== 0) return undefined;
 
   const accepted = context.accepted?.get(row.name);
-  const comparison = accepted && compareCosts(keepMost(accepted), keepMost(measureCost(row, sample)), context.margins);
+  const comparison = accepted && compareCosts(accepted, measureCost(row, sample), context.margins);
   if (comparison?.change === "worse" || comparison?.change === "incomparable") return undefined;
   const { worst } = result;
   return {
@@ -34,16 +34,4 @@ export function judgeSample(
     worst: worst && { ...worst, timing: SAMPLED_TIMINGS[worst.timing - 1] as number },
     ...(comparison && { notices: comparison.notices }),
   };
-}
-
-/** Aimed timings cost more than a typical timing, so only the upper ends of two ranges are comparable. */
-function keepMost(cost: Cost): Cost {
-  const raise = (ranges: Cost["metrics"]): Cost["metrics"] =>
-    Object.fromEntries(
-      Object.entries(ranges).map(([metric, range]) => [metric, { ...range, least: range.most, typical: range.most }]),
-    );
-  const byWork = Object.entries(cost.byWork ?? {}).map(
-    ([work, part]) => [work, { ...part, metrics: raise(part.metrics) }] as const,
-  );
-  return { ...cost, metrics: raise(cost.metrics), ...(cost.byWork && { byWork: Object.fromEntries(byWork) }) };
 }

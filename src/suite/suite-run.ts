@@ -113,6 +113,14 @@ export class SuiteRun {
     return groupByCause(this.chosen.map((run) => run.judge())).map(([worst]) => this.#findRun(worst));
   }
 
+  /** The rows that pass although some of their metrics could not be compared. */
+  listUncomparedRows(): RowRun[] {
+    return this.chosen.filter((run) => {
+      const { exitCode, uncompared, cost } = run.judge();
+      return exitCode === 0 && uncompared !== undefined && cost !== undefined && !run.context.isUpdate;
+    });
+  }
+
   describeRegression(run: RowRun): Regression {
     const { scenario, source } = this.loaded;
     const updateCommand = commandLine(`run ${shellWord(source?.path ?? "")} --update`);

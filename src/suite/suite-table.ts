@@ -55,7 +55,7 @@ export function buildSuiteTable(
   const words = search === undefined ? listSummaryWords(suite) : suite.rows.map(describeOnlyTiming).sort();
   return {
     rows,
-    summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}`,
+    summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}${describeUncompared(suite.rows)}`,
     notices: suite.notices,
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
@@ -68,10 +68,15 @@ export function buildSuiteTable(
   };
 }
 
+function describeUncompared(rows: readonly RowResult[]): string {
+  const metrics = [...new Set(rows.flatMap(({ uncompared = [] }) => uncompared))];
+  return metrics.length === 0 ? "" : ` (not compared: ${metrics.join(", ")})`;
+}
+
 /** The rows whose worst timings cost most, each with its largest cost in words. A single row needs no ranking. */
 function listExpensiveRows(rows: readonly RowResult[]): Map<RowResult, string> {
   const costs = rows.flatMap((row) =>
-    (Object.entries(omitUsualDelay(row.worst?.metrics ?? {})) as [string, Measurement][]).flatMap(
+    (Object.entries(omitUsualDelay(row.highest ?? row.worst?.metrics ?? {})) as [string, Measurement][]).flatMap(
       ([metric, { value, unit }]) => {
         const after = createRange([value], unit);
         // A long delay matters more than a short downtime, so all times weigh the same.
@@ -123,7 +128,7 @@ export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
     verdictText: describeVerdict(row),
     reason: describeOutcome(row).reason,
     advice: worst?.advice,
-    metrics: describeCost(worst ?? {}),
+    metrics: describeCost({ ...worst, ...(row.highest && { metrics: row.highest }) }),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },
     ...(alike && { sameFailure: { title: alike.title, report: alike.report } }),

@@ -14,7 +14,7 @@
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
 //
 // This file has the data of those steps. All of it is plain, and has no wall time.
-import type { MetricUnit } from "../results/metrics.ts";
+import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
@@ -32,6 +32,8 @@ export interface Range {
   /** The mean without the least and the most, so that one odd timing does not move it. */
   readonly typical: number;
   readonly most: number;
+  /** The value that a quarter of the timings reach, if it is below the most. The accepted results do not store it. */
+  readonly high?: number;
   /** True if the work has stopped for good at every timing. The values then only say how long the runs have waited. */
   readonly isOpen?: true;
   /** For work with several servers: the only one that it did not reach. */
@@ -56,7 +58,9 @@ export interface Move {
   readonly formerWork?: string;
   readonly before: Range;
   readonly after: Range;
-  /** True if it is within twice its margin, so that a few unlucky timings may explain it. */
+  /** The highest accepted value plus the margin. Absent before version 0.12. */
+  readonly limit?: number;
+  /** True if a typical timing stays within that limit, so that a few unlucky timings may explain the move. */
   readonly isNarrow?: true;
 }
 
@@ -131,7 +135,7 @@ export interface RowResult extends PlannedRow {
   /** By the rules alone. */
   readonly verdict: IncidentVerdict;
   readonly reason?: string | undefined;
-  /** More than `timings` if a narrow result had to be confirmed. */
+  /** More than `timings` if its costs vary, and were accepted or close to their limits. */
   readonly ran: number;
   /** Set if `--quick` has left out timings. `timings` is then the size of the sample, and the row has no `cost`. */
   readonly isSample?: true;
@@ -141,6 +145,10 @@ export interface RowResult extends PlannedRow {
   readonly failedAt?: number;
   /** The timing that shows the row best: a new failure, or what has become worse, or the highest cost. */
   readonly worst?: WorstTiming | undefined;
+  /** For each metric of `worst`: its measurement in the timing that has the highest value. */
+  readonly highest?: Metrics | undefined;
+  /** The accepted metrics that another release has measured in another way, and that were therefore not compared. */
+  readonly uncompared?: readonly string[];
   /** The work that any timing has lost or repeated. */
   readonly workCounts?: IncidentOutcome["workCounts"];
   /** Absent unless its timings have decided it: all of them, or those up to `failedAt`. */

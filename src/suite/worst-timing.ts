@@ -34,6 +34,15 @@ export function findWorst(outcomes: readonly TimingOutcome[], focus: Focus): Row
   };
 }
 
+/** Each of these metrics as in the timing in which it is highest. A table shows those, and the accepted results store them. */
+export function findHighest(outcomes: readonly TimingOutcome[], shown: Metrics): Metrics {
+  const entries = (Object.entries(shown) as [string, Measurement][]).map(([metric, first]) => {
+    const all = outcomes.flatMap(({ metrics }) => metrics?.[metric] ?? []);
+    return [metric, all.reduce((most, other) => (other.value > most.value ? other : most), first)] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
 function selectCandidates(
   outcomes: readonly TimingOutcome[],
   { verdict, fresh, regressions }: Focus,

@@ -71,7 +71,7 @@ describe("kinds of work", () => {
     expect(row.regressions).toMatchObject([{ metric: "downtime", work: "GET /plans to billing" }]);
   });
 
-  it("lets a time move by one gap, if the rhythm of the work has changed", () => {
+  it("gives a slower job no wider margin, and names both intervals", () => {
     const at = (seconds: number, gap: number) =>
       eight(
         timing(
@@ -79,10 +79,31 @@ describe("kinds of work", () => {
           { metrics: { downtime: measureByWork("us", [["POST /a", { value: seconds * 1e6, gap: gap * 1e6 }]]) } },
         ),
       );
-    const before = accept(at(2, 4));
-    expect(judge(at(6, 4), before).change).toBe("worse");
-    expect(judge(at(6, 5), before).change).toBe("same");
-    expect(judge(at(9, 5), before).change).toBe("worse");
+    const notices = ["POST /a comes every 120 s instead of every 2 s."];
+    expect(judge(at(121, 120), accept(at(15, 2)))).toMatchObject({ change: "worse", notices });
+    expect(judge(at(15, 120), accept(at(15, 2)))).toMatchObject({ change: "same", notices });
+  });
+
+  it("lets the time of a step move by one gap if a further step has slowed its round, and says so", () => {
+    const step = (value: number, gap: number) => ({
+      downtime: measureByWork("us", [["POST /a", { value: value * 1e6, gap: gap * 1e6 }]]),
+      unserved: measureByWork("requests", [["POST /a", { value: 1 }]]),
+    });
+    const at = (seconds: number, gap: number) => eight(timing({}, { metrics: step(seconds, gap) }));
+    expect(judge(at(6, 4), accept(at(2, 4))).change).toBe("worse");
+    expect(judge(at(6, 5), accept(at(2, 4)))).toMatchObject({
+      change: "same",
+      notices: [expect.stringMatching(/^Each step/)],
+    });
+    expect(judge(at(9, 5), accept(at(2, 4))).change).toBe("worse");
+  });
+
+  it("does not take another call for a renamed one, because both are a POST", () => {
+    const row = judge(eight(timing({ "POST /metrics to statsd": 9, "GET /plans to billing": 0 })), accepted);
+    expect(row).toMatchObject({
+      exitCode: 0,
+      notices: [expect.stringMatching(/^New work/), expect.stringMatching(/^No longer/)],
+    });
   });
 
   it("follows a rename", () => {
@@ -109,31 +130,10 @@ describe("kinds of work", () => {
   });
 });
 
-it("lets a time of random work move by as much as its gaps vary", () => {
-  const at = (seconds: number, jitter?: number) =>
-    eight(
-      timing(
-        {},
-        {
-          metrics: {
-            downtime: measureByWork("us", [
-              ["POST /a", { value: seconds * 1e6, gap: 40e6, ...(jitter && { jitter }) }],
-            ]),
-          },
-        },
-      ),
-    );
-  const accepted = accept(at(6));
-  expect(judge(at(25), accepted).change).toBe("worse");
-  expect(judge(at(25, 30e6), accepted).change).toBe("same");
-  expect(judge(at(45, 30e6), accepted).change).toBe("worse");
-});
-
-it("counts a longer recovery only with a longer downtime", () => {
+it("counts a longer recovery, also where the downtime stays within its margin", () => {
   const cost = (seconds: number) => measureByWork("us", [["POST /a", { value: seconds * 1e6 }]]);
   const at = (downtime: number, recovery: number) =>
     eight(timing({}, { metrics: { downtime: cost(downtime), recovery: cost(recovery) } }));
-  expect(judge(at(60, 4), accept(at(60, 0))).change).toBe("same");
   expect(judge(at(64, 4), accept(at(60, 0))).regressions).toMatchObject([{ metric: "recovery" }]);
 });
 
@@ -147,26 +147,97 @@ it("reports rows with the same work and metric together, from the worst", () => 
   expect(groupByCause(rows).map((group) => group.map(({ name }) => name))).toEqual([["worst", "mild"], ["other"]]);
 });
 
-describe("a narrow result", () => {
-  const accepted = accept(eight(usage(3)));
+describe("the rule", () => {
+  const seconds = (...values: number[]) => values.map((value, i) => ({ ...usage(value), seed: String(i + 1) }));
+  const lock = (ttl: number) => seconds(ttl, 0, ttl, 0, ttl, 0, 0, 0);
+  const accepted = accept(lock(30));
   const context = { accepted, margins: MARGINS, isStrict: false, isUpdate: false };
+  const cheap = eight(usage(0));
 
-  it("gets as many timings again, unlike a clear one", () => {
-    expect([3.5, 4.5, 9].map((seconds) => countNeededTimings(ROW, eight(usage(seconds)), context))).toEqual([8, 16, 8]);
+  it("finds a doubled lock that only some timings hit, and shows the figure of the table", () => {
+    const row = judge(lock(60), accepted);
+    expect(row.differences).toEqual(["downtime 30 s → 60 s (+100%) for POST /usage to billing"]);
+    expect(row.highest?.downtime?.value).toBe(60e6);
+  });
+
+  it("puts the limit at the highest accepted value plus the margin", () => {
+    expect([31, 31.1].map((ttl) => judge(lock(ttl), accepted).change)).toEqual(["same", "worse"]);
+  });
+
+  it("finds an outage that now comes at every timing", () => {
+    expect(judge(eight(usage(30)), accepted).differences).toEqual([
+      "downtime 10 s → 30 s (+200%) at a typical timing for POST /usage to billing",
+    ]);
+  });
+
+  it("warns of one timing above the limit, with its seed", () => {
+    expect(judge(seconds(30, 0, 60, 0, 30, 0, 0, 0), accepted)).toMatchObject({
+      exitCode: 0,
+      warnings: [expect.stringMatching(/^Only 1 of 8 timings.*30 s → 60 s.*--seed 3$/)],
+    });
+  });
+
+  it("finds an outage that no longer ends", () => {
+    const open = [stalled(), ...eight(stalled())].slice(1);
+    const known = accept(eight({ ...stalled([]), metrics: usage(1_250).metrics! }));
+    expect(judge(open, known).differences).toEqual([expect.stringMatching(/→ without end for POST/)]);
+  });
+
+  it("lets a step fail for one more second, and no longer", () => {
+    const at = (value: number) => eight(timing({}, { metrics: { unserved: { value, unit: "requests" } } }));
+    expect([15, 16].map((value) => judge(at(value), accept(at(5))).change)).toEqual(["same", "worse"]);
+  });
+
+  it("never passes more under a stricter margin", () => {
+    const values = fc.array(fc.nat(6), { minLength: 8, maxLength: 8 });
+    const lost = (counts: number[]) =>
+      counts.map((value) => timing({}, { metrics: { lost: { value, unit: "count" } } }));
+    fc.assert(
+      fc.property(values, values, fc.nat(6), fc.boolean(), (before, after, margin, isNew) => {
+        const old = accept(lost(isNew ? before.map(() => 0) : before));
+        const isRed = (own: object) => {
+          const margins = { ...MARGINS, own, neverSeen: isNew ? ["lost"] : [] };
+          return judge(lost(after), old, { context: { margins } }).change === "worse";
+        };
+        expect(isRed({ lost: margin }) || !isRed({ lost: margin + 1 })).toBe(true);
+        expect(isRed({ lost: 0 }) || !isRed({})).toBe(true);
+      }),
+      { seed: 1, numRuns: 60 },
+    );
+    const margins = { ...MARGINS, own: { lost: 0 }, neverSeen: ["lost"] };
+    const once = lost([0, 1, 0, 0, 0, 0, 0, 0]);
+    expect(judge(once, accept(lost(Array<number>(8).fill(0))), { context: { margins } }).change).toBe("worse");
+  });
+
+  it("spends further timings only on costs that vary, and are accepted anew or close to their limit", () => {
+    const update = { ...context, isUpdate: true };
+    expect([lock(30), lock(60), eight(usage(60))].map((own) => countNeededTimings(ROW, own, context))).toEqual([
+      8, 24, 8,
+    ]);
+    expect([lock(30), lock(15), cheap].map((own) => countNeededTimings(ROW, own, update))).toEqual([8, 24, 8]);
+    expect(countNeededTimings(ROW, lock(30), { ...update, accepted: undefined })).toBe(24);
   });
 
   it("is worse only if the further timings confirm it", () => {
-    expect(judge([...eight(usage(4.5)), ...eight(usage(4.5))], accepted).change).toBe("worse");
-    expect(judge([...eight(usage(4.5)), ...eight(usage(3))], accepted).change).toBe("same");
+    expect(judge([...lock(60), ...lock(60), ...cheap], accepted).change).toBe("worse");
+    expect(judge([...lock(60), ...cheap, ...cheap], accepted).change).toBe("same");
   });
 
   it("warns of the failures of its further timings, with their seeds", () => {
     const failures = [{ rule: "no-uncaught-exception", id: "no-uncaught-exception: w", known: [] }];
     const crashes = ["9", "10", "11"].map((seed) => ({ ...usage(3), verdict: "failed" as const, failures, seed }));
-    expect(judge([...eight(usage(4.5)), ...eight(usage(3), crashes)], accepted)).toMatchObject({
+    expect(judge([...lock(30), ...eight(usage(3), crashes)], accepted)).toMatchObject({
       exitCode: 0,
       warnings: [expect.stringMatching(/3 further timings: no-uncaught-exception: w\..*9, 10, 11$/)],
     });
+  });
+
+  it("compares a redefined metric with the base, and otherwise lists it", () => {
+    const old = parseAccepted(`version: 1\nrows:\n  ${ROW.name}:\n    metrics: { downtime: [1s, 1s, 1s] }`, "a");
+    expect(judge(eight(usage(20)), old)).toMatchObject({ exitCode: 0, uncompared: ["downtime"] });
+    const onBase = (value: number) => ({ context: { onBase: judge(eight(usage(value))).cost } });
+    expect(judge(eight(usage(20)), old, onBase(3)).change).toBe("worse");
+    expect(judge(eight(usage(20)), old, onBase(20))).not.toHaveProperty("uncompared");
   });
 });
 
@@ -286,11 +357,12 @@ it("the file gives each row back its work, its zeros and its settings, whatever 
 
 describe("--quick", () => {
   const accepted = accept(eight(usage(0), [usage(10)]));
+  const FROM_TWO = Array.from({ length: 23 }, (_, i) => i + 2);
 
   it.each([
     ["stays within its range", [usage(0), usage(0), usage(10)], [1, 3]],
-    ["leaves its range at once", [usage(30)], [1, 2, 3, 4, 5, 6, 7, 8]],
-    ["leaves its range at timing 3", [usage(0), usage(0), usage(30)], [1, 3, 2, 3, 4, 5, 6, 7, 8]],
+    ["leaves its range at once", [usage(30)], [1, ...FROM_TWO]],
+    ["leaves its range at timing 3", [usage(0), usage(0), usage(30)], [1, 3, ...FROM_TWO]],
     ["has a known failure", [stalled()], [1, 2, 3, 4, 5, 6, 7, 8]],
     ["has a new failure", [stalled([])], [1]],
     ["has a new failure at timing 3", [usage(0), usage(0), stalled([])], [1, 3, 2, 3]],
@@ -298,7 +370,7 @@ describe("--quick", () => {
     const asked: number[] = [];
     const doJob = async (_type: string, job: { timing: number }) => {
       asked.push(job.timing);
-      return { outcome: { ...eight(usage(0), first)[job.timing - 1], seed: String(job.timing) } };
+      return { outcome: { ...(first[job.timing - 1] ?? usage(0)), seed: String(job.timing) } };
     };
     const row = new RowRun(ROW, { accepted, margins: MARGINS, isQuick: true, doJob } as never);
     while (!row.isDone) await row.runNext();

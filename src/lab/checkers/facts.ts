@@ -35,6 +35,8 @@ export interface LoadFacts {
   /** The time between two rounds of one client, and the requests of a round. */
   readonly period: Micros;
   readonly roundSize: number;
+  /** True if a round goes on after a failed step, so that each step shows its own outage. */
+  readonly sendsLaterSteps?: boolean;
   /** The timer that begins a round. Without it, each operation is one. */
   readonly roundTimer: string | undefined;
   /** For how long each client begins rounds. */

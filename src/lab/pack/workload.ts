@@ -99,6 +99,8 @@ export interface Workload {
    * takes {@link ClientConfig.probe}.
    */
   readonly asksNodes?: "with-probes" | "without-probes" | undefined;
+  /** @internal True if an incident may give a workload with these fields `laterSteps: send`. */
+  readonly canSendLaterSteps?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** @internal Grades the end of an operation. Default: any outcome but `ok` is a missing answer. */
   readonly readReply?: LoadFacts["readReply"];
   /** Keys by which a search lets its clients collide. */

@@ -40,6 +40,7 @@ export function listLoads(scenario: Scenario, nodes: readonly NodeFacts[]): Load
       probers: new Map(probers),
       period: intervalMs * roundSize * 1_000,
       roundSize,
+      sendsLaterSteps: spec.fields["laterSteps"] === "send",
       roundTimer: rounds?.timer,
       length: untilMs * 1_000,
       skipsTurns:

@@ -98,7 +98,7 @@ function skipRests({ after, to }: Gap, { rhythm, rests }: UsualWork): Micros {
 
 /** The outages of each step of one workload, by its name. They may overlap. */
 export function listStepOutages(
-  { gap, steps }: LoadHistory,
+  { gap, steps, sendsLaterSteps = false }: LoadHistory,
   findUsual: (step: StepHistory) => UsualStep,
 ): Map<string, Outage[]> {
   const outages = new Map(steps.map(({ step }): [string, Outage[]] => [step, []]));
@@ -112,7 +112,8 @@ export function listStepOutages(
       if (from >= to) continue;
       own.push({ from, to, isOpen });
       for (const [other, answeredAt] of others)
-        outages.get(other)?.push({ from: forgiveDelay(Math.max(from, answeredAt + gap), to), to, isOpen });
+        if (!sendsLaterSteps || answeredAt <= from)
+          outages.get(other)?.push({ from: forgiveDelay(Math.max(from, answeredAt + gap), to), to, isOpen });
     }
   }
   return outages;

@@ -34,6 +34,7 @@ export interface LoadHistory {
   /** The time between two rounds of any clients. */
   readonly gap: Micros;
   readonly steps: readonly StepHistory[];
+  readonly sendsLaterSteps?: boolean | undefined;
 }
 
 /** An operation that has begun. Only its end says for certain which step it belongs to. */
@@ -52,6 +53,7 @@ class Step {
   /** The longest wait for an answer of any kind. */
   waitMax: Micros = 0;
   attempts = 0;
+  skippedAt: Micros = -Infinity;
   isUsuallyRefused = false;
   refusedSince: Micros = Infinity;
   /** After a failure: the time by which it would have been sent again, if it were part of every round. */
@@ -97,6 +99,11 @@ export class StepLog {
     guess.backlog.begin(operation);
     this.#open.add(operation);
     return operation;
+  }
+
+  /** A step that its client leaves out has no downtime of its own. */
+  skip(name: string, time: Micros): void {
+    this.#findStep(name).skippedAt = time;
   }
 
   /** Forgets an operation that is no part of the load. */
@@ -185,7 +192,7 @@ export class StepLog {
       ...trouble,
       ...end,
       after: step.tally.lastAt,
-      others: new Map(others.map(([name, { tally }]) => [name, tally.lastAt])),
+      others: new Map(others.map(([name, { tally, skippedAt }]) => [name, Math.max(tally.lastAt, skippedAt)])),
     };
   }
 

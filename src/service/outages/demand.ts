@@ -8,13 +8,15 @@
 import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { LoadFacts } from "../../lab/checkers/facts.ts";
-import type { Attempt } from "./attempt.ts";
+import { isFailure, type Attempt } from "./attempt.ts";
 
 /** One request with its retries, or one round of requests. */
 interface Turn {
   readonly begunAt: Micros;
   readonly servedSteps: string[];
   last?: Attempt;
+  /** The last failure of a step that was not served in the end. A round may go on after it. */
+  failure?: Attempt | undefined;
 }
 
 /** A turn that ended without a good answer. */
@@ -81,6 +83,8 @@ export class Demand {
     const turn = getOrAdd(this.#turns, client, (): Turn => ({ begunAt: attempt.begunAt, servedSteps: [] }));
     const isPoll = turn.last?.step === step && turn.last.grade === "served";
     turn.last = attempt;
+    if (isFailure(attempt)) turn.failure = attempt;
+    else if (turn.failure?.step === step) turn.failure = undefined;
     if (grade !== "served") return;
     if (!isPoll) turn.servedSteps.push(step);
 
@@ -103,8 +107,9 @@ export class Demand {
     });
   }
 
-  #findLoss({ last, begunAt, servedSteps }: Turn): Loss | undefined {
-    if (last === undefined || last.grade === "served") return undefined;
-    return { attempt: last, begunAt, servedSteps, requests: Math.max(1, this.#facts.roundSize - servedSteps.length) };
+  #findLoss({ last, failure, begunAt, servedSteps }: Turn): Loss | undefined {
+    const attempt = last?.grade === "served" ? failure : last;
+    if (attempt === undefined) return undefined;
+    return { attempt, begunAt, servedSteps, requests: Math.max(1, this.#facts.roundSize - servedSteps.length) };
   }
 }

@@ -59,7 +59,7 @@ export class Load {
 
   readSteps(now: Micros): LoadHistory {
     const loadEnd = this.facts.clients.reduce((end, id) => Math.max(end, this.demand.findEnd(id)), this.lastAttemptAt);
-    return this.steps.read(now, Math.min(now, loadEnd));
+    return { ...this.steps.read(now, Math.min(now, loadEnd)), sendsLaterSteps: this.facts.sendsLaterSteps };
   }
 
   #addFailure(last: Attempt): void {

@@ -135,7 +135,13 @@ export class OutageMeter implements TraceListener {
       const isCluster = serving?.outages.some((outages) => outages !== undefined) === true;
       const felt = this.#listWork().filter(({ name, cluster }) => !isCluster || !name.startsWith(`${cluster} `));
       const kinds = selectWork(felt, ofSteps.length > 0);
-      const ofWork = work === undefined ? [] : kinds.map((kind) => readWorkSeries(kind, work, circumstances));
+      const hasOtherWork = ofSteps.length > 0 || kinds.some(({ isBlocking }) => !isBlocking);
+      const isInternal = ({ isBlocking, needsLoad, isOfServer }: RegularWork): boolean =>
+        isBlocking ? hasOtherWork : needsLoad && isOfServer && ofSteps.length > 0;
+      const ofWork =
+        work === undefined
+          ? []
+          : kinds.map((kind) => ({ ...readWorkSeries(kind, work, circumstances), isInternal: isInternal(kind) }));
       const series = [...ofSteps, ...ofWork];
       if (annotations !== undefined) annotations.outage = locateOutages(series, losses);
       if (annotations !== undefined && serving?.warning !== undefined) annotations.twoLeaders = serving.overlaps;

@@ -114,6 +114,7 @@ function measureDowntime(series: Series, faultMax: Micros): WorkMeasurement {
     gap: roundToMs(gap),
     ...(jitter > gap / 10 && { jitter: roundToMs(jitter) }),
     ...(gap > faultMax && faultMax > 0 && { isRare: true }),
+    ...(series.isInternal === true && { isInternal: true }),
   };
 }
 

@@ -9,6 +9,7 @@ import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import type { BegunOperation } from "../downtime/step-log.ts";
 import type { Attempt } from "./attempt.ts";
 import { Load } from "./load.ts";
+import { textOf } from "../../lab/checkers/views/fields.ts";
 
 interface Client {
   readonly load: Load;
@@ -40,6 +41,7 @@ export class RequestLog implements TraceListener {
       "fault",
       "state:process",
       "state:workload",
+      "point:client.skipped",
       ...[...timers].map((name) => `timer:${name}`),
     ];
   }
@@ -64,6 +66,7 @@ export class RequestLog implements TraceListener {
       this.#open.add(record.id, (client.latest = client.load.steps.begin(record.name, time)));
     else if (record.kind === "complete") this.#onComplete(client, record);
     else if (record.kind === "timer") client.load.demand.beginTurn(node, time);
+    else if (record.kind === "point") client.load.steps.skip(textOf(record.fields["step"]), time);
     else if (record.kind === "state") this.#onState(client, record);
   }
 

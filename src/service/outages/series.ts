@@ -27,6 +27,8 @@ export interface Series {
   readonly gap: Micros;
   /** Of regular work: by how much its longest gap without faults exceeds the usual one. */
   readonly jitter?: Micros;
+  /** True for regular work that users feel only through other work. */
+  readonly isInternal?: boolean;
   /** In order and without overlap. */
   readonly outages: readonly Outage[];
   /** The last failed request that the scenario does not have without faults, and whether more may follow. */

@@ -42,6 +42,8 @@ export interface RegularWork {
   readonly isSolo: boolean;
   /** True if its node listens on a port. */
   readonly isOfServer: boolean;
+  /** True for a call that waits at its server, and so also succeeds without any work. */
+  readonly isBlocking: boolean;
   readonly ids?: RecurringIds;
   /** If set, this stands for any call of that node, which shares the work with others. */
   readonly replica?: string;
@@ -165,6 +167,7 @@ function describeKind(log: SuccessLog, kind: WorkKind): Omit<RegularWork, "gapMa
     firstAt: successes.earliest?.time ?? 0,
     latest,
     isOfServer: log.run.listenTimes?.has(latest.node) === true,
+    isBlocking: kind.lastCall?.request.mayWait === true,
     isSolo: isAlone && (type === "effect" || type === "write" || type === "upkeep"),
   };
 }

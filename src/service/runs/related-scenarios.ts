@@ -49,7 +49,10 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     if (spec === undefined || spec.run !== undefined) return written;
     const { settling } = findWorkload(scenario, spec.kind);
     const until = scenario.explore?.baseline ?? spec.until;
-    return { ...omit(written, ["probes", settling?.key ?? ""]), ...(until !== undefined && { until: roundUp(until) }) };
+    return {
+      ...omit(written, ["probes", "laterSteps", settling?.key ?? ""]),
+      ...(until !== undefined && { until: roundUp(until) }),
+    };
   });
   // A finding states the revision even if it is the default, and must still share the baseline of its scenario.
   const defaults = input.kernelRevision === findKernelRevision({}) ? ["kernelRevision"] : [];

@@ -15,7 +15,7 @@ import { listWords, plural, withoutPeriod } from "../../text/words.ts";
 import { countNeededTimings, judgeRow } from "../judge-row.ts";
 import type { RowRun } from "../run-rows.ts";
 import type { SuitePlan } from "../plan-suite.ts";
-import type { RowResult, TimingOutcome } from "../suite.ts";
+import type { Cost, RowResult, TimingOutcome } from "../suite.ts";
 import { readMove } from "../worst-timing.ts";
 import { bisect, type Answer } from "./bisect.ts";
 import { isCode } from "./code-facts.ts";
@@ -106,6 +106,14 @@ export class BlameSearch {
         );
     }
     return this.conclude("Without these hunks, the row is still worse. Fix them, and run the command again.");
+  }
+
+  /** The cost of the row on the base, as `--update` would measure it there. @throws {BrokenVersion} */
+  async measureBase(): Promise<Cost | undefined> {
+    const { planned, context } = this.#run;
+    const asUpdate = { ...context, accepted: undefined, isUpdate: true };
+    const needed = countNeededTimings(planned, await this.#base.playAll(planned.timings), asUpdate);
+    return judgeRow(planned, await this.#base.playAll(needed), asUpdate).cost;
   }
 
   /** The result so far, also after an interruption. */

@@ -1,7 +1,7 @@
 // The run of an incident, which lasts until the service is back to normal.
 import { keepAwaited, measureSharedControl, findGapMax } from "../../service/recovery/control.ts";
 import type { RunExtension, RunHooks } from "../../lab/run/extension.ts";
-import type { FaultInput, LoadedScenario } from "../../lab/scenario/model.ts";
+import type { FaultInput, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { recheck, withoutPlan } from "../../runner/plans/generate-plan.ts";
@@ -29,6 +29,7 @@ import { aimTiming, findPhase, type Aim, type KeptConditions } from "./timings.t
 import type { RunOptions } from "../../runner/run-options.ts";
 import { outageMeter } from "../../service/outages/meter.ts";
 import { ProbeSpan, withProbes } from "./probe-span.ts";
+import { findWorkload } from "../../lab/catalog/lookups.ts";
 
 /** In a run of a fixed length, an incident begins within these shares of the load, which leaves most of it for the recovery. */
 const FIXED_START = { from: 0.1, spread: 0.15 };
@@ -40,6 +41,7 @@ export interface IncidentRun {
   readonly evidence: Evidence;
   readonly cost: IncidentCost;
   readonly chart: OutageChart | undefined;
+  readonly kept?: KeptConditions | undefined;
   /** What is probably wrong although no rule shows it, as a clause. */
   readonly doubt?: string | undefined;
 }
@@ -58,7 +60,7 @@ export async function playTiming(
 ): Promise<IncidentRun> {
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
-    const aim = aimTiming(incident, timing, { work, window: base.survey.window });
+    const aim = aimTiming(incident, timing, { work, window: base.survey.window }, kept);
     return playIncidents(base, [{ ...aim, kept }], options);
   }
   // The scenario's own incidents do not need a load that goes on.
@@ -81,7 +83,14 @@ export async function playWritten(
   const trial = { ...run, family: findFamily(faults, loaded.scenario.catalog.faultKinds), written: () => loaded };
   const outcomes = run.result.faults.filter((_, i) => faults.includes(loaded.input.faults?.[i] as FaultInput));
   const evidence = { faultIds: outcomes.map(({ id }) => id), isComplete: true, hasActivity: activity.hasActivity };
-  return { trial, faultIds: faults.map(({ id = "" }) => id), evidence, cost: {}, chart: recorder.draw(run.result) };
+  return {
+    trial,
+    faultIds: faults.map(({ id = "" }) => id),
+    evidence,
+    kept,
+    cost: {},
+    chart: recorder.draw(run.result),
+  };
 }
 
 /** @param aims  One incident, or several built-in ones that do not hit the start-up. */
@@ -95,7 +104,7 @@ export async function playIncidents(
   const [{ incident, delay, kept }] = aims;
   const start = survey.window[0] + PROOF_MIN / 2 + findGapMax(usual.work) + delay;
   const unwatched = withListedFaults(base, prepare(base, aims), { incident, start });
-  const open = kept?.ignoresNodes === true ? unwatched : withProbes(unwatched, survey);
+  const open = kept?.followsRevision2 === true ? unwatched : withLaterSteps(withProbes(unwatched, survey));
   const listed = open.input.faults?.slice(template.scenario.faults.length) ?? [];
   const listedIds = listed.map(({ id = "" }) => id);
   const settings = {
@@ -150,13 +159,25 @@ export async function playIncidents(
     evidence,
     cost,
     doubt,
+    kept,
     chart: recorder.draw(run.result, endedAt),
   };
 }
 
-function keepMeasures({ ignoresNodes }: KeptConditions = {}): RunExtension[] {
+/** An incident tests every step of a round, also those after one that has failed. */
+function withLaterSteps(loaded: LoadedScenario): LoadedScenario {
+  const { input, scenario } = loaded;
+  const workload = input.workload?.map((entry, i) => {
+    const { run, kind, fields } = scenario.workload[i] as Scenario["workload"][number];
+    const canGoOn = run === undefined && findWorkload(scenario, kind).canSendLaterSteps?.(fields) === true;
+    return canGoOn ? { ...entry, laterSteps: entry.laterSteps ?? ("send" as const) } : entry;
+  });
+  return workload?.some((entry, i) => entry !== input.workload?.[i]) ? recheck(loaded, { ...input, workload }) : loaded;
+}
+
+function keepMeasures({ followsRevision2 }: KeptConditions = {}): RunExtension[] {
   const connect: RunHooks["connect"] = ({ readView }) => (readView(outageMeter).readsServing = false);
-  return ignoresNodes === true ? [() => ({ allowsLongRun: true, views: [outageMeter], connect })] : [];
+  return followsRevision2 === true ? [() => ({ allowsLongRun: true, views: [outageMeter], connect })] : [];
 }
 
 /** A closure inside {@link playIncidents} would keep all programs of the run in memory. */

@@ -62,8 +62,8 @@ export interface Incident {
   readonly length: Micros;
   /** @param length  As a scenario writes it. */
   readonly draftFaults: (victim: string, length: string) => readonly FaultDraft[];
-  /** @param timing  From 1. */
-  readonly draftPrelude?: (timing: number, length: string) => Prelude | undefined;
+  /** @param timing  From 1. @param isFormer  True if the row runs as in version 0.11. */
+  readonly draftPrelude?: (timing: number, length: string, isFormer?: boolean) => Prelude | undefined;
   /** Its faults act on one call, after the effect of that call. They hit up to so many calls in a row. */
   readonly hitCalls?: number | undefined;
   /** True if its faults need the victim's name, and cannot use a role such as `caller`. */

@@ -20,6 +20,8 @@ import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { findEarliestViolated } from "../../results/headline.ts";
+import { keepFeltWork } from "./felt-work.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -51,7 +53,13 @@ export function judgeTiming(
   const { unserved } = own ?? {};
   const whole: Metrics = { ...result.metrics, ...(unserved?.isOpen && { unserved }) };
   const ofUnits = Object.entries(whole).filter(([metric]) => UNIT_METRICS.includes(metric));
-  const metrics = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries(ofUnits) };
+  // The metrics of components cover the whole run. A late start does not disturb them, but a listed fault would.
+  const ofComponents =
+    subject?.base.template.input.faults?.every(isStartOrder) === false
+      ? []
+      : Object.entries(whole).filter(([, own]) => own?.measuredBy);
+  const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
+  const metrics = run.kept?.followsRevision2 === true ? all : keepFeltWork(all);
   const { workCounts } = result;
   const ofRules = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
   const overlap = subject && findOverlap(metrics);

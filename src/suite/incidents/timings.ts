@@ -20,8 +20,8 @@ const TIMING_SEED = /^incident\.[a-z\d-]+\.([1-9]\d{0,3})$/;
 export interface KeptConditions {
   /** True if it keeps the later timings of version 0.10. */
   readonly waitsWholeTurn?: true | undefined;
-  /** True if it has no probes, and measures a cluster as one server, as version 0.11 did. */
-  readonly ignoresNodes?: true | undefined;
+  /** True if it runs as in version 0.11: without probes, with rounds that end at a failed step, and with the costs of all calls. */
+  readonly followsRevision2?: true | undefined;
 }
 
 /** When an incident begins, once the service is at work. */
@@ -81,13 +81,14 @@ function findDelay(timing: number, { work, window: [from, to] }: Rhythm): Micros
  * Each timing begins in another part of the slowest cycle. The odd ones then wait for a call, since a job of a few milliseconds would
  * otherwise never be hit. The even ones do not, since idle connections have bugs too.
  */
-export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm): Aim {
+export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm, kept?: KeptConditions): Aim {
   const delay = findDelay(timing, rhythm);
-  const prelude = incident.draftPrelude?.(timing, formatDuration(incident.length));
+  const isFormer = kept?.followsRevision2 === true;
+  const prelude = incident.draftPrelude?.(timing, formatDuration(incident.length), isFormer);
   if (incident.hitCalls !== undefined) {
     const { sites } = incident;
     // The first call after an outage is the probe of a breaker, whatever its site.
-    const site = prelude === undefined ? sites[Math.max(0, timing - 2) % sites.length] : undefined;
+    const site = prelude === undefined ? sites[Math.max(0, timing - (isFormer ? 2 : 1)) % sites.length] : undefined;
     return { incident, delay, prelude, site, phase: "after" };
   }
   const turn = (timing + 1) / 2;

@@ -1,4 +1,5 @@
 // What both programs need: their file, their clients, and the lines from which `truth.mjs` learns what really happened.
+import "../programs/shift.mjs";
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 

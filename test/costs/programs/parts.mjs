@@ -1,5 +1,6 @@
 // What the programs share. Their printed lines are the evidence from which `truth.mjs` finds the true costs.
 import http from "node:http";
+import "./shift.mjs";
 
 export const config = JSON.parse(process.env.CONFIG);
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -54,10 +54,11 @@ it("has no such rows where they cannot matter", async () => {
 describe("a lost answer", () => {
   const ROW = "db never answers some calls";
 
-  it("hits the probe of a breaker at the second timing, in a run that repeats from its written form", async () => {
-    expect((await play(createStack("one probe"), ROW, 1)).verdict).not.toBe("failed");
-    expect(await play(createStack("one probe"), ROW, 2)).toMatchObject({ verdict: "failed" });
-    const { verdict, trial } = await play(createStack("one probe", FIXED), ROW, 2);
+  it("hits the probe of a breaker after an outage, in a run that repeats from its written form", async () => {
+    const afterOutage = "db never answers after an outage";
+    expect((await play(createStack("one probe"), ROW, 2)).verdict).not.toBe("failed");
+    expect(await play(createStack("one probe"), afterOutage)).toMatchObject({ verdict: "failed" });
+    const { verdict, trial } = await play(createStack("one probe", FIXED), afterOutage);
     expect(verdict).toBe("passed");
     expect((await runScenario(trial.written(), { seed: trial.result.seed })).result.digest).toBe(trial.result.digest);
   });

@@ -9,7 +9,7 @@ import { requireMachine } from "../wire.ts";
 import { RegisterAdvice } from "./register-advice.ts";
 import { findRegisterProblem } from "./register-steps.ts";
 import { RoundGuard } from "./round-guard.ts";
-import { describeResult, parseMilliseconds } from "./request.ts";
+import { describeResult, isUnavailable, parseMilliseconds } from "./request.ts";
 import { formatKey, Prepared } from "./session.ts";
 import { Setup, START_WAIT_MS } from "./setup.ts";
 import { reportShortfall } from "./shortfall.ts";
@@ -21,6 +21,7 @@ import { SETTLE_MS, type Step, type WorkloadFields, type WrittenStep } from "./s
 import { findTeam, type Team } from "./team.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 import { createSharedRandom, Lockstep } from "./collisions.ts";
+import { LaterSteps, SKIP_POINT } from "./later-steps.ts";
 
 export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
   /** A round with an overlap has a player instead of this client. */
@@ -39,6 +40,11 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
     answer: result === undefined ? "no answer" : describeResult(result),
   };
   return end.type === "unusable" ? { ...answer, problem: end.reason } : answer;
+}
+
+/** True if a working server has given another answer than the step needs. */
+function isDeclined(step: Step, end: StepEnd): boolean {
+  return end.type === "unusable" || (end.type === "failed" && !isUnavailable(step, end.exchange.result));
 }
 
 /** It takes the orders `workload.resume`, `workload.rest`, `workload.lull` and `workload.abandon`. */
@@ -126,6 +132,7 @@ class Rounds {
   #lockstep: Lockstep | undefined;
   readonly #guard: RoundGuard | undefined;
   readonly #advice: RegisterAdvice;
+  readonly #later: LaterSteps | undefined;
   #slot: { readonly timer: Timer; work: () => void } | undefined;
   #dueAtMs: number;
   #isDone = false;
@@ -143,6 +150,7 @@ class Rounds {
     this.#parts = parts;
     this.#users = parts.prepared.users.copy();
     this.#advice = new RegisterAdvice(env, parts.steps);
+    this.#later = config.fields.laterSteps === "send" ? new LaterSteps() : undefined;
     this.#nextRound = env.timers.create(ROUND_TIMER, () => this.#begin());
     this.#periodMs = config.intervalMs * config.fields.steps.length;
     const now = env.clock.monotonic();
@@ -238,7 +246,6 @@ class Rounds {
     this.#runStep(0, { names, users: this.#users, random: shared, onOverdue });
   }
 
-  /** A step that fails ends the round. */
   #runStep(index: number, context: StepContext): void {
     const { steps } = this.#parts;
     if (this.#guard?.needsRead({ client: this.#env.id, step: steps[index] as Step, context }) === true) {
@@ -253,10 +260,23 @@ class Rounds {
   /** Sends a step at its place in the round, and goes on with the next one. */
   #sendWritten(index: number, context: StepContext): void {
     const { runner, steps } = this.#parts;
-    this.#send(index, context, (hasSucceeded) => {
-      const goesOn = hasSucceeded || (this.#config.fields.keepGoing === true && runner.hasConnected);
-      if (!goesOn || index + 1 === steps.length) this.#end();
-      else this.#inSlot(this.#begun - 1, index + 1, () => this.#runStep(index + 1, context));
+    const step = steps[index] as Step;
+    const goOn = (goesOn: boolean): void => {
+      if (goesOn && index + 1 < steps.length)
+        return this.#inSlot(this.#begun - 1, index + 1, () => this.#runStep(index + 1, context));
+      this.#later?.endRound(context);
+      this.#end();
+    };
+    const own = this.#later === undefined ? context : this.#later.prepare(step, context);
+    if (own === undefined) {
+      this.#env.observer.point(SKIP_POINT, { step: step.request });
+      return goOn(true);
+    }
+    this.#send(index, own, (hasSucceeded) => {
+      if (hasSucceeded) return goOn(true);
+      this.#later?.fail(step);
+      const isTested = this.#later !== undefined && requireMachine(this.#env).isDisturbed(Number.MAX_SAFE_INTEGER);
+      goOn(runner.hasConnected && (isTested || this.#config.fields.keepGoing === true));
     });
   }
 
@@ -269,7 +289,7 @@ class Rounds {
       // A server that never listens must not keep a workload without `until` alive.
       if (!runner.hasConnected && verdicts.excuseEarlyRefusal(step, end))
         this.#early += this.#begun * this.#periodMs < START_WAIT_MS ? 1 : 0;
-      else verdicts.judge(step, end);
+      else if (context.followsFailure !== true || !isDeclined(step, end)) verdicts.judge(step, end);
       if (this.#config.fields.keepGoing === true) this.#env.observer.point(STEP_POINT, { index, ...describeEnd(end) });
       onEnd(end.type === "succeeded");
     });

@@ -87,6 +87,12 @@ export const httpWorkload: Workload = {
   rounds: { timer: ROUND_TIMER, count: ({ steps }) => (steps as unknown[]).length },
   readReply,
   asksNodes: "with-probes",
+  // A history, a race and a replay choose their own requests.
+  canSendLaterSteps: ({ steps, collide, keepGoing, generator }) =>
+    Array.isArray(steps) &&
+    steps.length > 1 &&
+    (collide ?? keepGoing ?? generator) === undefined &&
+    steps.every((step) => "request" in Object(step) && !("as" in Object(step))),
   waits: true,
 };
 

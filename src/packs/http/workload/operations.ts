@@ -81,11 +81,20 @@ export class OperationJudge {
 
 /** Reads the record of an attempt's end. A 5xx serves nobody, even if the step expects it. */
 export const readReply: NonNullable<Workload["readReply"]> = (outcome, value) => {
-  const { request: step = "", status } = Object(value) as { readonly request?: string; readonly status?: number };
+  const facts = Object(value) as {
+    readonly request?: string;
+    readonly status?: number;
+    readonly followsFailure?: true;
+  };
+  const { request: step = "", status, followsFailure = false } = facts;
   const named = { step, isRead: isReadRequest(step) };
   if (status === undefined) return { ...named, grade: outcome === "ok" ? "served" : "unanswered", text: "no answer" };
   if (status >= 500) return { ...named, grade: "error", text: String(status) };
-  return { ...named, grade: status < 400 || outcome === "ok" ? "served" : "refused", text: String(status) };
+  return {
+    ...named,
+    grade: status < 400 || outcome === "ok" || followsFailure ? "served" : "refused",
+    text: String(status),
+  };
 };
 
 /** @param request  As a step writes it, such as `GET /orders`. */

@@ -35,6 +35,8 @@ export interface StepContext {
   readonly users: Users;
   /** Draws `oneOf` and `between`; default the client's own numbers. */
   readonly random?: Random | undefined;
+  /** True after a failed step of the same round, so that a server may rightly decline this one. */
+  readonly followsFailure?: true;
   /** Receives each attempt of a step with `until` that comes after its `within`, and is not the last. */
   readonly onOverdue?: (step: Step, exchange: Exchange) => void;
 }
@@ -95,7 +97,13 @@ export class StepRunner {
           const { answer } = result;
           const end = answer === undefined ? { error: result.error } : { status: answer.status };
           const asked = step.as !== undefined && result.node !== undefined && { node: result.node };
-          const facts = { request: step.request, latencyMs: result.latencyMs, ...end, ...asked };
+          const facts = {
+            request: step.request,
+            latencyMs: result.latencyMs,
+            ...end,
+            ...asked,
+            ...(context.followsFailure && { followsFailure: true }),
+          };
           if ((asked !== false || (this.seeksLeader && result.node !== undefined)) && outcome !== "ok")
             this.#requester.followOrStay(request.url, { client: this.#client, clients: this.clients });
           observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });

@@ -188,6 +188,12 @@ export const workloadFields = z
       .optional()
       .describe("The run can pass although a fault ends a round and no later round succeeds."),
     keepGoing: z.boolean().optional().describe("A step that fails does not end its round."),
+    laterSteps: z
+      .enum(["send", "skip"])
+      .optional()
+      .describe(
+        "What happens to the rest of a round after a step has failed under a fault. With `send`, a read may use the values of the last good round, a write that needs a value of the failed step is left out, and a wrong answer is no failure. Default: `send` in incidents, and otherwise `skip`.",
+      ),
     rounds: z.int().min(1).max(1_000_000).optional().describe("Number of rounds after which each client ends."),
     collide: z
       .enum(COLLISIONS)

@@ -27,6 +27,25 @@ const cut = ({ victim, users, length }: IncidentParts): Draft => ({
   for: length,
 });
 
+const refuseFirst: Row<Dependency>["prelude"] = ({ users, length }, { nodes }) => ({
+  faults: [{ kind: "refuse", nodes, clients: users, for: length }],
+  pause: 0,
+});
+
+const UNANSWERED: Omit<Row<Dependency>, "kind" | "name"> = {
+  families: ["losses"],
+  length: "breaker",
+  faults: () => [{ kind: "no-answer" }],
+  hitCalls: 3,
+  sites: ({ requests }) => requests,
+  fits: ({ requests }) => requests.length > 0,
+  remedies: {
+    stuck:
+      "Give each call a timeout, as with `signal: AbortSignal.timeout(5000)`. A circuit breaker must count a probe that times out as a failure.",
+    repeated: REPEATED,
+  },
+};
+
 export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
   {
     kind: "restart",
@@ -129,23 +148,20 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     remedies: { repeated: REPEATED },
   },
   {
-    // The length is that of the outage before the second timing, after which the lost answer is that of a breaker's probe.
+    ...UNANSWERED,
     kind: "no-answer",
     name: "{target} never answers some calls",
-    families: ["losses"],
-    length: "breaker",
-    prelude: ({ users, length }, { nodes }, timing) =>
-      timing === 2 ? { faults: [{ kind: "refuse", nodes, clients: users, for: length }], pause: 0 } : undefined,
-    faults: () => [{ kind: "no-answer" }],
-    hitCalls: 3,
-    sites: ({ requests }) => requests,
-    fits: ({ requests }) => requests.length > 0,
+    formerPrelude: refuseFirst,
     timingsMax: 4,
-    remedies: {
-      stuck:
-        "Give each call a timeout, as with `signal: AbortSignal.timeout(5000)`. A circuit breaker must count a probe that times out as a failure.",
-      repeated: REPEATED,
-    },
+  },
+  {
+    // The first call after an outage is the probe of a circuit breaker.
+    ...UNANSWERED,
+    kind: "hanging-probe",
+    name: "{target} never answers after an outage",
+    title: "{victim} is down for {length}, and then never answers some calls",
+    prelude: refuseFirst,
+    timingsMax: 2,
   },
   {
     // Open connections stay, so that the old processes can finish their work.

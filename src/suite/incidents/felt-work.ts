@@ -1,0 +1,25 @@
+// Only what users feel decides a row: a step of the workload, a flow of ids, a recurring job that no flow covers, and the metric of a
+// component. The other calls of a service stay in the result and on the page of a timing, where they help to explain.
+import { measureByWork, type Measurement, type Metrics } from "../../results/metrics.ts";
+
+/** The metrics that regular calls have. */
+const OF_CALLS = ["downtime", "recovery"];
+
+export function keepFeltWork(metrics: Metrics): Metrics {
+  const flows = Object.keys(metrics["extra-delay"]?.byWork ?? {});
+  // The call `POST /charges to pay` is the effect of the flow `shop POST /orders → pay POST /charges`.
+  const isCovered = (work: string): boolean =>
+    flows.some((flow) => flow.endsWith(work.replace(/^(.*) to (\S+)$/, " → $2 $1")) && work.includes(" to "));
+  const unfelt = Object.entries(metrics["downtime"]?.byWork ?? {}).flatMap(([work, { isInternal, isRare, jitter }]) => {
+    // If work comes at random and more seldom than the fault lasts, one or two of its calls decide the figure.
+    const isChance = isRare === true && jitter !== undefined;
+    return isInternal === true || isChance || isCovered(work) ? work : [];
+  });
+  if (unfelt.length === 0) return metrics;
+  const entries = (Object.entries(metrics) as [string, Measurement][]).flatMap(([metric, measured]) => {
+    if (!OF_CALLS.includes(metric)) return [[metric, measured] as const];
+    const parts = Object.entries(measured.byWork ?? {}).filter(([work]) => !unfelt.includes(work));
+    return parts.length === 0 ? [] : [[metric, measureByWork(measured.unit, parts)] as const];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,17 @@
+import { expect, it } from "vitest";
+import { measureByWork } from "../../../src/results/metrics.ts";
+import { keepFeltWork } from "../../../src/suite/incidents/felt-work.ts";
+
+it("keeps the steps and the jobs that no flow covers", () => {
+  const downtime = measureByWork("us", [
+    ["POST /orders", { value: 1 }],
+    ["PUT /report to mail", { value: 2, isRare: true }],
+    ["BLPOP jobs to redis", { value: 3, isInternal: true }],
+    ["POST /charges to pay", { value: 4 }],
+    ["POST /refunds to pay", { value: 5, isRare: true, jitter: 9 }],
+  ]);
+  const delay = measureByWork("us", [["shop POST /orders → pay POST /charges", { value: 4 }]]);
+  const felt = keepFeltWork({ downtime, "extra-delay": delay });
+  expect(Object.keys(felt["downtime"]?.byWork ?? {})).toEqual(["POST /orders", "PUT /report to mail"]);
+  expect(felt).toMatchObject({ downtime: { value: 2 }, "extra-delay": delay });
+});
