@@ -265,6 +265,9 @@ export const SHELL = table({
   config: CONFIG,
 });
 
+/** Scripts pass the same `--workers` to every verb. */
+const ONE_WORKER = { ...count("--workers", "no effect: this command uses one process"), defaultDescription: "1" };
+
 export const SHRINK = table({
   path: RUN_PATH,
   keep: { ...SWITCH, describe: "save the scenario as a regression case in scenarios/corpus" },
@@ -279,6 +282,7 @@ export const SHRINK = table({
     ...realTime("--measure-for", "with --keep: time limit for trying the case on new seeds", 0),
     default: "60s",
   },
+  workers: ONE_WORKER,
   seed: RUN_SEED,
   json: JSON_RESULT,
   reports: REPORTS,
@@ -301,6 +305,7 @@ export const CORPUS = table({
   paths: { type: "string", array: true, describe: "cases, or folders of them", defaultDescription: "scenarios/corpus" },
   "fixed-by": text("<text>", "mark the open cases that now pass as fixed, and store this description of the fix"),
   update: { ...SWITCH, describe: "write Faultline's current version into the cases that still fail as recorded" },
+  workers: ONE_WORKER,
   strict: STRICT,
   json: JSON_RESULT,
   reporter: REPORTER,

@@ -4,12 +4,16 @@ import type { FlagsOf, LIST } from "./flags.ts";
 import { pc, stderr, stdout } from "../output/console/output.ts";
 import { eachFile } from "./scenario-files.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { nameTest } from "../suite/suite.ts";
+import { nameTest, type PlannedRow } from "../suite/suite.ts";
+import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
+import { StatusLine } from "../output/console/progress.ts";
+import { describeSimulation } from "../output/console/simulation-lines.ts";
+import { plural, shortSeconds } from "../text/words.ts";
 
 /** Prints every scenario with what it is about, and the incidents of a suite. Invalid files are reported on stderr. */
 export async function run(flags: FlagsOf<typeof LIST>): Promise<number> {
   const { scenarios = ["scenarios"] } = await settingsFor(flags);
-  const rows: { name: string; about: string; path: string; incident?: string }[] = [];
+  const rows: { name: string; about: string; path: string; incident?: string; detail?: string }[] = [];
   const listed: { loaded: LoadedScenario; path: string }[] = [];
   let code = 0;
   await eachFile(pathsOf(flags.paths, { scenarios }), {
@@ -26,18 +30,33 @@ export async function run(flags: FlagsOf<typeof LIST>): Promise<number> {
     rows.push({ name, about, path });
     if (incidents === undefined) continue;
     const { planSuite } = await import("../suite/plan-suite.ts");
-    for (const row of (await planSuite(loaded, { hasIncidents: true })).rows)
-      rows.push({ name: nameTest(name, row.name), about: row.obstacle ?? row.title, path, incident: row.name });
+    const line = new StatusLine();
+    const onProgress = (simulation: Simulation): void =>
+      line.update(() => `${name}: ${describeSimulation(simulation)}`);
+    const unwatch = watchSimulations({ onProgress });
+    const plan = await planSuite(loaded, { hasIncidents: true }).finally(() => {
+      unwatch();
+      line.clear();
+    });
+    for (const row of plan.rows) {
+      const own = { name: nameTest(name, row.name), about: row.obstacle ?? row.title, path, incident: row.name };
+      rows.push({ ...own, detail: describeRow(row) });
+    }
   }
   if (flags.json) {
-    stdout.write(`${JSON.stringify(rows)}\n`);
+    stdout.write(`${JSON.stringify(rows.map(({ detail: _, ...row }) => row))}\n`);
     return code;
   }
   const width = Math.max(0, ...rows.map((row) => row.name.length));
-  for (const { name, about, path, incident } of rows) {
+  for (const { name, about, path, incident, detail } of rows) {
     if (incident === undefined)
       stdout.write(`${pc.bold(name.padEnd(width))}  ${about}\n${" ".repeat(width)}  ${pc.dim(path)}\n`);
-    else stdout.write(`${name.padEnd(width)}  ${pc.dim(about)}\n`);
+    else stdout.write(`${name.padEnd(width)}  ${pc.dim(detail ?? about)}\n`);
   }
   return code;
+}
+
+/** The title of a row would repeat its name. */
+function describeRow({ obstacle, timings, length }: PlannedRow): string {
+  return obstacle ?? `${plural(timings, "timing")}${length === undefined ? "" : `, fault of ${shortSeconds(length)}`}`;
 }

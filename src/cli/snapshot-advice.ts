@@ -5,8 +5,13 @@ import type { Surveyed } from "../runner/run-scenario.ts";
 import type { Survey } from "../runner/survey/survey.ts";
 import { listWords } from "../text/words.ts";
 
-export function adviseOnSnapshot(loaded: LoadedScenario, { startUpShare }: Pick<Surveyed, "startUpShare">): string[] {
-  if (startUpShare === undefined || !maySave(loaded)) return [];
+/** Without a set-up node, a slow start-up mostly loads code, which it would also do after a snapshot. */
+export function adviseOnSnapshot(
+  loaded: LoadedScenario,
+  { startUpShare, survey }: Partial<Pick<Surveyed, "startUpShare" | "survey">>,
+): string[] {
+  const hasSetUp = survey?.nodes.some(({ isSetUp }) => isSetUp === true) === true;
+  if (startUpShare === undefined || !hasSetUp || !maySave(loaded)) return [];
   return [
     `Start-up took most of the first run of ${loaded.scenario.name}. Add "snapshot: true" to run its set-up and migrations only once.`,
   ];

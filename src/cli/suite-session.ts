@@ -106,10 +106,15 @@ function describeProgress(rows: readonly RowRun[], workers: number): string {
   const sum = (count: (row: RowRun) => number): string =>
     formatCount(rows.reduce((total, row) => total + count(row), 0));
   const current = describeJob(rows);
-  if (rows.every(({ isDone }) => isDone)) return `explaining the failed rows${current}`;
-  const leftMs = estimateTimeLeft(rows, workers);
+  if (rows.every(({ isDone }) => isDone)) return `explaining the results${current}`;
+  // Nobody knows how long the proof of a cause takes.
+  const leftMs = rows.some(isProving) ? undefined : estimateTimeLeft(rows, workers);
   const left = leftMs === undefined ? "" : `  (about ${formatWait(leftMs)} left)`;
   return `${sum(({ outcomes }) => outcomes.length)}/${sum(({ needed }) => needed)} timings  ${sum(({ isDone }) => Number(isDone))}/${rows.length} rows${left}${current}`;
+}
+
+function isProving({ progress }: RowRun): boolean {
+  return progress?.purpose === "long run" || progress?.purpose === "control" || progress?.isContinued === true;
 }
 
 /** The simulation that a row is making. */

@@ -15,6 +15,13 @@ export interface WorkCount {
   readonly example?: string;
   /** True if a different call, such as a reminder, has named a lost unit later. */
   readonly hasLaterCall?: true;
+  /** True if another unit of this flow took more than five minutes to arrive. */
+  readonly hasLateUnit?: true;
+}
+
+/** True if these counts of one flow show that its missing units stay lost, however long a run waits for them. */
+export function isLossProven(counts: readonly WorkCount[]): boolean {
+  return counts.length > 0 && counts.every(({ metric, hasLateUnit }) => metric === "lost" && hasLateUnit !== true);
 }
 
 /** A sentence and a line of YAML, if any of these counts was learned. */

@@ -33,7 +33,7 @@ export interface ServiceOptions {
   readonly createOtherRuns?: ((run: JudgedRun) => OtherRuns) | undefined;
   /** {@link OtherRuns.confirmedRules} */
   readonly confirmedRules?: readonly string[] | undefined;
-  /** Lost and repeated work that an earlier timing of the same incident has shown. It needs no second control run. */
+  /** Lost and repeated work that an earlier timing of the same incident has shown. It needs no second control run, nor the whole wait. */
   readonly confirmedCounts?: RunResult["workCounts"];
   /** The run matters only if it breaks this rule. Once it is clear that it does not, no rule gets a further run. */
   readonly soughtRule?: string | undefined;
@@ -171,10 +171,11 @@ function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) =
 }
 
 function withWorkCounts(result: RunResult, counts: RunResult["workCounts"], mask: (text: string) => string): RunResult {
-  const workCounts = counts?.map(({ metric, work, text, check, example, hasLaterCall }) => ({
+  const workCounts = counts?.map(({ metric, work, text, check, example, hasLaterCall, hasLateUnit }) => ({
     metric,
     ...(work !== undefined && { work: mask(maskSecrets(work)) }),
     ...(hasLaterCall && { hasLaterCall }),
+    ...(hasLateUnit && { hasLateUnit }),
     text: mask(maskSecrets(text)),
     ...(check !== undefined && { check: mask(maskSecrets(check)) }),
     ...(example !== undefined && { example: mask(maskSecrets(example)) }),

@@ -113,11 +113,12 @@ export class RowRun {
     const written = worst && this.played[worst.timing - 1]?.written;
     if (worst === undefined || written === undefined || this.explained?.result.seed === worst.seed) return;
     const check = regression && listGrownCounts(row)[0]?.check;
-    // Without a page, a run that breaks no rule has nothing to add.
-    if (regression !== undefined && check === undefined && output === undefined) return;
+    // The row of the table already says what has got worse.
+    if (regression !== undefined && output === undefined) return;
     const about = change === "worse" ? `"${title}" is worse than accepted: ${differences.join("; ")}` : title;
     const job = { written: { ...written, about }, seed: worst.seed, output, regression, check };
-    this.explained = await this.#doJob("timeline", job);
+    const confirmedCounts = this.outcomes.flatMap(({ workCounts = [] }) => workCounts);
+    this.explained = await this.#doJob("timeline", { ...job, confirmedCounts });
   }
 
   readonly #doJob: DoJob = (type, job) =>

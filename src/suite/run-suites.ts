@@ -1,7 +1,7 @@
 // The first part of `run-tests.ts`: it plans the suites among the tests, and runs their chosen rows together.
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { readAccepted } from "./accepted-file.ts";
-import { chooseTests, NO_TESTS, type ChosenTests, type TestChoice } from "./choose-tests.ts";
+import { checkPattern, chooseTests, NO_TESTS, type ChosenTests, type TestChoice } from "./choose-tests.ts";
 import { runRows, type RowRun } from "./run-rows.ts";
 import { parseShard, type Split } from "./shard.ts";
 import { SuiteRun, type SuiteOptions } from "./suite-run.ts";
@@ -47,6 +47,7 @@ export async function runSuites(
   // Bad input is refused before any run.
   parseShard(options.shard);
   for (const { loaded } of suiteTests) readAccepted(findAcceptedPath(loaded));
+  checkPattern(planned, options.grep);
   const session = await openSession(suiteTests);
   let suites: ReadonlyMap<PlannedTest, SuiteRun>;
   let chosen: ChosenTests;

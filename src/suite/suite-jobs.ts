@@ -9,7 +9,7 @@ import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import { runAlone, runExclusively } from "../runner/run-alone.ts";
 import { runWritten } from "../runner/run-scenario.ts";
-import type { Survey } from "../runner/survey/survey.ts";
+import { SURVEY_SEED, type Survey } from "../runner/survey/survey.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { nearest } from "../text/nearest.ts";
 import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
@@ -18,7 +18,7 @@ import type { WorkCount } from "../results/work-counts.ts";
 import { findFormerOutcome, type JudgedTiming } from "./former-timing.ts";
 import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
-import { playTiming, playWritten } from "./incidents/incident-run.ts";
+import { playTiming, playWritten, readUsual } from "./incidents/incident-run.ts";
 import type { Incident } from "./incidents/incident.ts";
 import { blameLoad, findRuleRevision, judgeTiming } from "./incidents/judge-timing.ts";
 import { chooseRemedy } from "./incidents/remedy.ts";
@@ -26,11 +26,14 @@ import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings
 import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
+import { exportSharedRuns, importSharedRuns } from "../service/runs/run-cache.ts";
 
 export interface TimingJob {
   readonly row: PlannedRow;
   readonly timing: number;
   readonly survey: Survey | undefined;
+  /** The answer of the job `baseline`. Without it, the worker makes those runs itself. */
+  readonly sharedRuns?: string | undefined;
   /** The ids of the accepted failures. */
   readonly known: readonly string[];
   /** True if the row has an accepted result. A failure is then no reason to leave it out. */
@@ -61,6 +64,7 @@ export type JobProgress = Simulation;
 
 const SUITE_JOBS = {
   plan: planSuite,
+  baseline: makeSharedRuns,
   timing: runTiming,
   replay: replayTiming,
   timeline: writeTimeline,
@@ -92,7 +96,30 @@ export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): Do
   };
 }
 
+/** Has the runs without faults made once, before the first timing of an incident, and gives their results to every timing. */
+export function withSharedRuns(doJob: DoJob): DoJob {
+  let shared: Promise<string | undefined> | undefined;
+  return (type, job, onProgress) => {
+    const { row, survey } = job as Partial<TimingJob>;
+    if (type !== "timing" || survey === undefined || row?.name === WRITTEN_ROW) return doJob(type, job, onProgress);
+    shared ??= doJob("baseline", { survey }, onProgress);
+    // After an interruption, this job has no answer either.
+    return shared.then((sharedRuns) => doJob(type, { ...job, sharedRuns }, onProgress));
+  };
+}
+
+async function makeSharedRuns(
+  loaded: LoadedScenario,
+  { survey }: { readonly survey: Survey },
+  { signal }: JobWatch,
+): Promise<string> {
+  const base = findIncidentBase(loaded, survey);
+  if (base.obstacle === undefined) await runExclusively(() => readUsual(base, { seed: SURVEY_SEED, signal }));
+  return exportSharedRuns(loaded.scenario.catalog);
+}
+
 async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
+  if (job.sharedRuns !== undefined) importSharedRuns(loaded.scenario.catalog, job.sharedRuns);
   const { row, revision } = job;
   const played = await playAndJudge(loaded, job, watch);
   if (revision === undefined || watch.signal.aborted) return played;
@@ -190,11 +217,18 @@ async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRu
 /** Runs a timing that another version of the code has written out. */
 async function replayTiming(
   loaded: LoadedScenario,
-  { written: input, seed, known, confirmed, row }: WrittenTiming & Pick<TimingJob, "known" | "confirmed" | "row">,
+  {
+    written: input,
+    seed,
+    known,
+    confirmed,
+    confirmedCounts,
+    row,
+  }: WrittenTiming & Pick<TimingJob, "known" | "confirmed" | "confirmedCounts" | "row">,
   { signal }: JobWatch,
 ): Promise<TimingOutcome> {
   const written = recheck(loaded, input);
-  const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), signal };
+  const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), confirmedCounts, signal };
   const run = await runExclusively(() => playWritten(written, options, row));
   const outcome = judgeTiming(run);
   const failures = outcome.verdict === "failed" ? await identifyFailures(run.trial, { written, known, signal }) : [];

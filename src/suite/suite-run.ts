@@ -12,7 +12,7 @@ import { updateCost } from "./row-cost.ts";
 import { applyRenames } from "./renames.ts";
 import { RowRun, type RowSettings } from "./run-rows.ts";
 import { planSuite, type SuitePlan } from "./plan-suite.ts";
-import { createLocalJobs } from "./suite-jobs.ts";
+import { createLocalJobs, withSharedRuns } from "./suite-jobs.ts";
 import type { Accepted, Cost, PlannedRow, RowResult, SuiteResult } from "./suite.ts";
 import type { JudgedRow, SuiteFacts, SuiteParts } from "./judge-suite.ts";
 import { findFirstAlike, listExplainedRows } from "./timelines.ts";
@@ -64,6 +64,7 @@ export class SuiteRun {
       }));
     const settings = {
       ...options,
+      doJob: withSharedRuns(options.doJob),
       accepted,
       margins: { ...margins, neverSeen: listNeverSeen(accepted) },
       survey,

@@ -11,6 +11,8 @@ import type { Regression, RunSketch } from "../results/regression.ts";
 import type { RunResult } from "../results/result.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import type { Trace } from "../trace/trace.ts";
+import { isLossProven, type WorkCount } from "../results/work-counts.ts";
+import { leadsRulesOf } from "../lab/scenario/check-schema.ts";
 
 /** The options with which the runs of a job are interrupted. */
 export interface JobWatch {
@@ -31,6 +33,8 @@ export interface TimelineJob extends WrittenTiming {
   readonly regression?: Regression | undefined;
   /** An entry of `checks` in YAML, which fails on the work that was lost or repeated. Its failure has the steps of one id. */
   readonly check?: string | undefined;
+  /** The lost and repeated work that the timings of its row have shown. It needs no second proof. */
+  readonly confirmedCounts?: readonly WorkCount[];
 }
 
 export interface ExplainedTiming {
@@ -44,16 +48,26 @@ export async function writeTimeline(
   job: TimelineJob,
   { signal }: JobWatch,
 ): Promise<ExplainedTiming> {
-  const { seed, output, regression } = job;
+  const { seed, output, regression, confirmedCounts } = job;
   const detail = { isForPage: output !== undefined, signal };
-  const options = { ...detail, seed, keepTrace: true, purpose: "timeline" } as const;
-  const run = await explainRun(await runAlone(withCheck(loaded, job), options), detail);
+  const options = { ...detail, seed, keepTrace: true, purpose: "timeline", confirmedCounts } as const;
+  const checked = withCheck(loaded, job);
+  const confirmedRules = listProvenRules(checked, job);
+  const run = await explainRun(await runAlone(checked, { ...options, confirmedRules }), detail);
   const result = { ...run.result, ...(regression && { regression }) };
   // A replay of this seed compares nothing, and its page must not replace this one.
   const name = regression === undefined ? output?.name : `${output?.name ?? result.scenarioName}-worse`;
   const files =
     output && !signal.aborted ? await writeRun(output.reports, result, run.trace, { ...output, name }) : undefined;
   return { result: maskRun(run).result, report: files?.html };
+}
+
+/** The rule of the job's check, if the timings have already waited for the whole time for its units. */
+function listProvenRules({ scenario }: LoadedScenario, { check, confirmedCounts = [] }: TimelineJob): string[] {
+  if (check === undefined || !isLossProven(confirmedCounts.filter((count) => count.check === check))) return [];
+  // The check is the last entry.
+  const entries = scenario.checks === "all" ? [] : scenario.checks.slice(-1);
+  return entries.flatMap(leadsRulesOf).map(({ name }) => name);
 }
 
 function withCheck(loaded: LoadedScenario, { written, check }: TimelineJob): LoadedScenario {

@@ -66,13 +66,19 @@ export interface ProjectStyle {
   readonly place: RepositoryPlace;
 }
 
+const VITEST_TIMEOUT = `import { vi } from "vitest";
+
+// A test with simulate() may need more real time than vitest's default of 5 s. simTest() has its own option timeout.
+vi.setConfig({ testTimeout: 120_000 });
+`;
+
 /** @param tests  Paths of scenarios, by the names of their tests. */
 function createTest(path: string, tests: Readonly<Record<string, string>>, runner: TestRunner): FileTemplate[] {
   if (runner === "none") return [];
   const calls = Object.entries(tests).map(
     ([name, scenario]) => `\nsimTest("${name}", {\n  scenario: "${scenario}",\n  seeds: "1..5",\n});\n`,
   );
-  const text = `import { simTest } from "faultline/${runner.replace(":", "-")}";\n${calls.join("")}`;
+  const text = `import { simTest } from "faultline/${runner.replace(":", "-")}";\n${runner === "vitest" ? VITEST_TIMEOUT : ""}${calls.join("")}`;
   const plain = path.replace(/\.m?ts$/, ".mjs");
   return [{ path: runner === "vitest" ? path : plain, text, or: [path, plain] }];
 }

@@ -5,6 +5,7 @@ import { ScenarioFailure } from "./scenario-failure.ts";
 import type { ScenarioSource } from "./scenario-source.ts";
 import { listParents, type Runner, type TestIdentity, type VitestTask } from "./test-identity.ts";
 import { relative } from "../../text/paths.ts";
+import { explainTimeout } from "./explain-timeout.ts";
 
 /** The part of a runner's test context that is used. `node:test` has no task, Jest has nothing. */
 export interface GivenContext {
@@ -46,6 +47,7 @@ export function declareTest(declare: Declare, { name, timeout, runner = "vitest"
   declare(name, { timeout: mayBeDebugged() ? TIMEOUT_MS_MAX : timeout }, async (context) => {
     const { signal = new AbortController().signal, task } = context;
     const file = task === undefined ? findCaller(place.stack).file : relative(".", task.file.filepath);
+    explainTimeout(signal, `Raise it with the option timeout, which is now ${timeout} ms.`, addNotes);
     try {
       await run({ file, name, parents: listParents(context, name), instance: place, runner, signal });
     } catch (thrown) {

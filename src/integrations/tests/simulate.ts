@@ -21,6 +21,8 @@ import { loadSource } from "./scenario-source.ts";
 import { nameAfterTest, nameReport, reportFailure, type FailedScript } from "./script-failure.ts";
 import { refuseNestedCall, runQueued } from "./script-queue.ts";
 import { reportsOf, reportsPasses, seedsOf, type ReportWhen, type Seeds } from "./settings.ts";
+import { addNotes } from "./declare-test.ts";
+import { explainTimeout } from "./explain-timeout.ts";
 
 /** Also accepts data that is declared `as const`. */
 type Frozen<Data> = Data extends (...args: never[]) => unknown
@@ -103,6 +105,12 @@ export async function whileTestRuns(
   test: CurrentTest,
   work: (test: CurrentTest) => Promise<void>,
 ): Promise<void> {
+  if (test.runner === "vitest" && test.signal !== undefined)
+    explainTimeout(
+      test.signal,
+      "Raise testTimeout in vitest's config, or give this test { timeout: 120_000 }.",
+      addNotes,
+    );
   const early = new AbortController();
   let hasEnded = false;
   test.onPassed?.(() => {

@@ -9,6 +9,8 @@ import type { View } from "./views/views.ts";
 /** What a rule takes from another run. Results are cached by this object, so define it once. */
 export interface Reading<Fold extends TraceListener, Value> {
   readonly view: View<Fold>;
+  /** @internal A unique name, under which a process may send the value to others. */
+  readonly sharedAs?: string;
   /** True if `read` wants the followed tasks, which makes the run slower. */
   readonly followsTasks?: boolean;
   /** Must change nothing, and should return plain data. */

@@ -33,7 +33,7 @@ import type { AnalysisExtension, RunAnalysis } from "./analysis.ts";
 import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
 import { createResult } from "./run-result.ts";
-import { accountFor, type Purpose } from "./simulations.ts";
+import { accountFor, type Account, type Purpose } from "./simulations.ts";
 
 export interface RunOnceOptions extends AssembleOptions {
   /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
@@ -65,13 +65,13 @@ export interface FinishedRun {
  */
 export function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
   const { purpose = "run", seed } = options;
-  return accountFor({ purpose, seed }, (onTime) => simulateAndJudge(loaded, options, onTime));
+  return accountFor({ purpose, seed }, (account) => simulateAndJudge(loaded, options, account));
 }
 
 async function simulateAndJudge(
   loaded: LoadedScenario,
   options: RunOnceOptions,
-  reportTime: (now: Micros) => void,
+  account: Account,
 ): Promise<FinishedRun> {
   const { scenario } = loaded;
   const { seed, signal, onWrongAssumption, analysis: extension = scenario.catalog.analysis.extension } = options;
@@ -85,15 +85,17 @@ async function simulateAndJudge(
   if (guard !== undefined) listeners.push(guard);
 
   const onTime = (now: Micros): void => {
-    reportTime(now);
+    account.reportProgress();
     options.onTime?.(now);
   };
   const run = await assemble(scenario, { ...options, listeners, onTime }, analysisHooks);
+  account.clock = run.kernel;
   const analysis = analysisHooks.begin(run, { seed, signal, onWrongAssumption, isLive: options.pacer !== undefined });
   let result: RunResult;
   let trace: Trace | undefined;
   try {
     const error = await runToEnd(run, { duration: scenario.duration, analysis, signal, guard });
+    account.endTime = run.kernel.now;
     const sized = run.hooks.find((hook) => "rewrite" in hook)?.rewrite?.(run.kernel.now) ?? loaded;
     const timing = { startedAt: startedAt.toISOString(), wallMs: Date.now() - startedAt.getTime() };
     if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
@@ -109,7 +111,6 @@ async function simulateAndJudge(
     result = await conclusion.complete(result, trace, secrets.maskValues);
   } finally {
     analysis.close();
-    reportTime(run.kernel.now);
   }
   saveCompiledChunks();
   return trace === undefined ? { result } : { result, trace };

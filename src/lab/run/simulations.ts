@@ -29,6 +29,8 @@ export interface Simulation {
   readonly seed: string;
   /** The simulated time that it has reached, also beyond the end of its scenario. */
   readonly now: Micros;
+  /** True once it goes on beyond that end, to see whether late work still arrives. */
+  readonly isContinued?: boolean;
 }
 
 export interface EndedSimulation extends Simulation {
@@ -42,10 +44,26 @@ export interface SimulationWatcher {
   readonly onEnd?: (simulation: EndedSimulation) => void;
 }
 
-interface Account {
-  now: Micros;
-  nestedCpuMs: number;
-  readonly report: () => void;
+export class Account {
+  /** The kernel of the simulation, once it has one. */
+  clock: { readonly now: Micros } = { now: 0 };
+  nestedCpuMs = 0;
+  /** The time at which it was judged. */
+  endTime: Micros = Infinity;
+  readonly #label: Omit<Simulation, "now">;
+
+  constructor(label: Omit<Simulation, "now">) {
+    this.#label = label;
+  }
+
+  get simulation(): Simulation {
+    const { now } = this.clock;
+    return { ...this.#label, now, isContinued: now > this.endTime };
+  }
+
+  reportProgress(): void {
+    for (const { onProgress } of watchers) onProgress?.(this.simulation);
+  }
 }
 
 /** A run replaces this function for its programs. */
@@ -70,30 +88,28 @@ export function announceEnd(simulation: EndedSimulation): void {
   for (const { onEnd } of watchers) onEnd?.(simulation);
 }
 
-/** @param simulate  Reports its simulated time as it advances, and once more at its end. */
+/** The simulations that are under way, each before those that it has asked for. */
+export function listOpenSimulations(): Simulation[] {
+  return open.map(({ simulation }) => simulation);
+}
+
 export async function accountFor<Value>(
-  { purpose, seed }: Omit<Simulation, "now">,
-  simulate: (onTime: (now: Micros) => void) => Promise<Value>,
+  label: Omit<Simulation, "now">,
+  simulate: (account: Account) => Promise<Value>,
 ): Promise<Value> {
-  const report = (): void => {
-    for (const { onProgress } of watchers) onProgress?.({ purpose, seed, now: account.now });
-  };
-  const account: Account = { now: 0, nestedCpuMs: 0, report };
+  const account = new Account(label);
   const cpuMsBefore = readCpuMs();
   open.push(account);
   try {
-    report();
-    return await simulate((now) => {
-      account.now = now;
-      report();
-    });
+    account.reportProgress();
+    return await simulate(account);
   } finally {
     const cpuMs = readCpuMs() - cpuMsBefore;
     open.splice(open.indexOf(account), 1);
-    announceEnd({ purpose, seed, now: account.now, cpuMs: cpuMs - account.nestedCpuMs });
+    announceEnd({ ...account.simulation, cpuMs: cpuMs - account.nestedCpuMs });
     const outer = open.at(-1);
     if (outer !== undefined) outer.nestedCpuMs += cpuMs;
-    outer?.report();
+    outer?.reportProgress();
   }
 }
 

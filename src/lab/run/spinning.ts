@@ -80,9 +80,10 @@ async function look(
   });
   const sampler = new StackSampler();
   sampler.start();
-  const thrown = await accountFor({ purpose: "diagnosis", seed: options.seed }, (onTime) =>
-    kernel.run(scenario.duration).finally(() => onTime(kernel.now)),
-  ).catch((error: unknown) => error);
+  const thrown = await accountFor({ purpose: "diagnosis", seed: options.seed }, (account) => {
+    account.clock = kernel;
+    return kernel.run(scenario.duration);
+  }).catch((error: unknown) => error);
   const seen = sampler.stop(LAST_MS);
   cluster.close();
   return { stop: thrown instanceof KernelError ? thrown : undefined, seen };

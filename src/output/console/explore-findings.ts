@@ -17,7 +17,13 @@ import {
 import { NON_DETERMINISTIC } from "../../runner/failures/judges.ts";
 import { findExtension, nameFinding } from "../../search/findings/shrunk-file.ts";
 import { writeFinding, writeScenario, type FindingFiles } from "../../search/shrink/write-finding.ts";
-import { countShrinkRuns, mayPolish, needsRetry, ShrinkTurns } from "../../search/sweep/shrink-budget.ts";
+import {
+  countShrinkRuns,
+  limitShrinkRuns,
+  mayPolish,
+  needsRetry,
+  ShrinkTurns,
+} from "../../search/sweep/shrink-budget.ts";
 import type { ShrinkStage } from "../../search/shrink/shrink.ts";
 import type { ShrinkJob } from "../../search/sweep/worker-process.ts";
 import { RunIndex, type SweepPlan } from "../../search/sweep/plan.ts";
@@ -204,8 +210,10 @@ export class Findings {
     if (leftMs !== undefined && leftMs <= 0) return undefined;
     show("shrinking");
     const startMs = performance.now();
+    const first = this.#smallest.get(failure.fingerprint);
+    const smallest = first?.failure.place === failure.place ? first.input : undefined;
     const finding = await pool.shrink(
-      { ...job, ...(limitMs === undefined && { runs: countShrinkRuns(failure, goal) }) },
+      { ...job, ...(limitMs === undefined && { runs: limitShrinkRuns(failure, smallest, goal) }) },
       leftMs,
       (news) => {
         if (news.type === "explaining") return show("locating its source lines");

@@ -9,8 +9,8 @@ import { stderr } from "./output.ts";
 const LISTED_MAX = 40;
 
 /** Such as `baseline at 12 s`. */
-export function describeSimulation({ purpose, now }: Simulation): string {
-  return `${purpose} at ${shortSeconds(now)}`;
+export function describeSimulation({ purpose, now, isContinued }: Simulation): string {
+  return `${purpose}${isContinued === true ? ", continued," : ""} at ${shortSeconds(now)}`;
 }
 
 export function formatSimulations(all: readonly EndedSimulation[]): string {

@@ -5,10 +5,14 @@ import type { ShrinkStage } from "../shrink/shrink.ts";
 import { RunIndex, type SweepPlan } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import type { SearchFinding } from "./shrink-failures.ts";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 
 /** A service's retries are a part of its polishing. */
 const RUNS_OF_SERVICE = { cause: 100, retry: 0, polish: 100 };
 const RUNS_OF_CLUSTER = { cause: 24, retry: 12, polish: 16 };
+const RUNS_OF_SINGLE_FAULT = 6;
 /** Long runs get fewer trials: in each stage, as many as write so many records, but at least `runsMin`. */
 const WORK = { records: 2_000_000, runsMin: 12 };
 
@@ -16,6 +20,13 @@ const WORK = { records: 2_000_000, runsMin: 12 };
 export function countShrinkRuns({ disruptions, records }: Failure, stage: ShrinkStage): number {
   const runs = (disruptions === undefined ? RUNS_OF_SERVICE : RUNS_OF_CLUSTER)[stage];
   return Math.min(runs, Math.max(WORK.runsMin, Math.floor(WORK.records / records)));
+}
+
+/** The single fault of an incident is its cause already, so further trials could only make it a little shorter. */
+export function limitShrinkRuns(failure: Failure, input: ScenarioInput | undefined, stage: ShrinkStage): number {
+  const faults = input?.faults?.filter((fault) => !isStartOrder(fault));
+  const isPlain = parseTimingSeed(failure.seed) !== undefined && faults?.length === 1;
+  return Math.min(countShrinkRuns(failure, stage), isPlain ? RUNS_OF_SINGLE_FAULT : Infinity);
 }
 
 /** True for a cluster's finding with a fault that is not yet known to be needed. */

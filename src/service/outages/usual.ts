@@ -111,4 +111,8 @@ export class ErrorLog implements TraceListener {
 
 export const errorLog = defineView((views) => new ErrorLog(views));
 
-export const USUAL: Reading<ErrorLog, Usual> = { view: errorLog, read: (log, endTime) => log.read(endTime) };
+export const USUAL: Reading<ErrorLog, Usual> = {
+  sharedAs: "usual",
+  view: errorLog,
+  read: (log, endTime) => log.read(endTime),
+};

@@ -68,7 +68,7 @@ export interface Routine {
 }
 
 /** The work that seems to go on at the end of a run. That is a guess, which only a control run confirms. */
-export const ROUTINE: Reading<SuccessLog, Routine> = { view: successLog, read: learnRoutine };
+export const ROUTINE: Reading<SuccessLog, Routine> = { sharedAs: "routine", view: successLog, read: learnRoutine };
 
 /**
  * True if a run is compared with others even where no rule is named. A program that is no file may share variables with a test, which a

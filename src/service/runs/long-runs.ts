@@ -16,7 +16,7 @@ import type { Purpose } from "../../lab/run/simulations.ts";
 
 const SHARED_SEED = "control";
 const OF_SEED = {};
-const SHARED = {};
+const SHARED = { sharedAs: "shared control" };
 const INVALID = { problem: "the scenario is invalid without its faults" };
 
 interface LongRunOptions extends Pick<RunHooks, "connect"> {

@@ -1,4 +1,7 @@
 // What further runs have shown, so that no distinct simulation is made twice.
+import { isDeepStrictEqual } from "node:util";
+import { deserialize, serialize } from "node:v8";
+import { getOrAdd } from "../../data/maps.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { Catalog } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -9,8 +12,15 @@ const VALUES_MAX = 32;
 /** By the catalog, which has the programs that are no files. */
 const stores = new WeakMap<Catalog, Store>();
 
+type Values = Map<string, unknown>;
+
+/** What was taken from a run. It decides the type of the value. With `sharedAs`, other processes can receive that. */
+type Subject = object & { readonly sharedAs?: string };
+
 interface Store {
-  readonly values: WeakMap<object, Map<string, unknown>>;
+  readonly values: WeakMap<object, Values>;
+  /** By `sharedAs`. */
+  readonly shared: Map<string, Values>;
   /** Records are large, so only one run keeps them. */
   recorded?: { readonly key: string; readonly run: FinishedRun } | undefined;
 }
@@ -31,38 +41,43 @@ export class RunCache {
 
   constructor({ catalog, files, signal }: RunCacheOptions) {
     const isShared = files !== undefined;
-    this.#store = (isShared ? stores.get(catalog) : undefined) ?? { values: new WeakMap() };
+    this.#store = (isShared ? stores.get(catalog) : undefined) ?? createStore();
     if (isShared) stores.set(catalog, this.#store);
     this.#files = JSON.stringify(files);
     this.#signal = signal;
   }
 
-  /** @param subject  What was taken from the run. It decides the type of the value. */
-  async get<Value>(subject: object, name: string, create: () => Promise<Value>): Promise<Value> {
+  async get<Value>(subject: Subject, name: string, create: () => Promise<Value>): Promise<Value> {
     const key = `${this.#files} ${name}`;
-    const values = this.#store.values.get(subject);
-    if (values?.has(key) === true) return values.get(key) as Value;
+    const values = this.#findValues(subject);
+    if (values.has(key)) return values.get(key) as Value;
     const value = await create();
     this.set(subject, name, value);
     return value;
   }
 
   /** The value, if it is known. */
-  peek(subject: object, name: string): unknown {
-    return this.#store.values.get(subject)?.get(`${this.#files} ${name}`);
+  peek(subject: Subject, name: string): unknown {
+    return this.#findValues(subject).get(`${this.#files} ${name}`);
   }
 
-  set(subject: object, name: string, value: unknown): void {
+  set(subject: Subject, name: string, value: unknown): void {
     if (this.#signal?.aborted === true) return;
-    const values = this.#store.values.get(subject) ?? new Map<string, unknown>();
-    this.#store.values.set(subject, values.set(`${this.#files} ${name}`, value));
-    if (values.size > VALUES_MAX) values.delete(values.keys().next().value as string);
+    keep(this.#findValues(subject), `${this.#files} ${name}`, value);
+  }
+
+  #findValues(subject: Subject): Values {
+    const { values, shared } = this.#store;
+    if (subject.sharedAs !== undefined) return getOrAdd(shared, subject.sharedAs, (): Values => new Map());
+    const own = values.get(subject) ?? new Map<string, unknown>();
+    values.set(subject, own);
+    return own;
   }
 
   /** As {@link get}, for values that are so large that only the last is kept. */
-  getLatest<Value>(subject: object, name: string, create: () => Promise<Value>): Promise<Value> {
+  getLatest<Value>(subject: Subject, name: string, create: () => Promise<Value>): Promise<Value> {
     return this.get(subject, name, () => {
-      this.#store.values.delete(subject);
+      this.#findValues(subject).clear();
       return create();
     });
   }
@@ -77,5 +92,43 @@ export class RunCache {
     const { recorded } = this.#store;
     this.#store.recorded = undefined;
     return recorded?.key === `${this.#files} ${name}` ? recorded.run : undefined;
+  }
+}
+
+function createStore(): Store {
+  return { values: new WeakMap(), shared: new Map() };
+}
+
+function keep(values: Values, key: string, value: unknown): void {
+  values.set(key, value);
+  if (values.size > VALUES_MAX) values.delete(values.keys().next().value as string);
+}
+
+type SharedEntry = readonly [subject: string, key: string, value: unknown];
+
+/** What the runs without faults have shown to this process, as a text for the other processes of the same command. */
+export function exportSharedRuns(catalog: Catalog): string {
+  const entries = [...(stores.get(catalog)?.shared ?? [])].flatMap(([subject, values]) =>
+    [...values].map(([key, value]): SharedEntry => [subject, key, value]),
+  );
+  return serialize(entries.filter(survivesCopy)).toString("base64");
+}
+
+/** @param text  From {@link exportSharedRuns}. Its keys have the scenarios and the hashes of their files. */
+export function importSharedRuns(catalog: Catalog, text: string): void {
+  const store = stores.get(catalog) ?? createStore();
+  stores.set(catalog, store);
+  for (const [subject, key, value] of deserialize(Buffer.from(text, "base64")) as SharedEntry[]) {
+    const values = getOrAdd(store.shared, subject, (): Values => new Map());
+    if (!values.has(key)) keep(values, key, value);
+  }
+}
+
+/** An instance of a class would arrive without its methods. The receiver then makes the run itself. */
+function survivesCopy(entry: SharedEntry): boolean {
+  try {
+    return isDeepStrictEqual(deserialize(serialize(entry)), entry);
+  } catch {
+    return false;
   }
 }

@@ -304,6 +304,7 @@ interface BaselineLogs extends TraceListener {
 }
 
 export const LEARNED_WORK: Reading<BaselineLogs, LearnedWork> = {
+  sharedAs: "learned work",
   view: defineView((views) => ({
     triggers: [],
     on: () => undefined,

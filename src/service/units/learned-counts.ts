@@ -8,7 +8,7 @@ import type { Attempt } from "../calls/effects.ts";
 import { groupByKey, listRepetitions, type Repetition } from "../calls/repetitions.ts";
 import type { FaultLog } from "../../lab/checkers/faults/fault-log.ts";
 import { formatRoughly } from "../recovery/words.ts";
-import { findPauseMax } from "../times.ts";
+import { findPauseMax, TIMES } from "../times.ts";
 import { countRepeated, formatShare, nameFlow, type Count } from "./counts.ts";
 import { hasShape, isUsual, listDistinctUnits, type Flow, type SingleEffect } from "./learn.ts";
 import { applyEffects, findFront, findSlowest, findSlowestBefore, listRequestIds, type Unit } from "./units.ts";
@@ -96,6 +96,7 @@ export class LearnedCounts {
     // Behind a fault that never ends, work may be waiting in good order.
     const lost = this.#faults.effective.some(({ to }) => to === Infinity) ? all.filter((unit) => !isStuck(unit)) : all;
     const share = formatShare(lost.length, { total: units.length, noun: flow.noun });
+    const slowest = findSlowest(units);
     const to = truncate(flow.to);
     const or = detours.length === 0 ? "" : `, or: [${detours.map(quote).join(", ")}]`;
     return {
@@ -106,7 +107,8 @@ export class LearnedCounts {
       check: `{ leads-to: { from: ${quote(flow.from)}, id: ${quote(flow.id)}, call: ${quote(flow.to)}${or} } }`,
       isOpen: lost.length < all.length,
       ...(progress.hasLaterCall && { hasLaterCall: true }),
-      slowest: findSlowest(units),
+      ...((slowest ?? 0) > TIMES.outage && { hasLateUnit: true }),
+      slowest,
       usualSlowest: Math.max(flow.slowest, findSlowestBefore(units, this.#faults.effective[0]?.from ?? 0) ?? 0),
     };
   }

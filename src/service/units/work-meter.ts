@@ -4,14 +4,14 @@ import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Metrics } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { WorkCount } from "../../results/work-counts.ts";
+import { isLossProven, type WorkCount } from "../../results/work-counts.ts";
 import { faultLog, type FaultLog } from "../../lab/checkers/faults/fault-log.ts";
 import type { LongRun, OtherRuns, Probe } from "../../lab/checkers/other-runs.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { isPlainService } from "../regular/regular-work.ts";
 import { successLog, type SuccessLog } from "../regular/success-log.ts";
 import { findPauseMax, TIMES } from "../times.ts";
-import { declaredCounts, measureCounts, type Count, type DeclaredCounts } from "./counts.ts";
+import { declaredCounts, measureCounts, nameFlow, type Count, type DeclaredCounts } from "./counts.ts";
 import { drain } from "./drain.ts";
 import { areAllDone, LEARNED_WORK, type Flow, type LearnedWork } from "./learn.ts";
 import { LearnedCounts } from "./learned-counts.ts";
@@ -96,8 +96,11 @@ export class WorkMeter implements TraceListener {
         settled.lost = late;
         return !late.some(needsControl);
       };
-      const likely = isOvertaken || repeated.some(needsControl) ? undefined : nothingLost;
-      settled.lost = (await runs.probeLongRun(awaitUnits(learned.flows), likely, confirm)).value ?? [];
+      // A loss that needs no control changes no verdict, so the run itself can go on afterwards.
+      const expectsControl = isOvertaken && overdue.some(({ flow }) => listLosses(flow, confirmedCounts).length === 0);
+      const likely = expectsControl || repeated.some(needsControl) ? undefined : nothingLost;
+      const waits = learned.flows.map((flow) => ({ flow, length: findWait(listLosses(flow, confirmedCounts)) }));
+      settled.lost = (await runs.probeLongRun(awaitUnits(waits), likely, confirm)).value ?? [];
     }
     if (![...settled.lost, ...repeated].some(needsControl)) return;
     const { value: holds } = await runs.probeControl(testLearned(learned));
@@ -114,14 +117,17 @@ export class WorkMeter implements TraceListener {
     return () => {
       const ofChecks = declared.flatMap((read) => read() ?? []).map((count) => this.#withUsualDelay(count));
       const all = [...ofChecks, ...soFar, ...Object.values(this.#settled ?? {}).flat()];
-      const counts = all.filter(hasIds).map(({ metric, work, text, check, hasLaterCall, ids: [example = ""] }) => ({
-        metric,
-        text,
-        ...(hasLaterCall && { hasLaterCall }),
-        ...(check && { check }),
-        work,
-        example: truncate(example),
-      }));
+      const counts = all
+        .filter(hasIds)
+        .map(({ metric, work, text, check, hasLaterCall, hasLateUnit, ids: [example = ""] }) => ({
+          metric,
+          text,
+          ...(hasLaterCall && { hasLaterCall }),
+          ...(hasLateUnit && { hasLateUnit }),
+          ...(check && { check }),
+          work,
+          example: truncate(example),
+        }));
       return {
         metrics: measureCounts(all),
         counts: this.#learned === undefined && all.length === 0 ? undefined : counts,
@@ -160,24 +166,38 @@ function readCounts(run: LongRun): LearnedCounts {
   return new LearnedCounts(run.read(writeLog), run.read(faultLog));
 }
 
+function listLosses(flow: Flow, counts: readonly WorkCount[]): WorkCount[] {
+  return counts.filter(({ metric, work }) => metric === "lost" && work === nameFlow(flow));
+}
+
+/** Once a timing has waited for the whole time, and no unit of the flow came late, the next ones wait only for the usual retries. */
+function findWait(proven: readonly WorkCount[]): Micros {
+  return isLossProven(proven) ? TIMES.outage : WORK_WAIT_MAX;
+}
+
 /** Gives a count for each flow. */
-function awaitUnits(flows: readonly Flow[]): Probe<readonly Count[]> {
+function awaitUnits(waits: readonly { readonly flow: Flow; readonly length: Micros }[]): Probe<readonly Count[]> {
   return {
-    name: `await units ${JSON.stringify(flows)}`,
+    name: `await units ${JSON.stringify(waits)}`,
     views: [writeLog, faultLog],
     async carryOut(run) {
       const endTime = run.now;
       const log = run.read(writeLog);
       const callsMax = log.callCount + DRAIN_CALLS_MAX;
-      const isMissing = (counts: LearnedCounts): boolean =>
-        flows.some((flow) => counts.follow(flow, endTime).missing.length > 0);
+      const findEnd = (): Micros => {
+        const counts = readCounts(run);
+        const open = waits.filter(({ flow }) => counts.follow(flow, endTime).missing.length > 0);
+        return Math.max(0, ...open.map(({ length }) => endTime + length));
+      };
       const isExhausted = (): boolean =>
         run.read(writeLog).isFull || (log.callCount > callsMax && run.now >= endTime + TIMES.outage);
-      await drain(run, { findEnd: () => (isMissing(readCounts(run)) ? endTime + WORK_WAIT_MAX : 0), isExhausted });
+      await drain(run, { findEnd, isExhausted });
       const counts = readCounts(run);
-      const waited = run.now < endTime + WORK_WAIT_MAX ? run.now - endTime : undefined;
-      const progress = flows.map((flow) => counts.follow(flow, endTime));
-      return progress.map((own) => counts.countLost(own, { lost: own.missing, waited }));
+      return waits.map(({ flow, length }) => {
+        const progress = counts.follow(flow, endTime);
+        const waited = run.now < endTime + length ? run.now - endTime : undefined;
+        return counts.countLost(progress, { lost: progress.missing, waited });
+      });
     },
   };
 }

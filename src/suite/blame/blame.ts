@@ -72,7 +72,9 @@ export class BlameSearch {
     this.#options = options;
     const confirmed = run.outcomes.flatMap(({ failures }) => failures);
     // With their ids among the known ones, the failures are recognised under a route's old name too.
-    this.#job = { row: run.planned, known: [...new Set([...run.known, ...confirmed.map(({ id }) => id)])], confirmed };
+    const known = [...new Set([...run.known, ...confirmed.map(({ id }) => id)])];
+    const confirmedCounts = run.outcomes.flatMap(({ workCounts = [] }) => workCounts);
+    this.#job = { row: run.planned, known, confirmed, confirmedCounts };
     this.#branch = new VersionRow(options.jobsIn(process.cwd()), this.#job, { plan: options.plan, played: run.played });
     this.#base = this.#open([]);
   }
@@ -164,10 +166,13 @@ export class BlameSearch {
 
   async #runBase({ worst, regressions: [move] = [] }: RowResult, regression: Regression | undefined): Promise<void> {
     const { base, versions, onProgress } = this.#options;
-    onProgress(versions.canBuild ? `building ${base}, and running the row there` : `running the row on ${base}`);
+    onProgress(versions.canBuild ? `building ${base}` : `loading ${base}`);
     try {
       this.#inputs = [await this.#branch.doJob("input", {}), await this.#base.doJob("input", {})];
-      const outcomes = await this.#base.playAll(this.#run.outcomes.length);
+      const count = this.#run.outcomes.length;
+      const outcomes = await this.#base.playAll(count, (timing) =>
+        onProgress(`timing ${timing} of ${count} on ${base}`),
+      );
       const broken = outcomes.find(({ exitCode }) => exitCode !== undefined);
       if (broken !== undefined) throw new BrokenVersion(`cannot run the row: ${broken.reason ?? ""}`);
       if (regression === undefined || worst === undefined) return;

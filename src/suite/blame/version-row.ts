@@ -10,7 +10,7 @@ import { BrokenVersion } from "./versions.ts";
 /** As {@link DoJob}, but it throws after an interruption, and {@link BrokenVersion} if the version cannot run. */
 export type DoVersionJob = <Type extends Parameters<DoJob>[0]>(type: Type, job: JobOf<Type>) => Promise<AnswerOf<Type>>;
 
-export type RowJob = Pick<TimingJob, "row" | "known" | "confirmed">;
+export type RowJob = Pick<TimingJob, "row" | "known" | "confirmed" | "confirmedCounts">;
 
 export class VersionRow {
   readonly doJob: DoVersionJob;
@@ -48,9 +48,13 @@ export class VersionRow {
     return (this.#played[timing - 1] ??= await this.doJob("timing", { ...this.#job, timing, survey }));
   }
 
-  async playAll(count: number): Promise<TimingOutcome[]> {
+  /** @param onTiming  Called before each timing, with its number. */
+  async playAll(count: number, onTiming?: (timing: number) => void): Promise<TimingOutcome[]> {
     const outcomes: TimingOutcome[] = [];
-    while (outcomes.length < count) outcomes.push((await this.play(outcomes.length + 1)).outcome);
+    for (let timing = 1; timing <= count; timing++) {
+      onTiming?.(timing);
+      outcomes.push((await this.play(timing)).outcome);
+    }
     return outcomes;
   }
 

@@ -8,6 +8,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
 import { listIncidentNames, listIncidents } from "./list/list-incidents.ts";
+import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 
 /** The lengths to use in place of the derived ones, by the names of incidents. */
 export type Lengths = ReadonlyMap<string, Micros | undefined>;
@@ -87,6 +88,20 @@ export function checkIncidentNames(loaded: LoadedScenario): void {
     expected: "a node, or the name of an incident in docs/reference/incidents.md",
     nearest: nearest(pattern, [...names, ...nodeList.groups.map(({ label }) => label)]),
   }));
+}
+
+/** Every name that an incident of this scenario could have, as far as that is known without a run. */
+export function listPossibleNames({ scenario, input }: LoadedScenario): string[] {
+  if (input.incidents === undefined) return [];
+  const { groups } = scenario.nodeList;
+  // Several nodes together may be named by the stem that their ids share.
+  const stems = groups.flatMap(({ ids }) => ids.flatMap((id) => Array.from(id, (_, i) => id.slice(0, i + 1))));
+  const names = groups.flatMap(({ label, ids }) => [label, ...ids.flatMap(createNodeNames(scenario))]);
+  const targets = [...new Set([...names, ...stems])];
+  const fill = (name: string): string[] =>
+    name.includes("{target}") ? targets.flatMap((target) => fill(name.replace("{target}", () => target))) : [name];
+  const { add = [] } = readIncidentChoice(scenario);
+  return [...add.map(({ name }) => name), ...listIncidentNames(scenario.catalog.packs).flatMap(fill)];
 }
 
 function checkPatterns({ loaded }: IncidentBase, incidents: readonly Incident[]): void {

@@ -59,9 +59,10 @@ export async function takeSnapshot(
   signal?.addEventListener("abort", stop);
   try {
     if (signal?.aborted !== true)
-      await accountFor({ purpose: "snapshot", seed: SEED }, (onTime) =>
-        kernel.run(OVERTIME).finally(() => onTime(kernel.now)),
-      );
+      await accountFor({ purpose: "snapshot", seed: SEED }, (account) => {
+        account.clock = kernel;
+        return kernel.run(OVERTIME);
+      });
     const obstacle = setUp.findObstacle();
     if (obstacle !== undefined) return obstacle;
     const started = specs.filter(({ id }) => cluster.node(id).incarnation > 0);

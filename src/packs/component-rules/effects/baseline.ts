@@ -27,6 +27,7 @@ export interface Baseline {
 }
 
 export const BASELINE: Reading<Activity, Baseline> = {
+  sharedAs: "protected calls",
   view: ACTIVITY,
   followsTasks: true,
   read: (activity, endTime, followed) => learn(new Service(activity, followed), endTime),

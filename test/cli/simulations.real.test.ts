@@ -1,0 +1,196 @@
+// Pins the simulations of common commands. Unlike CPU time, their number and their simulated time are exact.
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { loadFile } from "../../src/cli/scenario-files.ts";
+import { watchSimulations, type EndedSimulation } from "../../src/lab/run/simulations.ts";
+import { planSuite } from "../../src/suite/plan-suite.ts";
+import { faultline, testFolder } from "../e2e/run-cli.ts";
+
+const folder = testFolder();
+
+// n1 has the values, and the others pass their requests on to it. All of them gossip.
+folder.write(
+  "peer.mjs",
+  `import { createServer, request } from "node:http";
+   import { text } from "node:stream/consumers";
+   const values = new Map();
+   const ask = (host, path, method, body) => new Promise((resolve) => {
+     const call = request({ host, path, method, signal: AbortSignal.timeout(300) }, (answer) => resolve(text(answer).catch(() => {})));
+     call.on("error", () => resolve()).end(body);
+   });
+   createServer(async (asked, answer) => {
+     const body = await text(asked);
+     if (asked.url === "/gossip") return answer.end();
+     if (process.env.ID !== "n1") {
+       const value = await ask("n1", asked.url, asked.method, body);
+       return answer.writeHead(value === undefined ? 503 : 200).end(value);
+     }
+     if (asked.method === "PUT") values.set(asked.url, body);
+     answer.end(values.get(asked.url) ?? "null");
+   }).listen(80);
+   setInterval(() => ask(process.env.ID === "n1" ? "n2" : "n1", "/gossip", "POST"), 500);`,
+);
+folder.write(
+  "client.mjs",
+  `let origin;
+   export const open = (node) => void (origin = "http://" + node);
+   async function send(key, init) {
+     const answer = await fetch(origin + "/values/" + key, init);
+     if (!answer.ok) throw new Error("refused");
+     return answer.json();
+   }
+   export const read = (key) => send(key);
+   export const write = (key, value) => send(key, { method: "PUT", body: String(value) });`,
+);
+const CLUSTER = `
+nodes: [{ name: n, run: ./peer.mjs, count: 3, env: { ID: "{id}" } }]
+workload: [{ kind: register, client: ./client.mjs, target: n, clients: 3, rate: 6/s }]`;
+folder.write(
+  "cut.yaml",
+  `${CLUSTER}\nfaults: [{ kind: partition, shape: isolate, node: n3, at: 4s, for: 2s }]\nduration: 16s\nchecks: [all, work-resumes]`,
+);
+folder.write("cluster.yaml", `${CLUSTER}\nincidents: all`);
+
+folder.write(
+  "shop.mjs",
+  `import { randomUUID } from "node:crypto";
+   import { createServer } from "node:http";
+   import { setTimeout as sleep } from "node:timers/promises";
+   let drops = Number(process.env.DROPS ?? 0);
+   async function charge(order) {
+     const { ok } = await fetch("http://pay/charges", { method: "POST", body: JSON.stringify({ order }) });
+     if (!ok && process.env.RETRY && drops-- <= 0) await sleep(Number(process.env.RETRY)).then(() => charge(order));
+   }
+   createServer((_, answer) => {
+     const id = randomUUID();
+     charge(id);
+     answer.end(JSON.stringify({ id }));
+   }).listen(80);`,
+);
+function writeShop(name: string, { env = "{ RETRY: '500' }", rows = ["pay fails"] } = {}): void {
+  const add = rows.map((row) => `{ name: ${row}, faults: [{ kind: stub-errors, for: 2s }] }`);
+  folder.write(
+    `${name}.yaml`,
+    `
+nodes:
+  - { name: pay, program: http-stub, config: { routes: { POST /charges: { status: 201 } } } }
+  - { name: shop, run: ./shop.mjs, env: ${env} }
+workload: [{ kind: http, target: "http://shop", clients: 1, rate: 2/s, until: 10s, steps: [{ request: POST /orders }] }]
+incidents: { only: [], timings: 3, add: [${add.join(", ")}] }`,
+  );
+}
+
+/** Runs a command. @returns its exit code, and each simulation with its whole simulated seconds. */
+function count(line: string): { readonly code: number | null; readonly made: string[] } {
+  const { code, stderr } = faultline(folder.path, [...line.split(" "), "--reporter", "verbose"]);
+  const rows = [...stderr.matchAll(/^ {2}(.+), seed \S+ +(\d+)\.\d +\d+\.\d$/gm)];
+  return { code, made: rows.map(([, purpose, seconds]) => `${purpose} ${seconds}`) };
+}
+
+describe("a cluster", () => {
+  it("makes no long run for generated clients that have ended", () => {
+    expect(count("run cut.yaml --no-report")).toMatchInlineSnapshot(`
+      {
+        "code": 0,
+        "made": [
+          "baseline 16",
+          "shared control 82",
+          "run 16",
+        ],
+      }
+    `);
+    expect(count("run cut.yaml --update --no-report --workers 1")).toMatchInlineSnapshot(`
+      {
+        "code": 0,
+        "made": [
+          "baseline 16",
+          "shared control 82",
+          "timing 16",
+          "timing 16",
+          "timing 16",
+          "timing 16",
+          "timing 16",
+          "timing 16",
+          "timing 16",
+          "timing 16",
+        ],
+      }
+    `);
+  });
+
+  it("lists its rows from a survey and a failover probe", async () => {
+    const made: EndedSimulation[] = [];
+    onTestFinished(watchSimulations({ onEnd: (simulation) => made.push(simulation) }));
+    const [loaded] = await loadFile(join(folder.path, "cluster.yaml"));
+    await planSuite(loaded!, { hasIncidents: true });
+    expect(made.map(({ purpose, now }) => `${purpose} ${Math.floor(now / 1e6)}`)).toMatchInlineSnapshot(`
+      [
+        "survey 23",
+        "failover probe 43",
+      ]
+    `);
+  });
+
+  it("refuses a pattern that no row could match without any run", () => {
+    expect(count("run cluster.yaml -t zzz")).toEqual({ code: 2, made: [] });
+  });
+});
+
+describe("a service", () => {
+  it("makes the runs without faults once, for any number of workers", () => {
+    writeShop("two", { rows: ["pay fails", "pay fails again"] });
+    const alone = count("run two.yaml --no-report --workers 1");
+    expect(alone).toMatchInlineSnapshot(`
+      {
+        "code": 0,
+        "made": [
+          "survey 40",
+          "baseline 46",
+          "shared control 88",
+          "timing 42",
+          "timing 42",
+          "timing 49",
+          "timing 47",
+          "timing 48",
+          "timing 47",
+        ],
+      }
+    `);
+    expect(count("run two.yaml --no-report --workers 2").made.toSorted()).toEqual(alone.made.toSorted());
+  });
+
+  it("waits an hour for lost work once, and makes no run for a page that nobody gets", () => {
+    writeShop("loses");
+    expect(count("run loses.yaml --update --no-report --workers 1").code).toBe(0);
+    writeShop("loses", { env: "{}" });
+    const withoutPage = count("run loses.yaml --no-report --workers 1");
+    expect(withoutPage).toMatchInlineSnapshot(`
+      {
+        "code": 1,
+        "made": [
+          "survey 40",
+          "baseline 46",
+          "shared control 88",
+          "long run 3942",
+          "control 42",
+          "timing 42",
+          "timing 344",
+          "timing 342",
+        ],
+      }
+    `);
+    expect(count("run loses.yaml --workers 1").made.slice(withoutPage.made.length)).toMatchInlineSnapshot(`
+      [
+        "long run 305",
+        "timeline 42",
+        "trial without a fault 42",
+      ]
+    `);
+  });
+
+  it("waits in every timing if some work has come late", () => {
+    writeShop("late", { env: "{ RETRY: '600000', DROPS: '1' }" });
+    const { stdout } = faultline(folder.path, ["run", "late.yaml", "--no-report", "--workers", "1"]);
+    expect(stdout).toMatch(/ 1 of \d+ accepted orders never reached/);
+  });
+});
