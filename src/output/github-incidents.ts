@@ -12,7 +12,6 @@ import { didFail, type TestResult } from "./results/test-result.ts";
 import { shown } from "./console/output.ts";
 
 const MARKS: Partial<Record<SuiteIncident["state"], string>> = { failed: "❌", inconclusive: "⚠️" };
-const TWO_VALUES = "The table shows the worst timing of each row. The changes above compare typical values.\n\n";
 
 export function formatIncidentTable(scenario: string, { rows, notes }: IncidentTable): string {
   const columns = listMetricColumns(rows);
@@ -61,9 +60,9 @@ export function formatChanges(suites: readonly TestResult[]): string {
 /** Its table is folded, unless it alone says why the suite does not pass. */
 export function formatSuite({ scenario, cases, doubts, incidents }: TestResult): string {
   if (incidents === undefined) return "";
-  const { table, advice, hasMovedRow } = incidents;
+  const { table, advice } = incidents;
   const isOpen = cases.some(didFail) && listChangedRows(table.rows).every(({ state }) => MARKS[state] === undefined);
   const summary = `<summary>${escapeHtml(`${scenario}: ${table.summary}`)}</summary>`;
-  const body = formatIncidentTable(scenario, table) + (hasMovedRow ? TWO_VALUES : "");
+  const body = formatIncidentTable(scenario, table);
   return `${formatParagraphs([...doubts, ...advice])}<details${isOpen ? " open" : ""}>${summary}\n\n${body}</details>\n\n`;
 }

@@ -38,7 +38,7 @@ export interface GrownCost {
   readonly unit: MetricUnit;
   /** The least and the greatest accepted value. */
   readonly accepted: readonly [number, number];
-  /** Its typical values in words, such as `3 s`. */
+  /** Its values in words, as in the message, such as `3 s`. */
   readonly before: string;
   readonly after: string;
   /** One for each timing. */

@@ -119,7 +119,7 @@ describe("the summary of a job", () => {
         run: undefined,
       };
     });
-    const incidents = { table: { rows, summary: "1 failed", notes: [] }, advice: [], hasMovedRow: false };
+    const incidents = { table: { rows, summary: "1 failed", notes: [] }, advice: [] };
     return { ...fromRun({ result: await brokenResult() }), kind: "suite", scenario, incidents };
   }
 

@@ -34,7 +34,8 @@ describe("a suite", () => {
     expect(read("summary.md")).toMatch(
       /^## Faultline: 1 worse, 1 unchanged\n\n- ❌ .*unserved \S+ → 3\d requests.*--seed incident/,
     );
-    expect(read("summary.md")).toMatch(/worst timing of each row\. The changes above compare typical values/);
+    const [, unserved] = /unserved \S+ → (\d+) requests/.exec(read("summary.md")) ?? [];
+    expect(read("summary.md")).toMatch(new RegExp(`^\\| vat is unreachable .* \\| ${unserved} \\|`, "m"));
     expect(await junitProblems(read("junit.xml"))).toEqual([]);
     expect(read("junit.xml")).toMatch(/name="shop › vat is unreachable".*\n *<failure type="worse"/);
     const [, timeline = "?"] = /href="([^"]+)">Open timeline/.exec(read("reports/suite-shop/index.html")) ?? [];

@@ -7,7 +7,7 @@ import { listSuiteCases } from "./suite-cases.ts";
 import type { Case, TestResult } from "./test-result.ts";
 
 export function fromSuite({ result, outcome, table, explained, startedAt, wallMs }: EndedSuite): TestResult {
-  const { scenario, path, rows, doubts } = result;
+  const { scenario, path, doubts } = result;
   const cases = listSuiteCases(result, explained);
   const count = (state: Case["state"]): number => cases.filter((judged) => judged.state === state).length;
   const warned = table.rows.filter(({ state }) => state === "warned" || state === "known").length;
@@ -31,7 +31,6 @@ export function fromSuite({ result, outcome, table, explained, startedAt, wallMs
       table,
       checkedOnly: isGeneric ? text : undefined,
       advice: adviseOnUpdate(result),
-      hasMovedRow: rows.some(({ change }) => change === "worse" || change === "better"),
     },
     doubts,
     notices: result.notices ?? [],

@@ -53,7 +53,7 @@ export function fromSweep(sweep: ReportedSweep): TestResults {
       notes: [...doubtNotes, ...runs.listNotes(index)],
       statistics,
       swept,
-      ...(swept.incidents && { incidents: { table: findIncidentTable(sweep, index), advice: [], hasMovedRow: false } }),
+      ...(swept.incidents && { incidents: { table: findIncidentTable(sweep, index), advice: [] } }),
       doubts: doubts.map(({ reason, nextStep }) => `Inconclusive: ${reason}. ${nextStep}`),
       warnings: describeWarnings(statistics),
       uncovered: listUncovered(swept, statistics).map((missing) => `${missing.kind} ${missing.name}`),

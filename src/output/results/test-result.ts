@@ -108,8 +108,6 @@ export interface TestIncidents {
   readonly checkedOnly?: string | undefined;
   /** What to do about the accepted results. */
   readonly advice: readonly string[];
-  /** True if a row is better or worse than accepted. */
-  readonly hasMovedRow: boolean;
 }
 
 /** What a sweep or a search says of all its scenarios together. */

@@ -23,12 +23,9 @@ export function regressionHtml(regression: ShownRegression): string {
   // A count of ids has no place on a time axis. The steps of one such id follow instead.
   const hasChart = onBase !== undefined || costs.some(({ unit }) => unit !== "count");
   const timings = costs[0]?.values.length ?? 0;
-  const typical =
-    hasChart && timings > 1
-      ? `These figures are typical of ${timings} timings, and the chart shows the worst timing.`
-      : "";
+  const chartNote = hasChart && timings > 1 ? `The chart shows the worst of ${timings} timings.` : "";
   return `<div class="worse">${titleHtml("failed", headline)}
-<p class="lede"><b>${escapeHtml(test)}</b> got worse. ${escapeHtml(keepUnits([...details, typical].join(" ")))}</p>
+<p class="lede"><b>${escapeHtml(test)}</b> got worse. ${escapeHtml(keepUnits([...details, chartNote].join(" ")))}</p>
 ${hasChart ? regressionChartHtml(regression, sketch) : ""}
 <div class="account"><div>${causeHtml(regression)}</div><div>${costsHtml(costs)}${spreadHtml(regression)}</div></div></div>`;
 }

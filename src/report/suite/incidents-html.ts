@@ -47,7 +47,7 @@ export function changesHtml(model: SuiteModel, isBare: boolean): string {
   });
   return cards.length === 0
     ? ""
-    : `<h2>Changes <span class="dim">typical values, against the accepted results</span></h2>${cards.join("")}`;
+    : `<h2>Changes <span class="dim">against the accepted results</span></h2>${cards.join("")}`;
 }
 
 function causeHtml({ cause }: RowChange): string {

@@ -93,7 +93,7 @@ describe("the rows of a cluster", () => {
 
   it("exist only where the scenario asks for incidents, and fit its size", async () => {
     expect((await listRows(cluster(3))).names).toEqual([]);
-    expect((await listRows(cluster(3, { incidents: "all" }))).names).toHaveLength(9);
+    expect((await listRows(cluster(3, { incidents: "all" }))).names).toHaveLength(13);
     expect((await listRows(cluster(5, { incidents: "all" }))).names).toContain("the leader of db is in a minority");
   });
 
