@@ -44,10 +44,11 @@ folder.write(
 );
 const CLUSTER = `
 nodes: [{ name: n, run: ./peer.mjs, count: 3, env: { ID: "{id}" } }]
-workload: [{ kind: register, client: ./client.mjs, target: n, clients: 3, rate: 6/s }]`;
+workload: [{ kind: register, client: ./client.mjs, target: n, clients: 3, rate: 6/s }]
+checks: [all, work-resumes]`;
 folder.write(
   "cut.yaml",
-  `${CLUSTER}\nfaults: [{ kind: partition, shape: isolate, node: n3, at: 4s, for: 2s }]\nduration: 16s\nchecks: [all, work-resumes]`,
+  `${CLUSTER}\nfaults: [{ kind: partition, shape: isolate, node: n3, at: 4s, for: 2s }]\nduration: 16s`,
 );
 folder.write("cluster.yaml", `${CLUSTER}\nincidents: all`);
 
@@ -190,7 +191,7 @@ describe("a service", () => {
 
   it("waits in every timing if some work has come late", () => {
     writeShop("late", { env: "{ RETRY: '600000', DROPS: '1' }" });
-    const { stdout } = faultline(folder.path, ["run", "late.yaml", "--no-report", "--workers", "1"]);
-    expect(stdout).toMatch(/ 1 of \d+ accepted orders never reached/);
+    const { made } = count("run late.yaml --no-report --workers 1");
+    expect(made.filter((simulation) => / 39\d\d$/.test(simulation))).toHaveLength(3);
   });
 });

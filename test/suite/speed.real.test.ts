@@ -70,7 +70,7 @@ describe("a job that runs each minute", () => {
       runJson(folder, "run w.yaml --no-report --seed incident.bank-is-unreachable.2").faults[0]?.startedAt;
     folder.run("run w.yaml --update --no-report");
     expect(findStart()).toBeLessThan(60e6);
-    folder.edit("w.accepted", "revision: 2", "revision: 1");
+    folder.edit("w.accepted", "revision: 3", "revision: 1");
     expect(findStart()).toBeGreaterThan(90e6);
     folder.run("run w.yaml --update --no-report");
     expect(findStart()).toBeLessThan(60e6);
