@@ -30,7 +30,7 @@ export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSig
   const written = endingAt(input, (Math.floor(cut.endTime / SECOND) + 1) * SECOND);
   const short = checkScenario(written, scenario.catalog).loaded;
   if (short === undefined) return undefined;
-  const { result } = await runWritten(short, { purpose: "survey", seed: SURVEY_SEED, ...(signal && { signal }) });
+  const { result } = await runWritten(short, { purpose: "discovery", seed: SURVEY_SEED, ...(signal && { signal }) });
   // A rule may tolerate in the end what has looked like a violation, such as a failed start that a restart cures.
   const isSame = findEarliestViolated(result)?.violation?.record === first.violation?.record;
   return result.outcome === "violated" && isSame ? { written, result } : undefined;

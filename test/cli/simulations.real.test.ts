@@ -126,7 +126,7 @@ describe("a cluster", () => {
     await planSuite(loaded!, { hasIncidents: true });
     expect(made.map(({ purpose, now }) => `${purpose} ${Math.floor(now / 1e6)}`)).toMatchInlineSnapshot(`
       [
-        "survey 23",
+        "discovery 23",
         "failover probe 43",
       ]
     `);
@@ -145,7 +145,7 @@ describe("a service", () => {
       {
         "code": 0,
         "made": [
-          "survey 40",
+          "discovery 40",
           "baseline 46",
           "shared control 88",
           "timing 42",
@@ -169,7 +169,7 @@ describe("a service", () => {
       {
         "code": 1,
         "made": [
-          "survey 40",
+          "discovery 40",
           "baseline 46",
           "shared control 88",
           "long run 3942",
