@@ -121,7 +121,10 @@ export const release = () => call("release");`,
 });
 
 it("begins with the rule of its finding, if the run also breaks another", async () => {
-  const own = `if (me === "n3") setTimeout(() => (console.log("Assertion is_voter failed"), process.exit(1)), 1000);
+  // A second failed start would end the run before the other rule breaks.
+  const own = `import { existsSync, writeFileSync } from "node:fs";
+if (me === "n3" && !existsSync("started")) setTimeout(() => (console.log("Assertion is_voter failed"), process.exit(1)), 1000);
+writeFileSync("started", "");
 ${OWN_MISTAKE}`;
   const headlines = [];
   for (const rule of ["no-failed-exit", "never-decreases term"]) {
