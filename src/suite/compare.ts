@@ -299,14 +299,15 @@ function listChangedSettings(accepted: Cost, now: Cost): string[] {
 
 function describeUncompared(accepted: Cost, now: Cost, redefined: readonly string[]): string[] {
   const isOlder = (accepted.revision ?? 0) !== (now.revision ?? 0);
-  const lacking = Object.keys(now.metrics).filter((metric) => !(metric in accepted.metrics));
+  const stored = [accepted, ...Object.values(accepted.byWork ?? {})];
+  const lacking = Object.keys(now.metrics).filter((metric) => !stored.some(({ metrics }) => metric in metrics));
   if (isOlder) {
     const metrics = Object.keys(now.metrics).filter((metric) => redefined.includes(metric) || lacking.includes(metric));
     return metrics.length === 0
       ? []
       : [`Another version of Faultline accepted these results, so not compared: ${listWords(metrics)}.`];
   }
-  const parts = [...Object.values(accepted.byWork ?? {}), ...Object.values(now.byWork ?? {})];
+  const parts = Object.values(now.byWork ?? {});
   const fresh = lacking.filter((metric) => !parts.some(({ metrics }) => metric in metrics));
   return fresh.map((metric) => `Measured, but not yet accepted, and so not compared: ${metric}.`);
 }

@@ -310,6 +310,12 @@ describe("an upgrade", () => {
     });
   });
 
+  it("does not say that it left out a metric which it has compared for each kind of work", () => {
+    const older = new Map([[ROW.name, { ...accept(eight(usage(3))).get(ROW.name)!, revision: 1 }]]);
+    expect(judge(eight(usage(9)), older).exitCode).toBe(1);
+    expect(judge(eight(usage(3)), older).notices ?? []).toEqual([]);
+  });
+
   it("only warns of an incident that was added since", () => {
     const failing = eight(stalled([]));
     const revisions = [{ ...REVISIONS[0]!, incidents: ["* is down"] }];
