@@ -112,6 +112,7 @@ export const RUN = table({
     ...SWITCH,
     describe: "run two timings of each incident, and all timings only if those two fail or cost more",
   },
+  coverage: { ...SWITCH, describe: "list the error handlers that never ran, and write lcov.info beside the reports" },
   "require-accepted": { ...SWITCH, describe: "exit with 3 if a scenario or an incident has no accepted result" },
   base: text(
     "<ref>",

@@ -67,6 +67,8 @@ export async function run(flags: Flags): Promise<number> {
     throw new UsageError(
       `--require-accepted cannot be used with --${conflict}, which compares nothing with the accepted results. Omit one of them.`,
     );
+  if (flags.coverage && (flags.live || flags.watch))
+    throw new UsageError(`--coverage cannot be used with --${flags.live ? "live" : "watch"}. Omit one of them.`);
   if (flags.watch && flags.variant !== undefined)
     throw new UsageError("--variant cannot be used with --watch. Omit one of them.");
   if (flags.watch) {
@@ -86,6 +88,8 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
     shard === undefined || !settings.report
       ? undefined
       : new (await import("./shard-file.ts")).ShardRecorder(shard, settings.reports);
+  const counter = flags.coverage ? await import("./run-coverage.ts") : undefined;
+  const coverage = await counter?.openCoverage();
   const planned = await planRuns(flags, settings);
   if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
@@ -111,6 +115,7 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
         isUpdate,
         requiresAccepted,
         isQuick: flags.quick,
+        coverage,
       });
     },
     async begin(count) {
@@ -126,6 +131,7 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
   if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, end.finished));
   await reporters.end(end);
   await recorder?.write(end);
+  if (coverage !== undefined) await counter?.writeCoverage(coverage, settings.reports);
   if (flags.quick && planned.some(({ kind }) => kind === "suite"))
     stderr.write("This check was partial. Run it without --quick before you merge.\n");
   // The report has loaded more since the run.

@@ -23,6 +23,7 @@ import { join } from "../text/paths.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 import type { BaseChoice } from "./blame-session.ts";
+import type { CoverageSum } from "../suite/coverage/coverage.ts";
 
 export interface SuiteSettings extends VerbSettings {
   readonly shard?: string | undefined;
@@ -30,6 +31,7 @@ export interface SuiteSettings extends VerbSettings {
   readonly isUpdate: boolean;
   readonly requiresAccepted: boolean;
   readonly isQuick: boolean;
+  readonly coverage?: CoverageSum | undefined;
 }
 
 interface Ending extends SuiteSettings, Pick<EndedSuite, "startedAt" | "wallMs"> {

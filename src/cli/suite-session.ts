@@ -18,6 +18,7 @@ import { openSuiteWorkers } from "./suite-workers.ts";
 import type { Simulation } from "../lab/run/simulations.ts";
 import { describeSimulation } from "../output/console/simulation-lines.ts";
 import type { DoJob } from "../suite/suite-jobs.ts";
+import type { Coverage } from "../suite/coverage/coverage.ts";
 
 export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSettings): SuiteSession {
   const { report, reports, bare, isUpdate, requiresAccepted, isQuick, workers = availableParallelism() } = settings;
@@ -46,8 +47,11 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
     signal,
     optionsOf({ loaded, folder }) {
       const output = report ? { reports, name: folder, isBare: bare } : undefined;
-      const doJob: DoJob = (type, job, onProgress = (simulation) => (planning = simulation)) =>
-        pool.jobsOf(loaded)(type, job, onProgress);
+      const doJob: DoJob = async (type, job, onProgress = (simulation) => (planning = simulation)) => {
+        const answer = await pool.jobsOf(loaded)(type, job, onProgress);
+        settings.coverage?.add((answer as { readonly coverage?: Coverage } | undefined)?.coverage ?? []);
+        return answer as never;
+      };
       return { doJob, output, isUpdate, requiresAccepted, isQuick };
     },
     onChosen(suites) {

@@ -30,6 +30,21 @@ export const METRIC_UNITS = {
   overlap: "us",
 } as const;
 
+/**
+ * What retries and fallbacks hide. Only incidents measure these. `usual`: a table shows a count only above this value. `margin`: the
+ * smallest growth that counts.
+ */
+export const INCIDENT_COUNTS = {
+  "failed-attempts": { title: "Failed attempts that a retry cured", usual: 0, margin: 2 },
+  "held-connections": { title: "Connections that never returned to their pool", usual: 0, margin: 1 / 2 },
+  "later-failures": { title: "Requests that failed after a break was over", usual: 0, margin: 2 },
+  "outage-calls": { title: "Calls during the outage, in percent of the usual rate", usual: 150, margin: 50 },
+} as const;
+
+export function findIncidentCount(metric: string): (typeof INCIDENT_COUNTS)[keyof typeof INCIDENT_COUNTS] | undefined {
+  return Object.hasOwn(INCIDENT_COUNTS, metric) ? INCIDENT_COUNTS[metric as keyof typeof INCIDENT_COUNTS] : undefined;
+}
+
 /** Version 0.11 added these. A rule or a pack may have taken their names before, and its own metric then replaces ours. */
 const UNRESERVED: readonly string[] = ["wait", "extra-delay", "overlap"];
 
@@ -47,7 +62,12 @@ export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
 
 /** The units of the metrics of an outage, and of these added ones. */
 export function listMetricUnits(added: ReadonlyMap<string, MetricDefinition> = new Map()): Map<string, MetricUnit> {
-  return new Map([...Object.entries(METRIC_UNITS), ...[...added].map(([name, { unit }]) => [name, unit] as const)]);
+  const counts = Object.keys(INCIDENT_COUNTS).map((name) => [name, "count"] as const);
+  return new Map([
+    ...Object.entries(METRIC_UNITS),
+    ...counts,
+    ...[...added].map(([name, { unit }]) => [name, unit] as const),
+  ]);
 }
 
 /** Checks a definition from a file that ran without a type check. */
@@ -173,7 +193,9 @@ export function withoutLabels(metrics: Metrics): Metrics {
  */
 export function selectOutageMetrics(metrics: Metrics, named: readonly string[] = []): Metrics {
   const entries = Object.entries(metrics);
-  return Object.fromEntries(entries.filter(([name, measured]) => !measured?.measuredBy || named.includes(name)));
+  const isShown = ([name, measured]: [string, Measurement | undefined]): boolean =>
+    !measured?.measuredBy || named.includes(name) || measured.value > (findIncidentCount(name)?.usual ?? Infinity);
+  return Object.fromEntries(entries.filter(isShown));
 }
 
 /** `delay` includes the time that the work takes anyway, so it is no cost of the faults. `extra-delay` is. */

@@ -1,7 +1,7 @@
 // Groups the rows that have got worse by their cause, and puts each cause into words.
 //
 // A lock that is never released raises `handover` in fourteen rows. Those rows are one cause, which the worst of them stands for.
-import { METRIC_UNITS, nameWork, OUTAGE_TITLES, type MetricDefinition } from "../results/metrics.ts";
+import { findIncidentCount, METRIC_UNITS, nameWork, OUTAGE_TITLES, type MetricDefinition } from "../results/metrics.ts";
 import type { GrownCost, Regression } from "../results/regression.ts";
 import { plural } from "../text/words.ts";
 import { describeMove, findShownValues, weighMove } from "./compare.ts";
@@ -40,7 +40,9 @@ function bySeverity(first: RowResult, second: RowResult): number {
 }
 
 /** A row joins a cause only if that hides neither one of its failures nor its largest cost. */
-function sharesCause({ worseFailures, regressions: [largest] = [] }: RowResult, worst: RowResult): boolean {
+function sharesCause({ worseFailures, regressions: [largest] = [], culprit }: RowResult, worst: RowResult): boolean {
+  // A row that names a line says more than the other rows with its finding.
+  if (culprit !== undefined) return false;
   if (worseFailures !== undefined) return worseFailures.every((id) => worst.worseFailures?.includes(id));
   // A failure raises most costs of its row, so these say nothing about other rows.
   if (worst.worseFailures !== undefined) return false;
@@ -50,6 +52,8 @@ function sharesCause({ worseFailures, regressions: [largest] = [] }: RowResult, 
 /** `handover 3 s → 20 s (+567%) in the distributed lock` */
 export function describeWithComponent(move: Move, definitions: Definitions): string {
   const component = definitions.get(move.metric)?.component;
+  const count = component === undefined ? findIncidentCount(move.metric) : undefined;
+  if (count !== undefined) return `${describeMove(move)}: ${count.title.toLowerCase()}`;
   return `${describeMove(move)}${component === undefined ? "" : ` in the ${component}`}`;
 }
 
@@ -70,6 +74,7 @@ export function describeCause(row: RowResult, { definitions, describeFaultless }
     lines,
     hidden === 0 ? [] : `and ${hidden} more ${hidden === 1 ? "cost" : "costs"}`,
     describeUnits(row),
+    row.culprit ?? [],
   ].flat();
 }
 
@@ -153,5 +158,5 @@ function describeCost(move: Move, outcomes: readonly TimingOutcome[]): GrownCost
 }
 
 function describeGrowth({ metric, before, after }: GrownCost, definitions: Definitions): string {
-  return `${definitions.get(metric)?.title ?? OUTAGE_TITLES[metric] ?? metric} rose from ${before} to ${after}`;
+  return `${definitions.get(metric)?.title ?? OUTAGE_TITLES[metric] ?? findIncidentCount(metric)?.title ?? metric} rose from ${before} to ${after}`;
 }

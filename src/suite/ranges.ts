@@ -3,7 +3,7 @@
 // The highest accepted value plus the margin is the *limit*. A cost is worse if a quarter of its timings, and at least two, exceed that limit, or if every
 // timing exceeds the typical accepted value by the margin. `test/costs/changes` counts the misses and the false alarms of this rule.
 import { parseMargin } from "../lab/scenario/suite-schema.ts";
-import type { MetricUnit } from "../results/metrics.ts";
+import { findIncidentCount, type MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import { WORK_METRICS } from "../results/work-counts.ts";
 import type { Accepted, Margins, Range } from "./suite.ts";
@@ -36,7 +36,7 @@ export function createRange(values: readonly number[], unit: MetricUnit): Range 
 /** The smallest change of a metric that counts. */
 export function findFloor(unit: MetricUnit, { metric, margins, gap }: Subject): number {
   if (WORK_METRICS.includes(metric)) return FLOOR.units;
-  if (unit !== "requests") return FLOOR[unit];
+  if (unit !== "requests") return findIncidentCount(metric)?.margin ?? FLOOR[unit];
   return Math.max(FLOOR.count, gap === undefined || gap === 0 ? margins.requestRate : FLOOR.us / gap);
 }
 

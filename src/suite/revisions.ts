@@ -54,6 +54,8 @@ export const REVISIONS: readonly Revision[] = [
       "a voter of * restarts during a cut",
       "the link of a follower of * flaps",
       "* never answers after an outage",
+      "each call to * fails once",
+      "a message of * is cut short by a reset",
     ],
     changesMeasuring: true,
   },

@@ -31,7 +31,10 @@ export function measureCost(
   further: readonly TimingOutcome[] = [],
 ): Cost {
   const { length, load, faults, timings, checks, margin, nodes } = row;
-  const samples = groupBy([...outcomes, ...further].flatMap(listSamples), ({ work }) => work);
+  const samples = groupBy(
+    [...outcomes, ...further].flatMap((outcome) => listSamples(outcome, row)),
+    ({ work }) => work,
+  );
   const byWork = [...samples].flatMap(([work, own]): [string, WorkCost][] => {
     const { gap, jitter } = own.find((sample) => sample.gap !== undefined) ?? {};
     return work === undefined
@@ -57,9 +60,15 @@ export function measureCost(
   };
 }
 
-function listSamples({ metrics = {}, verdict }: TimingOutcome): Sample[] {
+/** The deployment decides for how long the old and the new process of a single replica both work, so that is no cost of the code. */
+function listSamples({ metrics = {}, verdict }: TimingOutcome, { followsRevision2 }: PlannedRow): Sample[] {
   const hasFailed = verdict === "failed";
-  return (Object.entries(metrics) as [string, Measurement][]).flatMap(([metric, { byWork = {}, ...overall }]) => [
+  const all = Object.entries(metrics) as [string, Measurement][];
+  const own = all.map(([metric, measured]): [string, Measurement] => [
+    metric,
+    measured.isOfDeployment === true && followsRevision2 !== true ? { ...measured, value: 0 } : measured,
+  ]);
+  return own.flatMap(([metric, { byWork = {}, ...overall }]) => [
     { ...overall, metric, hasFailed },
     ...Object.entries(byWork).map(([work, part]) => ({ ...part, metric, unit: overall.unit, work, hasFailed })),
   ]);

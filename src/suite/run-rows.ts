@@ -9,6 +9,7 @@ import type { Blame, Regression } from "../results/regression.ts";
 import { listGrownCounts } from "./causes.ts";
 import { findRevision } from "./revisions.ts";
 import { judgeSample, listSampledTimings } from "./sample-row.ts";
+import { findCulprit } from "./culprit.ts";
 
 export interface RowSettings extends RowContext, Pick<TimelineJob, "output"> {
   readonly survey: Survey | undefined;
@@ -34,6 +35,8 @@ export class RowRun {
   /** The timings of its sample; empty if it runs all timings. */
   #sampled: readonly number[];
   #bySample: RowResult | undefined;
+  #culprit: Promise<string | undefined> | undefined;
+  #culpritText: string | undefined;
 
   constructor(planned: PlannedRow, settings: RowSettings) {
     this.planned = planned;
@@ -61,7 +64,11 @@ export class RowRun {
 
   judge(): RowResult {
     const row = this.#bySample ?? judgeRow(this.planned, this.outcomes, this.#settings);
-    return { ...row, report: this.explained?.result.seed === row.worst?.seed ? this.explained?.report : undefined };
+    return {
+      ...row,
+      ...(this.#culpritText !== undefined && { culprit: this.#culpritText }),
+      report: this.explained?.result.seed === row.worst?.seed ? this.explained?.report : undefined,
+    };
   }
 
   /** See {@link RowContext.onBase}. */
@@ -103,6 +110,19 @@ export class RowRun {
     if (this.#bySample !== undefined) return;
     this.#sampled = [];
     this.played.splice(1);
+  }
+
+  /** See `culprit.ts`. */
+  async nameCulprit(): Promise<void> {
+    const { planned: row, known, outcomes } = this;
+    const confirmed = outcomes.flatMap(({ failures }) => failures);
+    const confirmedCounts = outcomes.flatMap(({ workCounts = [] }) => workCounts);
+    const job = { row, timing: 1, survey: this.#settings.survey, known, confirmed, confirmedCounts };
+    this.#culprit ??= findCulprit(
+      this.judge(),
+      async (onlyBreaks) => (await this.#doJob("timing", { ...job, onlyBreaks }))?.outcome,
+    );
+    this.#culpritText = await this.#culprit;
   }
 
   /** Writes the timeline of the worst timing, unless that has been done. */

@@ -27,6 +27,7 @@ import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
 import { exportSharedRuns, importSharedRuns } from "../service/runs/run-cache.ts";
+import { COVERAGE_VARIABLE } from "./coverage/coverage.ts";
 
 export interface TimingJob {
   readonly row: PlannedRow;
@@ -40,6 +41,8 @@ export interface TimingJob {
   readonly isAccepted?: boolean;
   /** That of the accepted results with which the row will be compared. */
   readonly revision?: number | undefined;
+  /** See {@link Incident.onlyBreaks}. */
+  readonly onlyBreaks?: readonly string[];
   /** The failures of the row's earlier timings, which need no second proof. */
   readonly confirmed: readonly { readonly rule: string; readonly id: string }[];
   /** The same for lost and repeated work. */
@@ -86,10 +89,14 @@ export type DoJob = <Type extends keyof Jobs>(
 
 export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): DoJob {
   return async (type, job, onProgress) => {
+    const counter = process.env[COVERAGE_VARIABLE] === "on" ? await import("./coverage/count.ts") : undefined;
+    await counter?.startCounting();
     const unwatch = watchSimulations({ ...(onProgress && { onProgress }) });
     try {
       const answer = await SUITE_JOBS[type](loaded, job as never, { signal });
-      return signal.aborted ? undefined : (answer as never);
+      if (signal.aborted) return undefined;
+      const hasCoverage = counter !== undefined && (type === "timing" || type === "plan");
+      return (hasCoverage ? { ...(answer as object), coverage: await counter.takeCoverage() } : answer) as never;
     } finally {
       unwatch();
     }
@@ -138,7 +145,10 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
   const incident =
     base && chooseIncidents(base, new Map([[row.name, row.length]])).find(({ name }) => name === row.name);
   const subject = base &&
-    incident && { base, incident: job.isAccepted === true ? { ...incident, unless: undefined } : incident };
+    incident && {
+      base,
+      incident: { ...incident, onlyBreaks: job.onlyBreaks, ...(job.isAccepted === true && { unless: undefined }) },
+    };
   const seed = subject ? nameTimingSeed(row.name, timing) : String(timing);
   // Freezing every message costs a third of a run, and one timing shows whether a program changes them.
   const options = {

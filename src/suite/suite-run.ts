@@ -132,6 +132,7 @@ export class SuiteRun {
   /** Writes the timeline of a row that has just ended, unless an earlier row shows the same failure. */
   async explainFailure(run: RowRun): Promise<void> {
     const row = run.judge();
+    if (row.exitCode !== 0) await run.nameCulprit();
     if (row.exitCode === 0 || onlyCostsMore(row)) return;
     const earlier = this.chosen.slice(0, this.chosen.indexOf(run)).filter(({ isDone }) => isDone);
     if (findFirstAlike(row, [...earlier.map((other) => other.judge()), row]) === row) await this.explain(run);

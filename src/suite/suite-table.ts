@@ -14,9 +14,11 @@ import {
   listMeasuredWork,
 } from "./incidents/row-words.ts";
 import { isUnfinished, nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
-import { omitUsualDelay, type Measurement } from "../results/metrics.ts";
+import { findIncidentCount, omitUsualDelay, type Measurement } from "../results/metrics.ts";
 import { findShownValues, weighMove } from "./compare.ts";
 import { createRange } from "./ranges.ts";
+import { nameSite } from "./incidents/call-sweep.ts";
+import { plural } from "../text/words.ts";
 
 type Origin = Pick<SuiteResult, "scenario" | "path" | "flags" | "causes"> & Partial<Pick<SuiteResult, "rows">>;
 
@@ -61,11 +63,22 @@ export function buildSuiteTable(
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
       ...notes,
       ...listMeasuredWork(counted),
+      ...describeBreaks(suite.rows),
       ...adviseOnWork(counted),
       ...adviseOnUnused(suite.rows),
       ...suite.notes,
     ],
   };
+}
+
+function describeBreaks(rows: readonly RowResult[]): string[] {
+  const all = rows.flatMap(({ worst }) => worst?.breaks ?? []);
+  const sites = new Set(all.flatMap(({ done }) => done.map(nameSite)));
+  const missed = all.flatMap((breaks) => breaks.missed);
+  const rest = missed.length === 0 ? "" : ` Not broken in every way: ${missed.join("; ")}.`;
+  return all.length === 0
+    ? []
+    : [`${plural(sites.size, "call site")} ${sites.size === 1 ? "was" : "were"} broken.${rest}`];
 }
 
 function describeUncompared(rows: readonly RowResult[]): string {
@@ -76,14 +89,14 @@ function describeUncompared(rows: readonly RowResult[]): string {
 /** The rows whose worst timings cost most, each with its largest cost in words. A single row needs no ranking. */
 function listExpensiveRows(rows: readonly RowResult[]): Map<RowResult, string> {
   const costs = rows.flatMap((row) =>
-    (Object.entries(omitUsualDelay(row.highest ?? row.worst?.metrics ?? {})) as [string, Measurement][]).flatMap(
-      ([metric, { value, unit }]) => {
+    (Object.entries(omitUsualDelay(row.highest ?? row.worst?.metrics ?? {})) as [string, Measurement][])
+      .filter(([metric]) => findIncidentCount(metric) === undefined)
+      .flatMap(([metric, { value, unit }]) => {
         const after = createRange([value], unit);
         // A long delay matters more than a short downtime, so all times weigh the same.
         const weight = weighMove({ metric: unit === "us" ? "" : metric, before: createRange([0], unit), after });
         return after.most > 0 ? { row, weight, text: `${row.name} (${metric} ${formatAmount(value, unit)})` } : [];
-      },
-    ),
+      }),
   );
   const expensive = new Map<RowResult, string>();
   for (const { row, text } of rows.length > 1 ? costs.sort((a, b) => b.weight - a.weight) : [])
@@ -127,7 +140,8 @@ export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
     state: findState(row),
     verdictText: describeVerdict(row),
     reason: describeOutcome(row).reason,
-    advice: worst?.advice,
+    advice:
+      row.culprit === undefined || row.change === "worse" ? worst?.advice : [row.culprit, ...(worst?.advice ?? [])],
     metrics: describeCost({ ...worst, ...(row.highest && { metrics: row.highest }) }),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },

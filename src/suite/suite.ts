@@ -149,6 +149,8 @@ export interface RowResult extends PlannedRow {
   readonly highest?: Metrics | undefined;
   /** The accepted metrics that another release has measured in another way, and that were therefore not compared. */
   readonly uncompared?: readonly string[];
+  /** Of a red row that breaks single calls: a sentence about the break that gives its finding alone. */
+  readonly culprit?: string | undefined;
   /** The work that any timing has lost or repeated. */
   readonly workCounts?: IncidentOutcome["workCounts"];
   /** Absent unless its timings have decided it: all of them, or those up to `failedAt`. */

@@ -21,7 +21,7 @@ const TIMES = { at: "5ms", for: "30ms" };
 const { result: BASE } = syntheticRun({ seconds: 1 });
 
 /** These act on connections or look-ups. Any other kind must give some link a state. */
-const WITHOUT_STATE = ["no-answer", "refuse", "reset", "half-open", "idle-drop", "dns-slow", "dns-fails"];
+const WITHOUT_STATE = ["cut-short", "no-answer", "refuse", "reset", "half-open", "idle-drop", "dns-slow", "dns-fails"];
 /** Settings with which an example shows its effect within 30 messages. */
 const SETTINGS: Record<string, object> = {
   delay: { by: "3ms" },

@@ -89,6 +89,7 @@ function validate(input: unknown): void {
     meters: list,
     protocols: named,
     clientLibraries: named,
+    callErrors: any,
     page: any,
     notes: any,
     story: any,

@@ -25,6 +25,7 @@ import type { z } from "zod";
 import type { Assumption } from "../checkers/assumption.ts";
 import type { WarningKind } from "../../results/warning-kinds.ts";
 import type { Meter } from "../checkers/meter.ts";
+import type { Draft } from "./incident.ts";
 
 /** Programs that belong together, and everything that only they need. The engine iterates over packs and names none. */
 export interface Pack {
@@ -36,6 +37,8 @@ export interface Pack {
   readonly faults?: readonly Pick<FaultKind<never>, "kind" | "family">[];
   /** What happens in production to a dependency that runs one of its programs. */
   readonly incidents?: readonly PackIncident[];
+  /** @internal By program: the fault that gives an error answer to the call at which it starts. */
+  readonly callErrors?: Readonly<Record<string, Draft>>;
   readonly checkers?: readonly Checker[];
   /** @internal Reads what its rules will need from the baseline of a service that takes locks. */
   readonly readLockBaseline?: (runs: OtherRuns) => Promise<unknown>;

@@ -34,6 +34,7 @@ export const http: Pack = {
   finals: [finalRequest, finalReceived],
   faults: [stubErrors, stubRateLimit, stubSlow, stubNoAnswer],
   incidents: STUB_INCIDENTS,
+  callErrors: { "http-stub": { kind: "stub-errors", node: "callee", status: 503, for: "50ms" } },
   decoders: [httpDecoder, webSocketDecoder],
   drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
   scriptClient: async () => (await import("./script-client.ts")).scriptClient,

@@ -4,7 +4,27 @@ import type { Metrics } from "../../results/metrics.ts";
 import type { WorkCount } from "../../results/work-counts.ts";
 import type { OutageChart } from "../../report/suite/suite-model.ts";
 
+/** One call that a row has broken in one way. */
+export interface BrokenCall {
+  /** Equal in all runs of the same code. */
+  readonly id: string;
+  /** Its pattern: `shop -> erp POST /vouchers`. */
+  readonly call: string;
+  /** The lines of the project that have made it, from the innermost. */
+  readonly lines: readonly string[];
+  /** Continues the name of the call: `loses its answer`. */
+  readonly way: string;
+}
+
+export interface CallBreaks {
+  readonly done: readonly BrokenCall[];
+  /** The sites whose call did not come again in time. */
+  readonly missed: readonly string[];
+}
+
 export interface IncidentCost {
+  /** Of a row that breaks single calls. */
+  readonly breaks?: CallBreaks;
   /** The attempts of `http` clients until the service was back to normal, and those that failed. Absent without such clients. */
   readonly requests?: number;
   readonly failed?: number;

@@ -17,6 +17,8 @@ interface Turn {
   last?: Attempt;
   /** The last failure of a step that was not served in the end. A round may go on after it. */
   failure?: Attempt | undefined;
+  /** The times at which that step has failed. */
+  failedAt: Micros[];
 }
 
 /** A turn that ended without a good answer. */
@@ -32,6 +34,8 @@ export interface Loss {
 }
 
 export class Demand {
+  /** The times of the failed attempts whose step a retry has served. */
+  readonly curedAt: Micros[] = [];
   readonly #facts: LoadFacts;
   readonly #losses: Loss[] = [];
   readonly #turns = new Map<string, Turn>();
@@ -75,16 +79,25 @@ export class Demand {
       this.#calm.turns++;
       this.#calm.busy += turn.last.time - turn.begunAt;
     }
-    this.#turns.set(client, { begunAt: time, servedSteps: [] });
+    this.#turns.set(client, { begunAt: time, servedSteps: [], failedAt: [] });
   }
 
   add(attempt: Attempt): void {
     const { client, step, grade, time } = attempt;
-    const turn = getOrAdd(this.#turns, client, (): Turn => ({ begunAt: attempt.begunAt, servedSteps: [] }));
+    const turn = getOrAdd(this.#turns, client, (): Turn => ({
+      begunAt: attempt.begunAt,
+      servedSteps: [],
+      failedAt: [],
+    }));
     const isPoll = turn.last?.step === step && turn.last.grade === "served";
     turn.last = attempt;
-    if (isFailure(attempt)) turn.failure = attempt;
-    else if (turn.failure?.step === step) turn.failure = undefined;
+    if (isFailure(attempt)) {
+      turn.failedAt = [...(turn.failure?.step === step ? turn.failedAt : []), time];
+      turn.failure = attempt;
+    } else if (turn.failure?.step === step) {
+      this.curedAt.push(...turn.failedAt);
+      turn.failure = undefined;
+    }
     if (grade !== "served") return;
     if (!isPoll) turn.servedSteps.push(step);
 

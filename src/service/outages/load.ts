@@ -22,6 +22,7 @@ export class Load {
   readonly steps: StepLog;
   /** By {@link nameReply}. */
   readonly failures = new Map<string, FailureSeries>();
+  readonly failedAttempts: Pick<Attempt, "begunAt" | "time">[] = [];
   /** For how long the clients have got answers since the last start or end of a fault. It stands still while they fail or rest. */
   answeredFor: Micros = 0;
   /** The attempts in that time. */
@@ -63,6 +64,7 @@ export class Load {
   }
 
   #addFailure(last: Attempt): void {
+    this.failedAttempts.push({ begunAt: last.begunAt, time: last.time });
     const series = getOrAdd(this.failures, nameReply(last), () => ({
       first: last,
       last,

@@ -46,7 +46,7 @@ export function noteExposure(scenario: Scenario, follower: Follower): void {
   for (const demand of listDemands(scenario)) demand.isExposed ||= follower.isExposed();
 }
 
-interface Follower extends Pick<FollowingHooks, "readTasks" | "isExposed"> {
+export interface Follower extends Pick<FollowingHooks, "readTasks" | "isExposed" | "findLines" | "listLeases"> {
   readonly extension: RunExtension;
 }
 
@@ -57,6 +57,8 @@ export function createFollower(options: FollowOptions): Follower {
     extension: async (scenario) =>
       (hooks = await (await import("../tasks/origin-log.ts")).noteOrigins(scenario, options)),
     readTasks: () => hooks?.readTasks(),
+    findLines: (place, operation) => hooks?.findLines(place, operation) ?? [],
+    listLeases: () => hooks?.listLeases(),
     isExposed: () => hooks?.isExposed() === true,
   };
 }

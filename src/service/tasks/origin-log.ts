@@ -11,6 +11,7 @@ import {
   type Origins,
   type SourceLine,
   type Task,
+  type LeaseOrigin,
 } from "../../trace/origins.ts";
 import type { PointRecord, RecordId, SentRecord, StateRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -62,6 +63,10 @@ export interface FollowingHooks extends RunHooks {
   readTasks(): FollowedTasks | undefined;
   /** {@link CodeWatcher.isExposed} */
   isExposed(): boolean;
+  /** The lines of the project that have made a call, from the innermost: `shop.mjs:30`. */
+  findLines(place: CallPlace, operation: string): string[];
+  /** The longer uses of the connections of pools; `undefined` if no program has a pool. */
+  listLeases(): Pick<LeaseOrigin, "takenAt" | "releasedAt">[] | undefined;
 }
 
 /** By default, notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
@@ -88,6 +93,14 @@ export async function noteOrigins(
       return log;
     },
     readTasks: () => log?.readTasks(),
+    findLines({ connection, index }, operation) {
+      const frames = log?.watcher.sockets.find(connection, index, operation)?.frames ?? [];
+      return frames.filter(isOwn).map(({ source: { file, line } }) => `${file}:${line}`);
+    },
+    listLeases() {
+      const waits = log?.watcher.tasks.waits;
+      return waits?.hasPools === true ? waits.listLeases().map(([, lease]) => lease) : undefined;
+    },
     isExposed: () => log?.watcher.isExposed === true,
     annotate(trace, result) {
       if (log?.watcher.isFollowing === true && hasLines)

@@ -21,6 +21,10 @@ export class WaitLog {
     this.#trace = trace;
   }
 
+  get hasPools(): boolean {
+    return this.#poolCount > 0;
+  }
+
   /** @returns the function that ends the wait. */
   begin(note: StepNote): () => void {
     const wait: Open<WaitOrigin> = { since: note.time };

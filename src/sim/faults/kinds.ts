@@ -32,6 +32,7 @@ export { leapSecond } from "./clock/leap-second.ts";
 export { loss } from "./network/loss.ts";
 export { lull } from "./service/lull.ts";
 export { join, leave } from "./process/membership.ts";
+export { cutShort } from "./network/cut-short.ts";
 export { noAnswer } from "./network/no-answer.ts";
 export { order } from "./service/order.ts";
 export { partition } from "./network/partition.ts";

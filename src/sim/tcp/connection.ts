@@ -78,6 +78,7 @@ export class Connection implements Endpoint {
   /** True if no process holds the socket any more. */
   #isOrphan = false;
   #isMute = false;
+  #findCut: ((data: string) => number) | undefined;
   /** Of a mute end: the calls of `shutdown` and `close` that wait for the peer's FIN. */
   #deferredCloses: (() => void)[] | undefined;
   #isWakeScheduled = false;
@@ -255,6 +256,12 @@ export class Connection implements Endpoint {
     this.#isMute = true;
   }
 
+  /** Sends only so many bytes of the next write as `findLength` says, and is then mute. @returns a function that spares that write. */
+  cutNextWrite(findLength: (data: string) => number): () => void {
+    this.#findCut = findLength;
+    return () => (this.#findCut = undefined);
+  }
+
   /** Withholds the segments of this end. @returns a function that sends them. */
   hold(onSegment: () => void): () => void {
     const before = this.divert;
@@ -392,6 +399,12 @@ export class Connection implements Endpoint {
   }
 
   #append(data: string): void {
+    const findCut = data === "" ? undefined : this.#findCut;
+    if (findCut !== undefined) {
+      this.#findCut = undefined;
+      this.#append(data.slice(0, findCut(data)));
+      return this.mute();
+    }
     if (this.#isMute) return;
     this.#sendBuffer.write(data);
     this.#scheduleFlush();

@@ -35,6 +35,11 @@ export function chooseIncidents(base: IncidentBase, lengths: Lengths = new Map()
   return [...chosen, ...added.filter((incident) => !isSkipped(incident))];
 }
 
+/** A search breaks single calls at injection points of its own. */
+export function chooseSearchedIncidents(base: IncidentBase, lengths?: Lengths): Incident[] {
+  return chooseIncidents(base, lengths).filter(({ ways }) => ways === undefined);
+}
+
 function createOwn(own: OwnIncident, { template }: IncidentBase): Incident {
   const { name } = own;
   const faults = own.faults as unknown as readonly FaultDraft[];

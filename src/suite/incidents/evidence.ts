@@ -31,9 +31,9 @@ type Gap = Required<Pick<IncidentOutcome, "verdict" | "reason">>;
  * @returns `undefined` if the timing counts.
  */
 export function findMissingEvidence({ result, evidence, cost }: EvidencedRun, incident?: Incident): Gap | undefined {
-  const { target = "", isUnused, hitCalls, own } = incident ?? {};
+  const { target = "", isUnused, hitCalls, ways, own } = incident ?? {};
   const faults = result.faults.filter(({ id }) => evidence.faultIds.includes(id));
-  if (evidence.faultIds.length === 0 && (hitCalls === undefined || !evidence.isComplete))
+  if (evidence.faultIds.length === 0 && ((hitCalls ?? ways) === undefined || !evidence.isComplete))
     return { verdict: "inconclusive", reason: "the run ended before its fault began" };
   if (!evidence.isComplete) return { verdict: "inconclusive", reason: "the run ended before the incident did" };
   if (evidence.faultIds.length === 0) return notExercised(`no call went to ${target}`);

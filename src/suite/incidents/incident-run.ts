@@ -30,6 +30,7 @@ import type { RunOptions } from "../../runner/run-options.ts";
 import { outageMeter } from "../../service/outages/meter.ts";
 import { ProbeSpan, withProbes } from "./probe-span.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { createFollower } from "../../service/runs/following.ts";
 
 /** In a run of a fixed length, an incident begins within these shares of the load, which leaves most of it for the recovery. */
 const FIXED_START = { from: 0.1, spread: 0.15 };
@@ -61,7 +62,8 @@ export async function playTiming(
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
     const aim = aimTiming(incident, timing, { work, window: base.survey.window }, kept);
-    return playIncidents(base, [{ ...aim, kept }], options);
+    const watch = timing === 1 && kept?.followsRevision2 !== true ? incident.watch : undefined;
+    return playIncidents(base, [{ ...aim, kept, watch }], options);
   }
   // The scenario's own incidents do not need a load that goes on.
   const [from, to] = base.survey.window;
@@ -118,6 +120,8 @@ export async function playIncidents(
   };
   let player: IncidentPlayer | undefined;
   let sized = open;
+  // Only the lines of its calls tell the sites of a dependency apart.
+  const follower = incident.ways && createFollower({});
   const extend = (): RunHooks => {
     const end = new OpenEnd(template.scenario, open.scenario);
     const probes = new ProbeSpan(open);
@@ -129,7 +133,12 @@ export async function playIncidents(
       connect(steering) {
         end.connect(steering);
         probes.connect(steering);
-        player = new IncidentPlayer(steering, { ...settings, probes, onEnd: () => end.end() });
+        player = new IncidentPlayer(steering, {
+          ...settings,
+          probes,
+          follower,
+          onEnd: () => end.end(),
+        });
       },
       rewrite: (endTime) => (sized = recheck(open, probes.write(end.write(open.input, endTime)))),
     };
@@ -138,6 +147,7 @@ export async function playIncidents(
   const activity = new ActivityWatch();
   const extensions = [
     extend,
+    ...(follower === undefined ? [] : [follower.extension]),
     recorder.extension,
     activity.extension,
     ...keepMeasures(kept),

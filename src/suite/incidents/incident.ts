@@ -16,6 +16,7 @@ import type { OwnIncident } from "../../lab/scenario/suite-schema.ts";
 import type { Site } from "../../runner/survey/survey.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
+import type { Step } from "../../trace/calls/step.ts";
 
 /** A fault without its start. With the duration `startsAfter`, it begins that much later than its incident. */
 export type FaultDraft = { readonly kind: string } & Readonly<Record<string, Plain>>;
@@ -25,6 +26,16 @@ export interface Prelude {
   readonly faults: readonly FaultDraft[];
   /** The least time between their end and the incident's own faults. */
   readonly pause: Micros;
+}
+
+/** A way in which a single call can fail. */
+export interface CallWay {
+  /** Continues the name of a call: `loses its answer`. */
+  readonly name: string;
+  readonly phase: "before" | "after";
+  readonly fault: FaultDraft;
+  /** Default: it fits every call. */
+  readonly fits?: (step: Step) => boolean;
 }
 
 export interface Incident {
@@ -66,6 +77,14 @@ export interface Incident {
   readonly draftPrelude?: (timing: number, length: string, isFormer?: boolean) => Prelude | undefined;
   /** Its faults act on one call, after the effect of that call. They hit up to so many calls in a row. */
   readonly hitCalls?: number | undefined;
+  /** In place of its own faults, it breaks each of its sites in each of these ways. */
+  readonly ways?: readonly CallWay[] | undefined;
+  /** The ids of the only breaks to make. */
+  readonly onlyBreaks?: readonly string[] | undefined;
+  /** If its target is a dependency: the nodes that call it. */
+  readonly users?: readonly string[];
+  /** The time for which its first timing goes on after the faults, since their harm may come late. */
+  readonly watch?: Micros | undefined;
   /** True if its faults need the victim's name, and cannot use a role such as `caller`. */
   readonly namesVictim?: boolean | undefined;
   /** The index of the entry of `nodes` that needs a machine for an extra replica. */

@@ -3,7 +3,7 @@ import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
-import { findOverlap, formatMeasurement, maskLabels, type Metrics } from "../../results/metrics.ts";
+import { findOverlap, formatMeasurement, INCIDENT_COUNTS, maskLabels, type Metrics } from "../../results/metrics.ts";
 import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
@@ -22,6 +22,7 @@ import type { Violation } from "../../results/verdict.ts";
 import { findEarliestViolated } from "../../results/headline.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { WORK_METRICS } from "../../results/work-counts.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -59,7 +60,9 @@ export function judgeTiming(
       ? []
       : Object.entries(whole).filter(([, own]) => own?.measuredBy);
   const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
-  const metrics = run.kept?.followsRevision2 === true ? all : keepFeltWork(all);
+  const hidden = Object.entries(own ?? {}).filter(([metric]) => metric in INCIDENT_COUNTS);
+  const felt = run.kept?.followsRevision2 === true ? all : keepFeltWork({ ...Object.fromEntries(hidden), ...all });
+  const metrics = subject?.incident.ways === undefined ? felt : keepCounts(felt);
   const { workCounts } = result;
   const ofRules = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
   const overlap = subject && findOverlap(metrics);
@@ -81,6 +84,12 @@ export function judgeTiming(
     ...(sinceRevision > 0 && { sinceRevision }),
   };
   return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
+}
+
+/** The cost in time of single breaks depends on their number, their order and luck. */
+function keepCounts(metrics: Metrics): Metrics {
+  const isCount = (metric: string): boolean => WORK_METRICS.includes(metric) || metric in INCIDENT_COUNTS;
+  return Object.fromEntries(Object.entries(metrics).filter(([metric]) => isCount(metric)));
 }
 
 /** The revision of suites since which this violation fails; 0 if it always did. See `../revisions.ts`. */

@@ -30,6 +30,10 @@ import { textOf } from "../../lab/checkers/views/fields.ts";
 import { servingLog } from "../../service/serving/serving-log.ts";
 import { doubtDeposition, doubtMajority } from "./cluster-doubts.ts";
 import type { ProbeSpan } from "./probe-span.ts";
+import { CallSweep } from "./call-sweep.ts";
+import { HiddenCounts } from "./hidden-counts.ts";
+import type { Follower } from "../../service/runs/following.ts";
+import type { CallPlace } from "../../sim/faults/trigger.ts";
 
 const POLL: Micros = 500_000;
 /** The time for which the service works before an incident, once each kind of its work has succeeded. */
@@ -42,6 +46,8 @@ const PROBE_TAIL: Micros = 3_000_000;
 const AIM_MAX: Micros = 300_000_000;
 /** The calls that one incident hits lie within this time. */
 const SERIES_MAX: Micros = 5_000_000;
+/** The least time between the end of one break of a call and the next. Work that comes at least this often must succeed in between. */
+const BREAK_GAP: Micros = 5_000_000;
 
 export interface Round extends Aim {
   readonly begunAt: Micros;
@@ -67,6 +73,8 @@ export interface PlayerOptions {
   readonly work: readonly RegularWork[];
   readonly baseline: MeterBaseline;
   readonly lease: Micros;
+  /** In a run that breaks single calls: what follows its code. */
+  readonly follower: Follower | undefined;
   readonly onEnd: () => void;
 }
 
@@ -93,6 +101,9 @@ export class IncidentPlayer {
   #aimed: { readonly aim: Aim; readonly sites: readonly Site[]; readonly startAt: Micros } | undefined;
   /** The calls that the current incident may still hit. */
   #series: { readonly aim: Aim; left: number; readonly until: Micros } | undefined;
+  readonly #sweep: CallSweep | undefined;
+  /** Of the only incident. */
+  readonly #hidden: HiddenCounts | undefined;
   #countsBefore = { attempts: 0, failed: 0 };
 
   constructor(run: Steering, options: PlayerOptions) {
@@ -109,7 +120,11 @@ export class IncidentPlayer {
       this.#leaders.set(incident, watch);
       run.cluster.trace.listen(watch);
     }
-    run.faults.observe((step) => this.#onStep(step));
+    const [{ incident, kept }, other] = options.aims;
+    this.#sweep = options.follower && new CallSweep(incident, options.follower);
+    this.#hidden =
+      other === undefined && kept?.followsRevision2 !== true ? new HiddenCounts(run, incident, survey) : undefined;
+    run.faults.observe((step, place) => this.#onStep(step, place));
     run.readView(outageMeter).baseline = options.baseline;
     const course = this.#playAll();
     const poll = (): void => {
@@ -136,7 +151,7 @@ export class IncidentPlayer {
     if (listedIds.length === 0 && !(yield* this.#awaitStart())) return;
     for (const aim of aims) {
       if (listedIds.length > 0) this.#notePlayed(aim, listedIds);
-      else yield* this.#aim(aim);
+      else yield* this.#sweep === undefined ? this.#aim(aim) : this.#breakCalls(aim, this.#sweep);
       const isNormal = yield* this.#awaitRecovery(this.played.at(-1) as Round);
       if (!isNormal || this.#run.listViolated().length > 0) return;
     }
@@ -191,6 +206,34 @@ export class IncidentPlayer {
     yield* this.#waitUntil(Infinity, () => this.#aimed === undefined);
   }
 
+  /** To wait for a full recovery after each break would cost six times as much. The rules judge the end of the run. */
+  *#breakCalls(aim: Aim, sweep: CallSweep): Course {
+    const { survey, work, lease } = this.#options;
+    const quick = work.filter(({ type, gapMax }) => type !== "read" && gapMax <= BREAK_GAP);
+    const turn = Math.max(survey.window[1] - survey.window[0], 2 * findGapMax(work));
+    while (sweep.hasPending && this.#run.listViolated().length === 0) {
+      sweep.isArmed = true;
+      if (!(yield* this.#waitUntil(this.#now + turn + lease, () => !sweep.isArmed))) break;
+      const round = this.played.at(-1) as Round;
+      const healedAt = yield* this.#awaitFaults({ ...round, faultIds: round.faultIds.slice(-1), begunAt: 0 });
+      const isBack = (): boolean =>
+        this.#now >= healedAt + BREAK_GAP &&
+        quick.every((kind) => findLastSuccess(kind, this.#run.readView(successLog)) > healedAt);
+      if (!(yield* this.#waitUntil(healedAt + lease + TIMES.patience + TIMES.outage, isBack))) break;
+    }
+    sweep.isArmed = false;
+    this.#notePlayed(aim, []);
+  }
+
+  #breakCall(step: Step, site: string, place: CallPlace | undefined): void {
+    const sweep = this.#sweep;
+    const nth = sweep?.isArmed === true ? this.#steps.findNth(site, step) : 0;
+    const due = nth === undefined ? undefined : sweep?.meet(step, site, place);
+    if (due === undefined) return;
+    const at = { [due.how.phase]: site, ...(nth !== undefined && nth > 1 && { nth }) };
+    this.#notePlayed(this.#options.aims[0], this.#add([due.how.fault], at));
+  }
+
   /** @returns the time from which the incident's own faults may begin. */
   *#playPrelude(aim: Aim, { faults, pause }: Prelude, startAt: Micros): Course<Micros> {
     const { time, at } = this.#writer.findNextMoment(Math.max(startAt, this.#now));
@@ -228,9 +271,11 @@ export class IncidentPlayer {
       round.doubt ??= doubtDeposition(leader);
   }
 
-  #onStep(step: Step): void {
+  #onStep(step: Step, place: CallPlace | undefined): void {
     if (step.type === "print") return;
     const site = this.#steps.count(step);
+    this.#hidden?.onStep(step);
+    this.#breakCall(step, site, place);
     this.#resetReconnect(step, site);
     this.#hitFurtherCall(step, site);
     this.#lastSteps.set(site, step);
@@ -322,7 +367,8 @@ export class IncidentPlayer {
   /** @returns true if the service is back to normal. */
   *#awaitRecovery(round: Round): Course<boolean> {
     const { work, lease, scenario } = this.#options;
-    const healedAt = yield* this.#awaitFaults(round);
+    const healedAt = (yield* this.#awaitFaults(round)) + (round.watch ?? 0);
+    if (round.watch !== undefined) yield* this.#waitUntil(healedAt, () => this.#run.listViolated().length > 0);
     const recovery = new Recovery(work);
     recovery.after = healedAt;
     const isServing = (): boolean =>
@@ -349,7 +395,8 @@ export class IncidentPlayer {
     return isBack;
   }
 
-  #measure({ incident, begunAt }: Round, abnormalFor: Micros | undefined): IncidentCost {
+  #measure(round: Round, abnormalFor: Micros | undefined): IncidentCost {
+    const { incident, begunAt } = round;
     const meter = this.#run.readView(outageMeter);
     const metrics = { ...meter.read(this.#now, incident.position === "first" ? 0 : begunAt)() };
     if (metrics["unserved"] !== undefined && meter.listFailing().length > 0)
@@ -360,7 +407,8 @@ export class IncidentPlayer {
     return {
       ...(loads.length > 0 && { requests: counts.attempts - before.attempts, failed: counts.failed - before.failed }),
       ...(abnormalFor === undefined ? normalAfter !== undefined && { normalAfter } : { abnormalFor }),
-      metrics,
+      metrics: { ...metrics, ...this.#hidden?.measure(round, this.#options.follower) },
+      ...(this.#sweep && { breaks: this.#sweep.read() }),
     };
   }
 

@@ -58,7 +58,7 @@ export function adviseOnWork(rows: readonly Pick<IncidentOutcome, "metrics" | "w
 }
 
 /** What the metrics of a table are about, so that a 0 says something. */
-export function listMeasuredWork(rows: readonly Pick<IncidentOutcome, "metrics">[]): string[] {
+export function listMeasuredWork(rows: readonly Pick<IncidentOutcome, "metrics" | "breaks">[]): string[] {
   const describe = (metric: string, subject: string): string[] => {
     const names = [...new Set(rows.flatMap(({ metrics }) => Object.keys(metrics?.[metric]?.byWork ?? {})))];
     const more = names.length - NAMES_MAX;
@@ -66,7 +66,7 @@ export function listMeasuredWork(rows: readonly Pick<IncidentOutcome, "metrics">
       ? []
       : [`${subject}: ${names.slice(0, NAMES_MAX).join("; ")}${more > 0 ? `; and ${more} more` : ""}.`];
   };
-  const hasRun = rows.some(({ metrics }) => metrics !== undefined);
+  const hasRun = rows.some(({ metrics, breaks }) => metrics !== undefined && breaks === undefined);
   const downtime = describe("downtime", "Downtime is measured for");
   const isUnmeasured = hasRun && rows.every(({ metrics }) => metrics?.["downtime"] === undefined);
   return [

@@ -32,6 +32,8 @@ export interface Aim {
   /** The call for which it then waits. If that does not come, it begins at another site of the incident, or else at any time. */
   readonly site: Site | undefined;
   readonly phase: "before" | "after";
+  /** See {@link Incident.watch}. */
+  readonly watch?: Micros | undefined;
   /** Set to repeat a timing of an earlier release. */
   readonly kept?: KeptConditions | undefined;
 }

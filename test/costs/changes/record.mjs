@@ -39,7 +39,7 @@ async function* recordProgram(set, index) {
     const lacking = affected.find((name) => !lengths?.has(name));
     if (lacking !== undefined) throw new Error(`No row "${lacking}" among: ${[...lengths.keys()].join()}`);
     const isWhole = variant.factor === 1 && !SLOW_FAMILIES.includes(family);
-    for (const row of rows.filter(({ name, timings }) => timings > 1 && (isWhole || affected.includes(name)))) {
+    for (const row of rows.filter(({ name, timings }) => timings > 0 && (isWhole || affected.includes(name)))) {
       const incident = incidents.find(({ name }) => name === row.name);
       const outcomes = [];
       const truths = [];

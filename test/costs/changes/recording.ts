@@ -28,7 +28,7 @@ export function packRow(outcomes: readonly TimingOutcome[], truths: readonly num
       for (const [work, part] of Object.entries(whole.byWork ?? { "": whole })) {
         const gap = "gap" in part ? Math.round((part.gap ?? 0) / 1_000) : 0;
         const column = columns.get(metric + work) ?? [metric, whole.unit, work, gap, outcomes.map(() => null)];
-        column[4][i] = Math.round(part.value / scaleOf(whole.unit));
+        column[4][i] = whole.isOfDeployment ? 0 : Math.round(part.value / scaleOf(whole.unit));
         columns.set(metric + work, column);
       }
   for (const [, , , , values] of columns.values()) if (new Set(values).size === 1) values.length = 1;

@@ -50,8 +50,10 @@ export function scoreRecording(rows: readonly RecordedRow[]) {
         return tables
           .filter((after) => after !== before)
           .map((after) => {
-            const red = after.map((row) => judge(row, accepted)).filter(({ change }) => change === "worse");
-            const reasons = red.map(({ name, differences }) => `${program}, ${name}: ${differences.join("; ")}`);
+            const red = after.map((row) => judge(row, accepted)).filter(({ exitCode }) => exitCode !== 0);
+            const reasons = red.map(
+              ({ name, change, differences }) => `${program}, ${name}: ${differences.join("; ") || change}`,
+            );
             return {
               program,
               factor: after[0]?.factor,

@@ -64,6 +64,7 @@ const ALL: FaultText[] = [
   { kind: "mariadb-demote", node: "db", at: "1s" },
   { kind: "refuse", node: "n1", clients: ["n2"], connections: "new", at: "1s", for: "1s" },
   { kind: "abandon", at: "1s", requests: 300, every: "30ms" },
+  { kind: "cut-short", at: "1s", links: [["n1", "n2"]] },
   { kind: "no-answer", at: "1s", links: [["n1", "n2"]] },
   { kind: "surge", at: "1s", node: "n1", readyWithin: "2m" },
   { kind: "lull", at: "1s", for: "5m" },

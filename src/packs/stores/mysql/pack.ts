@@ -63,6 +63,7 @@ export const mysql: Pack = {
   name: "mysql",
   programs: PROGRAMS.map(defineProgram),
   faults: [mysqlTerminate, mariadbTerminate, mysqlStalls, mariadbStalls, mysqlDemote, mariadbDemote],
+  callErrors: { mysql: { kind: "mysql-terminate" }, mariadb: { kind: "mariadb-terminate" } },
   incidents: PROGRAMS.map((program) =>
     defineFailoverIncident(program, "Close a connection after the error 1290, and do not return it to its pool."),
   ),

@@ -59,6 +59,7 @@ export const postgres: Pack = {
   name: "postgres",
   programs: [server],
   faults: [postgresTerminate, postgresSlow, postgresDemote],
+  callErrors: { postgres: { kind: "postgres-terminate" } },
   incidents: [
     defineFailoverIncident(
       "postgres",

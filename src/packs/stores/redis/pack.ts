@@ -46,6 +46,7 @@ export const redis: Pack = {
     redisLoading,
   ],
   incidents: REDIS_INCIDENTS,
+  callErrors: { redis: { kind: "redis-loading", node: "callee", for: "50ms" } },
   decoders: [respDecoder],
   leases: [() => new KeyLocks()],
   clientLibraries: [

@@ -6,7 +6,7 @@ import { COMBINED_INCIDENTS, isInShare, SHARES, RANDOM_INCIDENTS_FROM } from "..
 import { parseSeed } from "../sites/families.ts";
 import { pick } from "../../../runner/faults/pick.ts";
 import { SiteSearch } from "../sites/site-search.ts";
-import { chooseIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
+import { chooseSearchedIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
 import type { IncidentBase } from "../../../suite/incidents/incident-base.ts";
 import { playIncidents, playTiming } from "../../../suite/incidents/incident-run.ts";
 import { divideAmongSeeds, nameIncidentSeed, parseIncidentSeed } from "./incident-seeds.ts";
@@ -21,7 +21,7 @@ export class IncidentSearch implements SearchStrategy {
 
   constructor(base: IncidentBase, lengths?: Lengths) {
     this.#base = base;
-    this.#groups = divideAmongSeeds(chooseIncidents(base, lengths), base.survey);
+    this.#groups = divideAmongSeeds(chooseSearchedIncidents(base, lengths), base.survey);
     this.#combinable = this.#groups.flat().filter(({ isEarly, position }) => isEarly === true && position !== "first");
   }
 

@@ -2,7 +2,7 @@
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
 import { RUNS_BEFORE_INCIDENTS } from "../shares.ts";
-import { chooseIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
+import { chooseSearchedIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
 import { findIncidentBase, type IncidentBase } from "../../../suite/incidents/incident-base.ts";
 import { formatLength, type Incident, type PlannedIncident } from "../../../suite/incidents/incident.ts";
 
@@ -45,7 +45,7 @@ function divide(possible: readonly Incident[], { service }: Survey): Incident[][
 }
 
 export function planIncidents(base: IncidentBase, lengths?: Lengths): PlannedIncident[] {
-  const incidents = chooseIncidents(base, lengths);
+  const incidents = chooseSearchedIncidents(base, lengths);
   const groups = divideAmongSeeds(incidents, base.survey);
   return incidents.map((incident) => {
     const { id, name, target, length, nodes, obstacle, isUnused, position, own } = incident;
@@ -78,7 +78,7 @@ export function reachesIncidents(surveyed: SurveyedScenario, runCount: number): 
 export function listOpeningRuns(surveyed: readonly SurveyedScenario[]): (string | number)[] {
   const divided = surveyed.map(([loaded, survey]) => {
     const base = findIncidentBase(loaded, survey);
-    return divideAmongSeeds(chooseIncidents(base), base.survey);
+    return divideAmongSeeds(chooseSearchedIncidents(base), base.survey);
   });
   const earlyCount = Math.max(0, ...divided.map((groups) => groups.filter((group) => group.some(isEarly)).length));
   const { first, later, late } = surveyed.some(hasRacesFirst)

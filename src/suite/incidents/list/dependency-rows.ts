@@ -161,7 +161,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     name: "{target} never answers after an outage",
     title: "{victim} is down for {length}, and then never answers some calls",
     prelude: refuseFirst,
-    timingsMax: 2,
+    timingsMax: 4,
   },
   {
     // Open connections stay, so that the old processes can finish their work.

@@ -16,6 +16,7 @@ import type { Row } from "./row.ts";
 import { CLIENTS_ROW, listServiceRows, SERVICE_NAMES } from "./service-rows.ts";
 import { listSplitRows, SPLIT_NAMES } from "./split-rows.ts";
 import { Subjects, type Dependency, type Service, type SurveyedSubject } from "./subjects.ts";
+import { CALL_NAMES, listCallRows } from "./call-rows.ts";
 
 const CLOCK_STEP: Micros = 1_000_000;
 
@@ -66,7 +67,13 @@ export function listIncidents(searched: SearchedScenario): Incident[] {
 export function listIncidentNames(packs: readonly Pack[]): string[] {
   const ofPacks = packs.flatMap(({ incidents = [] }) => incidents);
   const rows = [...CLUSTER_ROWS, ...DEPENDENCY_ROWS, ...ofPacks, CLIENTS_ROW];
-  return [...rows.map(({ name }) => name), ...SERVICE_NAMES, ...SPLIT_NAMES, ...Object.values(NAMES)];
+  return [
+    ...rows.map(({ name }) => name),
+    ...SERVICE_NAMES,
+    ...SPLIT_NAMES,
+    ...Object.values(NAMES),
+    ...Object.values(CALL_NAMES),
+  ];
 }
 
 class IncidentList {
@@ -89,6 +96,7 @@ class IncidentList {
         return other === undefined ? row : { ...row, ...other, otherRemedies: row.remedies };
       }),
       ...own.filter(({ kind }) => DEPENDENCY_ROWS.every((row) => row.kind !== kind)),
+      ...listCallRows(dependency, this.#packs.map(({ callErrors }) => callErrors?.[program]).find(Boolean)),
     ];
     const possible = rows.filter(({ needsConnections }) => hasConnections || needsConnections !== true);
     const aimed = possible.map((row) => ({ aim: "connection" as const, ...row }));
@@ -174,6 +182,10 @@ class IncidentList {
     return rows.filter(({ fits }) => fits?.(subject) !== false).map((row) => this.#createOne(row, subject, users));
   }
 
+  #permitsWay(kind: string, node: string): boolean {
+    return this.#limits.permits({ family: "losses", kind, needs: "mayStall" }, node);
+  }
+
   #createOne<Subject extends SurveyedSubject>(row: Row<Subject>, subject: Subject, users: readonly string[]): Incident {
     const { kind, name, title = name, length, remedies, otherRemedies, unless, aim } = row;
     const { position, reconnectResets, isEarly, restartsUsers, timingsMax, hitCalls, namesVictim, surgingGroup } = row;
@@ -209,6 +221,9 @@ class IncidentList {
           timing,
         ),
       hitCalls,
+      ways: row.ways?.filter(({ fault }) => subject.nodes.some((node) => this.#permitsWay(fault.kind, node))),
+      watch: row.watch,
+      users,
       namesVictim,
       surgingGroup,
       sparesLeader: row.sparesLeader,

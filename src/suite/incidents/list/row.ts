@@ -17,6 +17,8 @@ export interface Row<Subject>
       | "restartsUsers"
       | "timingsMax"
       | "hitCalls"
+      | "ways"
+      | "watch"
       | "namesVictim"
       | "surgingGroup"
       | "sparesLeader"

@@ -107,7 +107,8 @@ const SURROUNDING_ROWS: readonly Row<Service>[] = [
     // Each timer fires once in that time, and whatever is stamped meanwhile stays in the future.
     kind: "clock-jump",
     name: "a clock of {target} jumps and is corrected",
-    title: "the clock of {victim} is a day ahead for {length}",
+    title: "the clock of {victim} is a day ahead for {length}, and watched for 5 min",
+    watch: 300 * SECOND,
     families: ["clocks"],
     length: "timeout",
     faults: ({ victim, length }) => [{ kind: "skew", node: victim, offset: "+24h", for: length }],
