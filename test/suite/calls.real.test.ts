@@ -81,3 +81,51 @@ it("lists the error handlers that never ran, with one worker and with two", () =
   expect(read("--workers 1")).toEqual([listed, lcov]);
   expect(read("-t 503")[0]).toBe("0 of 2 error handlers ran. These never did:\n  api.mjs:11\n  api.mjs:24\n");
 });
+
+it("counts the attempts that fail in a deployment without draining, although retries cure them", () => {
+  const server = `import { createServer } from "node:http";
+const server = createServer((request, response) => setTimeout(() => response.end(), 900)).listen(80);
+process.once("SIGTERM", () => server.close(() => process.exit(0)));
+`;
+  const steps = [{ request: "GET /", expect: 200, retries: 5 }];
+  const folder = createFolder({
+    "api.mjs": server,
+    "api.yaml": JSON.stringify({
+      nodes: [
+        { name: "api", run: "./api.mjs", count: 2 },
+        { name: "lb", program: "load-balancer", config: { to: "api:80" } },
+      ],
+      workload: [{ kind: "http", target: "http://lb", rate: "8/s", clients: 8, until: "6s", steps }],
+      incidents: { only: ["api is deployed"], timings: 1 },
+    }),
+  });
+  folder.run("run api.yaml --update --no-report");
+  folder.edit("api.mjs", "server.close(() => process.exit(0))", "process.exit(0)");
+  expect(folder.run("run api.yaml --no-report").text).toMatch(/got worse\n(.*\n)* +failed-attempts \d+ → \d+/);
+});
+
+it("counts a connection that an error path keeps, and names the call", () => {
+  const worker = `import pg from ${JSON.stringify(import.meta.resolve("pg"))};
+const pool = new pg.Pool({ host: "db", user: "postgres", max: 10 }).on("error", () => {});
+pool.on("connect", (client) => client.on("error", () => {}));
+async function work() {
+  const client = await pool.connect();
+  try {
+    await client.query("SELECT 1");
+    client.release();
+  } catch (error) {
+    client.release(error);
+  }
+}
+setInterval(() => work().catch(() => {}), 1000);
+`;
+  const nodes = [
+    { name: "db", program: "postgres" },
+    { name: "worker", run: "./worker.mjs", after: "db" },
+  ];
+  const scenario = { nodes, duration: "10s", incidents: { only: ["each call to db fails once"] } };
+  const folder = createFolder({ "worker.mjs": worker, "db.yaml": JSON.stringify(scenario) });
+  expect(folder.run("run db.yaml --update --no-report").text).toContain("1 survived");
+  folder.edit("worker.mjs", "client.release(error);", "");
+  expect(folder.run("run db.yaml --no-report").text).toMatch(/held-connections 0 → \d[^]*SELECT.* at worker\.mjs:7/);
+});
