@@ -140,11 +140,13 @@ export function explainCluster(
   const [first = noticed] = [...starts, account.damage.from].sort(byMoment);
   const marks = account.steps.flatMap((step) => step.marks);
   // A rule about two leaders has its own step for them.
-  const succession =
-    isTold || account.contested?.key === "role"
-      ? []
-      : (describeTwoWriters(run, { from: first, to: noticed, marks }) ??
-        describeSuccession(run, leaders, { from: first, to: noticed, marks }));
+  const isContested = isTold || account.contested?.key === "role";
+  const changes = isContested ? [] : describeSuccession(run, leaders, { from: first, to: noticed, marks });
+  // If the nodes' own roles show two leaders, that step has the cluster's words and the whole overlap.
+  const allMarks = [...marks, ...changes.flatMap((step) => step.marks)];
+  const succession = isContested
+    ? []
+    : (describeTwoWriters(run, { from: first, to: noticed, marks: allMarks }) ?? changes);
   const all = [...faultSteps, ...account.steps, ...succession, ...findDiscard(run, account)];
   const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 
