@@ -10,11 +10,9 @@ export function keepFeltWork(metrics: Metrics): Metrics {
   // The call `POST /charges to pay` is the effect of the flow `shop POST /orders → pay POST /charges`.
   const isCovered = (work: string): boolean =>
     flows.some((flow) => flow.endsWith(work.replace(/^(.*) to (\S+)$/, " → $2 $1")) && work.includes(" to "));
-  const unfelt = Object.entries(metrics["downtime"]?.byWork ?? {}).flatMap(([work, { isInternal, isRare, jitter }]) => {
-    // If work comes at random and more seldom than the fault lasts, one or two of its calls decide the figure.
-    const isChance = isRare === true && jitter !== undefined;
-    return isInternal === true || isChance || isCovered(work) ? work : [];
-  });
+  const unfelt = Object.entries(metrics["downtime"]?.byWork ?? {}).flatMap(([work, { isInternal }]) =>
+    isInternal === true || isCovered(work) ? work : [],
+  );
   if (unfelt.length === 0) return metrics;
   const entries = (Object.entries(metrics) as [string, Measurement][]).flatMap(([metric, measured]) => {
     if (!OF_CALLS.includes(metric)) return [[metric, measured] as const];

@@ -8,7 +8,6 @@ it("keeps the steps and the jobs that no flow covers", () => {
     ["PUT /report to mail", { value: 2, isRare: true }],
     ["BLPOP jobs to redis", { value: 3, isInternal: true }],
     ["POST /charges to pay", { value: 4 }],
-    ["POST /refunds to pay", { value: 5, isRare: true, jitter: 9 }],
   ]);
   const delay = measureByWork("us", [["shop POST /orders → pay POST /charges", { value: 4 }]]);
   const felt = keepFeltWork({ downtime, "extra-delay": delay });
