@@ -167,7 +167,13 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
     return [startUp];
   };
   const quiet = withoutPlan(withStaggeredBoots(template, SURVEY_SEED));
-  const { result } = await runWritten(quiet, { ...watch, purpose: "discovery", seed: SURVEY_SEED, extensions, listeners });
+  const { result } = await runWritten(quiet, {
+    ...watch,
+    purpose: "discovery",
+    seed: SURVEY_SEED,
+    extensions,
+    listeners,
+  });
   const survey = withShortClusterWindow((surveyor as Surveyor).finish(result), template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };

@@ -29,7 +29,10 @@ export class CoverageSum {
 
   add(coverage: Coverage): void {
     for (const file of coverage) {
-      const sum = getOrAdd(this.#files, relative(".", file.path), () => ({ lines: new Map(), handlers: new Map() }));
+      const sum = getOrAdd(this.#files, relative(".", file.path), () => ({
+        lines: new Map<string, Place>(),
+        handlers: new Map<string, Place>(),
+      }));
       for (const kind of ["lines", "handlers"] as const)
         for (const place of file[kind]) {
           const key = `${place.line} ${place.column}`;

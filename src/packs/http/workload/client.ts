@@ -275,7 +275,9 @@ class Rounds {
     this.#send(index, own, (hasSucceeded) => {
       if (hasSucceeded) return goOn(true);
       this.#later?.fail(step);
-      const isTested = this.#later !== undefined && requireMachine(this.#env).isDisturbed(Number.MAX_SAFE_INTEGER);
+      // A step that also fails without faults, as at a standby, must not change the rounds for good.
+      const recentMs = this.#env.clock.monotonic() - this.#begunAtMs + SETTLE_MS;
+      const isTested = this.#later !== undefined && requireMachine(this.#env).isDisturbed(recentMs);
       goOn(runner.hasConnected && (isTested || this.#config.fields.keepGoing === true));
     });
   }
