@@ -69,7 +69,9 @@ function listChanges(answers: readonly Answer[], calmUntil: Micros): Change[] {
     const silentSince = Math.max(begunAt + (isServed ? latency : 0), servedAt ?? Infinity);
     const hasStopped = servedAt !== undefined && (!isServed || time - silentSince > HANG);
     if (hasStopped) changes.push({ time: silentSince, type: "stop" });
-    if (isServed) changes.push({ time, type: hasStopped || servedAt === undefined ? "start" : "go-on" });
+    // A node that has queued its requests answers them in any order, and the late ones must not hide the wait of the first.
+    if (isServed && (hasStopped || servedAt === undefined)) changes.push({ time, type: "start" });
+    else if (isServed) changes.push({ time: Math.max(time, servedAt ?? 0), type: "go-on" });
     servedAt = isServed ? Math.max(time, servedAt ?? 0) : undefined;
   }
   return changes;

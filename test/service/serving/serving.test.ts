@@ -47,6 +47,11 @@ describe("outages", () => {
     expect(listOutages([ask("n1", "+++"), late])).toEqual(["3-7"]);
   });
 
+  it("include the wait in a queue that answers its last request first", () => {
+    const queued = [ask("n1", "   +", { time: 7 * SECOND }), ask("n1", "      +", { time: 7 * SECOND - 1 })];
+    expect(listOutages([ask("n1", "+++"), ...queued])).toEqual(["3-7"]);
+  });
+
   it("ignore an error that recurs without faults, but not one of the first election", () => {
     expect(listOutages([ask("n1", "+x+x++xx+")], { faultAt: 5 })).toEqual([]);
     expect(listOutages([ask("n1", "+--+++--+")], { faultAt: 5 })).toEqual(["6-8"]);
