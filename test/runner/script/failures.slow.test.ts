@@ -55,7 +55,7 @@ describe("a failed script", () => {
     expect(error?.message).toContain("The script's GET api1/ gets 200.");
     expect(error?.stack).toContain(`report  ${folder}/timeline.html`);
     expect(error?.message).toMatch(
-      /FAULTLINE_SEED=3 npx vitest run test\/integrations\/script\/failures.slow.test.ts -t ".+ \.\*keeps its/,
+      /FAULTLINE_SEED=3 npx vitest run test\/runner\/script\/failures.slow.test.ts -t ".+ \.\*keeps its/,
     );
     const result = JSON.parse(readFileSync(join(folder, "result.json"), "utf8")) as RunResult;
     expect(result.verdicts.at(-1)).toMatchObject({
@@ -252,7 +252,7 @@ describe("the end of a test", () => {
       await wait(sim);
     };
     const { error } = await attempt(CLUSTER, script, { context: { signal: controller.signal } });
-    expect(error?.message).toBe("Timed out.");
+    expect(error?.message).toMatch(/^Timed out\.\n\n  The simulation of seed 1 had reached [^]*Raise testTimeout/);
   });
 });
 

@@ -118,7 +118,7 @@ describe("a deployment", () => {
   });
 
   it("runs a single replica twice, unless the scenario forbids that", async () => {
-    expect((await play(createStack("timer"), ROW)).reason).toContain("two replicas led at once");
+    expect((await play(createStack("timer"), ROW)).reason).toContain("both processes sent POST /charges to db");
     expect((await play(createStack("timer", { surge: false }), ROW)).verdict).toBe("passed");
   });
 
