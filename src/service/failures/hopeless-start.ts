@@ -20,7 +20,10 @@ interface Attempts {
 
 /** @returns no hooks for a scenario that restarts nothing, or whose script decides when the run ends. */
 export function stopHopelessStart(scenario: Scenario): RunHooks {
-  const supervised = scenario.nodeList.members.filter(({ group }) => (group.restart ?? "no") !== "no");
+  // A node with a limit of its own stops at that limit.
+  const supervised = scenario.nodeList.members.filter(
+    ({ group }) => (group.restart ?? "no") !== "no" && group.maxRestarts === undefined,
+  );
   if (supervised.length === 0 || scenario.script !== undefined) return {};
   const watch = new StartWatch(supervised.map(({ id }) => id));
   return {
