@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -97,7 +98,9 @@ const USES = {
 };
 
 export async function loadBuild(checkout) {
-  const load = (entry) => import(pathToFileURL(resolve(checkout, "dist/system", entry, "index.js")).href);
+  // The folders of the entry points differ between releases, and their exports say where they are.
+  const { resolve: findEntry } = createRequire(resolve(checkout, "package.json"));
+  const load = (entry) => import(pathToFileURL(findEntry(`faultline/${entry}`)).href);
   return { parts: await load("components"), live: await load("live") };
 }
 
