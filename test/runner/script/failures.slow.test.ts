@@ -252,7 +252,7 @@ describe("the end of a test", () => {
       await wait(sim);
     };
     const { error } = await attempt(CLUSTER, script, { context: { signal: controller.signal } });
-    expect(error?.message).toMatch(/^Timed out\.\n\n  The simulation of seed 1 had reached [^]*Raise testTimeout/);
+    expect(error?.message).toMatch(/^Timed out\.\n\n {2}The simulation of seed 1 had reached [^]*Raise testTimeout/);
   });
 });
 
