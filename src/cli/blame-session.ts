@@ -15,7 +15,7 @@ import { BrokenVersion, Versions } from "../suite/blame/versions.ts";
 import type { RowRun } from "../suite/run-rows.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
 import { relative } from "../text/paths.ts";
-import type { Blame, Regression } from "../results/regression.ts";
+import type { Regression } from "../results/regression.ts";
 import { formatDuration } from "../text/units.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import { endNow } from "./ending.ts";
@@ -109,9 +109,8 @@ class BlameSession {
       run.blame = await search.search(regression);
     } catch (error) {
       const reason = this.#describeEnd(error);
-      const nothing: Blame = { base, status: "none", hunks: [], hunkCount: 0, uses: [], conclusion: reason };
-      const blame = search?.conclude(reason) ?? nothing;
-      run.blame = blame.status === "none" ? { ...blame, conclusion: `No line is blamed. ${blame.conclusion}` } : blame;
+      const conclusion = `No line is blamed. ${reason}`;
+      run.blame = search?.giveUp(reason) ?? { base, status: "none", hunks: [], hunkCount: 0, uses: [], conclusion };
     }
     if (report === undefined || regression === undefined || this.#options.interruption.aborted) return;
     await addToPage(dirname(report), { ...regression, blame: run.blame, onBase: search?.onBase }, settings.bare);

@@ -29,6 +29,8 @@ export interface Blame {
   readonly uses: readonly string[];
   /** Sentences: the proof, or why no line is blamed. */
   readonly conclusion: string;
+  /** The changed packages and submodules of which the base had the branch's version, such as `ioredis 5.4.1 → 6.0.0`. */
+  readonly borrowed?: readonly string[];
 }
 
 /** One cost that has grown. */
@@ -97,10 +99,10 @@ export function describeBlame(blame: Blame): string {
 }
 
 /** The sentences that follow the hunks. */
-export function concludeBlame({ uses, conclusion }: Blame): string {
-  return uses.length === 0
-    ? conclusion
-    : `This uses new code at ${listWords(uses.slice(0, PLACES_MAX))}. ${conclusion}`;
+export function concludeBlame({ uses, conclusion, borrowed }: Blame): string {
+  if (uses.length === 0) return conclusion;
+  const code = `This uses new code at ${listWords(uses.slice(0, PLACES_MAX))}.`;
+  return borrowed === undefined ? `${code} ${conclusion}` : `${conclusion} ${code}`;
 }
 
 /** A blame as lines of plain text. */

@@ -54,7 +54,7 @@ export interface TimingJob {
 export interface PlayedTiming extends JudgedTiming {
   /** The run as an ordinary scenario. */
   readonly written: ScenarioInput;
-  /** The files of the project that it has loaded, without those of packages. */
+  /** The files that it has loaded. Of a package, only its `package.json`. */
   readonly files: readonly string[];
   /** Of the first timing of written faults. */
   readonly result?: RunResult;
@@ -174,7 +174,7 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
       findRuleRevision(violation) > (job.revision ?? 0) ? checker : [],
     ),
     written: written.input,
-    files: Object.keys(result.files ?? {}).filter((file) => !file.includes("node_modules/")),
+    files: Object.keys(result.files ?? {}),
     ...(base === undefined && timing === 1 && { result }),
   });
   if (outcome.verdict !== "failed" || signal.aborted) return finish({});

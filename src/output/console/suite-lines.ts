@@ -141,11 +141,18 @@ function adviseOnBase({ path, causes: [worst] = [] }: SuiteResult): string[] {
   return [`To find the line that caused it: ${commandLine(`run ${shellWord(path)} --base main`)}`];
 }
 
-export function adviseOnUpdate({ path, accepted = "", update, rows, notices = [] }: SuiteResult): string[] {
+export function adviseOnUpdate({
+  path,
+  accepted = "",
+  update,
+  rows,
+  notices = [],
+  causes = [],
+}: SuiteResult): string[] {
   if (update !== undefined)
     return [update === "written" ? `Wrote ${accepted}. Commit it.` : `${accepted} is up to date.`];
   const command = commandLine(`run ${shellWord(path)} --update`);
-  if (rows.some(isUnfinished)) return [];
+  if (rows.some(isUnfinished) || causes.some(({ blame }) => blame?.borrowed !== undefined)) return [];
   if (accepted === "")
     return rows.some(({ cost, failedAt, worst }) => cost !== undefined || (failedAt !== undefined && worst?.failureIds))
       ? [`To accept these results, and fail when they get worse: ${command}`]

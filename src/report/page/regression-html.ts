@@ -37,7 +37,9 @@ function causeHtml({ blame, updateCommand }: Regression): string {
   const { hunks, hunkCount, status } = blame;
   const share = `${hunks.length} of ${plural(hunkCount, "hunk")}`;
   const title = { proven: `The cause: ${share}`, partial: `A part of the cause: ${share}`, none: "No cause was found" };
-  return `<h2>${title[status]}</h2>${hunksHtml(hunks)}<p class="note">${escapeHtml(concludeBlame(blame))}</p>${update}`;
+  const conclusion = `<p class="note">${escapeHtml(concludeBlame(blame))}</p>`;
+  const account = blame.borrowed === undefined ? hunksHtml(hunks) + conclusion + update : conclusion + hunksHtml(hunks);
+  return `<h2>${title[status]}</h2>${account}`;
 }
 
 function costsHtml(costs: readonly GrownCost[]): string {

@@ -23,7 +23,7 @@ import type { Hunk } from "./hunks.ts";
 import { BlameObstacle } from "./repository.ts";
 import { showHunk } from "./show-hunk.ts";
 import { listTiedByRenames, trimHunk, type BadVersion } from "./narrow.ts";
-import { answerFor, hasFailure, listSymptoms, type Samples, type Symptom } from "./symptom.ts";
+import { hasFailure, judgeTrial, listSymptoms, type Finding, type Samples, type Symptom } from "./symptom.ts";
 import { VersionRow, type DoVersionJob, type RowJob } from "./version-row.ts";
 import { BrokenVersion, type SearchSpace, type Versions } from "./versions.ts";
 
@@ -32,6 +32,7 @@ const ROUNDS_MAX = 3;
 /** What fewer timings show may be luck. Both versions then get more timings, until the branch has shown it twice as often. */
 const BAD_TIMINGS_MIN = 3;
 const TIMINGS_MAX = 32;
+const BORROWED_MAX = 5;
 
 export interface BlameOptions {
   /** The name of the base in a sentence. */
@@ -64,6 +65,10 @@ export class BlameSearch {
   readonly #cleared = new Set<Hunk>();
   /** The harmful lines of a hunk, by that hunk. */
   readonly #trimmed = new Map<Hunk, Hunk>();
+  /** False if the version without one of those changes could not be judged, so that the change may be harmless. */
+  #isEachNeeded = true;
+  #lastFinding: Finding | undefined;
+  #hasTriedBase = false;
   /** The same timing on the base, once the base has run. */
   onBase: Regression["onBase"];
 
@@ -81,11 +86,11 @@ export class BlameSearch {
 
   /** @param regression  Set if a page will show the result. @throws {BlameObstacle} */
   async search(regression: Regression | undefined): Promise<Blame> {
-    const { versions, onProgress } = this.#options;
+    const { base, onProgress } = this.#options;
     const first = this.#run.judge();
     await this.#runBase(first, regression);
     let suspect = await this.#compareWithBase(this.#branch, first);
-    if (suspect === undefined) return this.conclude(await this.#describeEqualBase(first));
+    if (suspect === undefined) return this.#conclude(await this.#describeEqualBase(first));
 
     const { graph } = await this.#chooseSpace(suspect);
     let hunks = graph.hunks;
@@ -98,16 +103,15 @@ export class BlameSearch {
       const row = await this.#judge(rest).catch(ignoreBroken);
       const without = `Without ${this.#listShown().length === 1 ? "this hunk" : "these hunks"}`;
       if (row?.change === undefined || row.change === "gone" || row.change === "incomparable")
-        return this.conclude(`${without}, the row cannot be compared, so there may be another cause.`);
-      const together = this.#found.length === 1 && found.length > 1 ? "They are harmful only together. " : "";
-      if (row.change !== "worse") return this.conclude(`${together}${without}, the row is no longer worse.`, "proven");
+        return this.#conclude(`${without}, the row cannot be compared, so there may be another cause.`);
+      const isTogether = this.#found.length === 1 && found.length > 1 && this.#isEachNeeded;
+      const together = isTogether ? "They are harmful only together. " : "";
+      if (row.change !== "worse") return this.#conclude(`${together}${without}, the row is no longer worse.`, "proven");
       suspect = await this.#compareWithBase(rest, row);
-      if (suspect === undefined)
-        return this.conclude(
-          `${without}, the row is as on ${this.#options.base}, but still worse than accepted.${describePackages(versions)}`,
-        );
+      const asOnBase = this.#listBorrowed("partial").length === 0 ? `as on ${base}, but ` : "";
+      if (suspect === undefined) return this.#conclude(`${without}, the row is ${asOnBase}still worse than accepted.`);
     }
-    return this.conclude("Without these hunks, the row is still worse. Fix them, and run the command again.");
+    return this.#conclude("Without these hunks, the row is still worse. Fix them, and run the command again.");
   }
 
   /** The cost of the row on the base, as `--update` would measure it there. @throws {BrokenVersion} */
@@ -118,8 +122,13 @@ export class BlameSearch {
     return judgeRow(planned, await this.#base.playAll(needed), asUpdate).cost;
   }
 
-  /** The result so far, also after an interruption. */
-  conclude(conclusion: string, status: Blame["status"] = this.#found.length > 0 ? "partial" : "none"): Blame {
+  /** The result so far, after an obstacle or an interruption. */
+  giveUp(reason: string): Blame {
+    return this.#conclude(this.#found.length > 0 ? reason : `No line is blamed. ${reason}`);
+  }
+
+  #conclude(conclusion: string, status: Blame["status"] = this.#found.length > 0 ? "partial" : "none"): Blame {
+    const borrowed = this.#listBorrowed(status);
     const { base, versions } = this.#options;
     const options = { root: versions.root, mask: findScenarioSecrets(this.#inputs).maskValues };
     const shown = this.#listShown();
@@ -134,7 +143,8 @@ export class BlameSearch {
       hunks: shown.map((hunk) => showHunk(this.#trimmed.get(hunk) ?? hunk, options)),
       hunkCount: Math.max(versions.hunks.length, shown.length),
       uses: uses.map((hunk) => showHunk(hunk, options)).map(({ file, line }) => `${file}:${line}`),
-      conclusion: options.mask(conclusion),
+      conclusion: options.mask(describeBorrowed(borrowed, base) + conclusion),
+      ...(borrowed.length > 0 && { borrowed }),
     };
   }
 
@@ -167,6 +177,7 @@ export class BlameSearch {
   async #runBase({ worst, regressions: [move] = [] }: RowResult, regression: Regression | undefined): Promise<void> {
     const { base, versions, onProgress } = this.#options;
     onProgress(versions.canBuild ? `building ${base}` : `loading ${base}`);
+    this.#hasTriedBase = true;
     try {
       this.#inputs = [await this.#branch.doJob("input", {}), await this.#base.doJob("input", {})];
       const count = this.#run.outcomes.length;
@@ -186,7 +197,7 @@ export class BlameSearch {
         throw new BlameObstacle(
           `${built} is not in git, so ${base} needs a build. Add its command to the config file, as in build: "npm run build".`,
         );
-      throw new BlameObstacle(`The code of ${base} ${withoutPeriod(error.message)}.${describePackages(versions)}`);
+      throw new BlameObstacle(`The code of ${base} ${withoutPeriod(error.message)}.`);
     }
   }
 
@@ -233,12 +244,22 @@ export class BlameSearch {
   }
 
   async #describeEqualBase({ worseFailures: [id] = [] }: RowResult): Promise<string> {
-    const { base, versions } = this.#options;
+    const { base } = this.#options;
+    const borrowed = this.#listBorrowed("none");
+    if (borrowed.length > 0)
+      return `Undoing the changed lines does not cure the row, so ${borrowed.length === 1 ? "that change" : "one of those changes"} may be the cause.`;
     const seed = id && this.#base.outcomes.find((outcome) => hasFailure(outcome, id))?.seed;
-    const fact = seed ? `This failure happens on ${base} too, with the seed ${seed}` : `The row is as bad on ${base}`;
     const isOutdated = (await this.#judge(this.#base)).change === "worse";
-    const hint = describePackages(versions) || (isOutdated ? " The accepted results are out of date." : "");
-    return `${fact}, so no line is blamed.${hint}`;
+    const ofCost = isOutdated ? `The row is as bad on ${base}` : `The row is not clearly worse than on ${base}`;
+    const fact = seed ? `This failure happens on ${base} too, with the seed ${seed}` : ofCost;
+    return `${fact}, so no line is blamed.${isOutdated ? " The accepted results are out of date." : ""}`;
+  }
+
+  /** What a run may have used unseen is only worth naming while the cause is unknown. */
+  #listBorrowed(status: Blame["status"]): readonly string[] {
+    if (!this.#hasTriedBase) return [];
+    const { used, unseen } = this.#options.versions.listBorrowed([...this.#branch.files, ...this.#base.files]);
+    return used.length > 0 || status === "proven" ? used : unseen;
   }
 
   /** The base with all hunks of a space must be as bad as the branch. Otherwise the cause lies outside that space. */
@@ -252,6 +273,10 @@ export class BlameSearch {
       const isReplayed = this.#hasSameScenario && (await this.#replay(hunks, suspect)) === "bad";
       if (isReplayed || (await this.#aim(hunks, suspect)) === "bad") return this.#space;
     }
+    if (this.#lastFinding?.answer === "unknown")
+      throw new BlameObstacle(
+        `With the whole change applied to ${base}, the trial could not be judged: ${withoutPeriod(this.#lastFinding.reason)}.`,
+      );
     throw new BlameObstacle(
       `Applying the whole change to ${base} does not reproduce the regression. Its cause may be in a file that git ignores, such as an old build.`,
     );
@@ -273,8 +298,10 @@ export class BlameSearch {
     for (const change of found) {
       const others = found.filter((other) => other !== change);
       const chosen = graph.close(others.flat());
-      if (others.length > 0 && !chosen.includes(change[0] as Hunk) && (await this.#aim(chosen, suspect)) === "bad")
-        found = others;
+      if (others.length === 0 || chosen.includes(change[0] as Hunk)) continue;
+      const answer = await this.#aim(chosen, suspect);
+      if (answer === "bad") found = others;
+      else if (answer === "unknown") this.#isEachNeeded = false;
     }
     for (const change of found) await this.#narrow(change, { hunks: graph.close(found.flat()), test });
     return found;
@@ -287,20 +314,33 @@ export class BlameSearch {
       this.#trimmed.set(source, await trimHunk({ hunk: change[0] as Hunk, source }, version));
   }
 
-  async #replay(hunks: readonly Hunk[], { version, symptom, branch, base }: Suspect): Promise<Answer> {
-    const played = await version.play(symptom.timings[0] as number);
-    const outcome = await this.#open(hunks).replay(played).catch(ignoreBroken);
-    return outcome === undefined ? "unknown" : answerFor(outcome, symptom, [...branch, ...base]);
+  async #replay(hunks: readonly Hunk[], suspect: Suspect): Promise<Answer> {
+    const played = await suspect.version.play(suspect.symptom.timings[0] as number);
+    return this.#answer(this.#open(hunks).replay(played), suspect);
   }
 
-  async #aim(hunks: readonly Hunk[], { symptom, branch, base }: Suspect): Promise<Answer> {
+  async #aim(hunks: readonly Hunk[], suspect: Suspect): Promise<Answer> {
+    const { symptom, branch } = suspect;
     // What shows at every timing needs no second chance.
     for (const timing of symptom.timings.slice(0, branch.every(symptom.isBad) ? 1 : BAD_TIMINGS_MIN)) {
-      const played = await this.#open(hunks).play(timing).catch(ignoreBroken);
-      const answer = played === undefined ? "unknown" : answerFor(played.outcome, symptom, [...branch, ...base]);
+      const played = this.#open(hunks).play(timing);
+      const answer = await this.#answer(
+        played.then(({ outcome }) => outcome),
+        suspect,
+      );
       if (answer !== "good") return answer;
     }
     return "good";
+  }
+
+  async #answer(trial: Promise<TimingOutcome>, suspect: Suspect): Promise<Answer> {
+    try {
+      this.#lastFinding = judgeTrial(await trial, suspect.symptom, suspect);
+    } catch (error) {
+      if (!(error instanceof BrokenVersion)) throw error;
+      this.#lastFinding = { answer: "unknown", reason: `it ${error.message}` };
+    }
+    return this.#lastFinding.answer;
   }
 }
 
@@ -309,9 +349,11 @@ function ignoreBroken(error: unknown): undefined {
   throw error;
 }
 
-function describePackages(versions: Versions): string {
-  const changes = versions.listChangedPackages();
+/** The first sentences of a conclusion. */
+function describeBorrowed(changes: readonly string[], base: string): string {
   if (changes.length === 0) return "";
-  const shown = [...changes.slice(0, 5), ...(changes.length > 5 ? [`${changes.length - 5} more`] : [])];
-  return ` Both versions use the packages of this branch, so a changed package may be the cause: ${listWords(shown)}.`;
+  const hidden = changes.length - BORROWED_MAX;
+  const shown = hidden > 1 ? [...changes.slice(0, BORROWED_MAX), `${hidden} more`] : changes;
+  const version = changes.length === 1 ? "version" : "versions";
+  return `${listWords(shown)}: ${base} was run with this branch's ${version}, and not with its own. `;
 }

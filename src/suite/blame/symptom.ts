@@ -61,12 +61,27 @@ function separateCost(move: Move, { branch, base, margins }: Samples): Symptom |
   return timings.length === 0 ? undefined : { name: metric, isBad: (outcome) => read(outcome) > limit, timings };
 }
 
-/** @param usual  The runs of the base and of the branch. A version that breaks another rule than those is broken by its mix of hunks. */
-export function answerFor(outcome: TimingOutcome, symptom: Symptom, usual: readonly TimingOutcome[]): Answer {
-  const { verdict, exitCode, failures } = outcome;
+/** The answer of one trial, with the reason if there is none. */
+export type Finding =
+  | { readonly answer: Exclude<Answer, "unknown"> }
+  | { readonly answer: "unknown"; readonly reason: string };
+
+/** A version that breaks another rule than the base and the branch do is broken by its mix of hunks. */
+export function judgeTrial(
+  outcome: TimingOutcome,
+  symptom: Symptom,
+  { branch, base }: Omit<Samples, "margins">,
+): Finding {
+  const { verdict, exitCode, failures, reason = verdict } = outcome;
+  const usual = [...branch, ...base];
+  const unknown = { answer: "unknown", reason } as const;
   const rules = new Set(usual.flatMap((other) => other.failures.map(({ rule }) => rule)));
+  if (exitCode !== undefined || failures.some(({ rule }) => !rules.has(rule))) return unknown;
+  const isBad = symptom.isBad(outcome);
+  // A severe regression can leave a run too few successes for a verdict. The runs of the branch then have none either.
+  const peers = isBad ? branch.filter(symptom.isBad) : [];
   const isDecided = verdict === "passed" || verdict === "warned" || failures.length > 0;
-  if (!isDecided || exitCode !== undefined || failures.some(({ rule }) => !rules.has(rule))) return "unknown";
-  if (symptom.isBad(outcome)) return "bad";
-  return failures.every(({ id }) => usual.some((other) => hasFailure(other, id))) ? "good" : "unknown";
+  if (!isDecided && !peers.some((other) => other.verdict === verdict)) return unknown;
+  if (isBad) return { answer: "bad" };
+  return failures.every(({ id }) => usual.some((other) => hasFailure(other, id))) ? { answer: "good" } : unknown;
 }

@@ -10,13 +10,11 @@ import * as fs from "node:fs";
 import { basename, delimiter, dirname, join, normalize, relative, resolve, sep } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { findInside, isLink, PrivateFolder, readEntry } from "./private-folder.ts";
-import type { Repository } from "./repository.ts";
+import { withoutGitPlaces, type Repository } from "./repository.ts";
 
 const OUTPUT_KEPT = 16_384;
 /** Programs read these although git ignores them. */
 const ENV_FILE = /^\.env\b|\.env$/;
-/** git sets these for its hooks. They would lead the git commands of a build to the user's repository. */
-const GIT_PLACES = /^GIT_(?:DIR|COMMON_DIR|WORK_TREE|INDEX_FILE)$/;
 const IS_WINDOWS = process.platform === "win32";
 
 /** The content of files by their paths from the root; `undefined` for a file that must not exist. */
@@ -59,7 +57,7 @@ export class TrialTree {
     for (const path of this.#committed)
       if (isLink(join(this.#folder, path))) this.#provideLink(path, fs.readlinkSync(join(this.#folder, path)));
     const unversioned = [
-      ...repository.listSubmodules(),
+      ...repository.copiedSubmodules.map(({ path }) => path),
       ...repository.listIgnored().filter((file) => ENV_FILE.test(basename(file))),
     ];
     for (const path of unversioned)
@@ -117,7 +115,7 @@ export class TrialTree {
     const cwd = this.locate(folder);
     const tools = listPackageFolders(cwd).map((packages) => join(packages, ".bin"));
     const env = {
-      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !GIT_PLACES.test(name))),
+      ...withoutGitPlaces(process.env),
       PATH: [...tools, process.env["PATH"]].join(delimiter),
       GIT_CEILING_DIRECTORIES: this.#temporary.path,
     };

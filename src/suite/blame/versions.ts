@@ -1,20 +1,20 @@
 // The versions of a project between its base and its working tree. A *version* is the base with some of the hunks.
 import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { isAcceptedFile } from "../../lab/scenario/accepted-path.ts";
 import { relative } from "../../text/paths.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatCount, shorten } from "../../text/words.ts";
 import { isCode } from "./code-facts.ts";
 import { HunkGraph } from "./hunk-graph.ts";
-import { applyHunks, findPath, listHunks, SIDES, type Hunk } from "./hunks.ts";
+import { applyHunks, findPath, listHunks, type Hunk } from "./hunks.ts";
+import { isLoaded, isLockFile, listPackageChanges, listUnreadLists, type PackageChange } from "./packages.ts";
 import { BlameObstacle, Repository } from "./repository.ts";
 import { traceToSources } from "./source-lines.ts";
 import { readFile, TrialTree, type Build } from "./trial-tree.ts";
 
 const HUNKS_MAX = 5_000;
-const LOCK_FILE = /^(?:package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lockb?)$/;
 /** No run reads these. */
 const INERT_FILE = /\.(?:md|map)$|^\.github\//;
 
@@ -28,6 +28,13 @@ export interface SearchSpace {
   readonly needsBuilds: boolean;
   /** For the hunks of built files. */
   readonly sources: ReadonlyMap<Hunk, readonly Hunk[]>;
+}
+
+/** Each entry names a change, such as `ioredis 5.4.1 → 6.0.0`. */
+export interface Borrowed {
+  readonly used: readonly string[];
+  /** Those that runs may have used without a record of it. */
+  readonly unseen: readonly string[];
 }
 
 export interface VersionsOptions {
@@ -101,7 +108,11 @@ export class Versions {
   listBuilt(loaded: readonly string[]): string[] {
     const sources = new Set([...this.#repository.listSources(), ...this.#repository.listCommitted()]);
     const paths = new Set(loaded.map((file) => this.#toRepository(file)));
-    return [...paths].filter((path) => !sources.has(path) && !/^\.\.\/|^\w:|(?:^|\/)node_modules\//.test(path));
+    const isCopied = (path: string): boolean =>
+      this.#repository.copiedSubmodules.some((submodule) => path.startsWith(`${submodule.path}/`));
+    return [...paths].filter(
+      (path) => !sources.has(path) && !isCopied(path) && !/^\.\.\/|^\w:|(?:^|\/)node_modules\//.test(path),
+    );
   }
 
   /**
@@ -130,16 +141,24 @@ export class Versions {
     return { graph: new HunkGraph(sortHunks(this.#listLive())), needsBuilds: true, sources: new Map() };
   }
 
-  /** The changed dependencies, such as `ioredis 5.4.1 → 6.0.0`, or else the changed lock files. */
-  listChangedPackages(): string[] {
-    const manifests = this.hunks.filter((hunk) => basename(findPath(hunk)) === "package.json");
-    const versions = manifests.flatMap(({ file }) => {
-      const [before = {}, after = {}] = SIDES.map((side) => readDependencies(file[side]?.bytes));
-      const names = Object.keys(before).filter((name) => before[name] !== after[name]);
-      return names.map((name) => maskSecrets(`${name} ${before[name]} → ${after[name] ?? "removed"}`));
-    });
-    const locks = this.hunks.map(findPath).filter((path) => LOCK_FILE.test(basename(path)));
-    return [...new Set(versions.length > 0 ? versions : locks)];
+  /** What the base has from the branch, although its own would differ. @param loaded  The files that runs have loaded. */
+  listBorrowed(loaded: readonly string[]): Borrowed {
+    const { hasCommands } = this.#options;
+    const packages = listPackageChanges(this.hunks);
+    const submodules = this.#repository.copiedSubmodules.flatMap(({ path, change }) =>
+      change === undefined ? [] : `submodule ${path} ${change}`,
+    );
+    const show = (changes: readonly PackageChange[]): string[] => [
+      ...new Set(changes.map(({ text }) => maskSecrets(text))),
+    ];
+    return {
+      used: [...show(packages.filter((change) => isLoaded(change, loaded))), ...submodules],
+      // A build may bundle a package, and the files that a command loads are not recorded.
+      unseen: [
+        ...(hasCommands || this.canBuild ? show(packages) : []),
+        ...listUnreadLists(this.hunks, { hasCommands }),
+      ],
+    };
   }
 
   remove(): void {
@@ -147,7 +166,7 @@ export class Versions {
   }
 
   #listLive(): Hunk[] {
-    return this.hunks.filter((hunk) => !INERT_FILE.test(findPath(hunk)) && !LOCK_FILE.test(basename(findPath(hunk))));
+    return this.hunks.filter((hunk) => !INERT_FILE.test(findPath(hunk)) && !isLockFile(findPath(hunk)));
   }
 
   #listHunks(paths: readonly string[]): Hunk[] {
@@ -168,15 +187,6 @@ export class Versions {
 /** Old code usually runs with new migrations and settings, so those come first. */
 function sortHunks(hunks: readonly Hunk[]): Hunk[] {
   return hunks.toSorted((a, b) => Number(isCode(findPath(a))) - Number(isCode(findPath(b))));
-}
-
-function readDependencies(bytes: Buffer | undefined): Record<string, string | undefined> {
-  try {
-    const manifest = JSON.parse(bytes?.toString().trim() ?? "") as Record<string, Record<string, string> | undefined>;
-    return { ...manifest["devDependencies"], ...manifest["dependencies"] };
-  } catch {
-    return {};
-  }
 }
 
 function quoteOutput(output: string): string {

@@ -167,11 +167,11 @@ describe("run --base", () => {
     expect(readdirSync(join(path, "tmp")).join()).not.toContain("faultline-base");
 
     commit();
+    // No run loads this package.
     edit("package.json", "1.0.0", "2.0.0");
-    expect(blame()).toMatchObject({
-      places: [],
-      conclusion: expect.stringMatching(/as bad on main.*left-pad 1.0.0 → 2.0.0/),
-    });
+    expect(blame().conclusion).toBe(
+      "The row is as bad on main, so no line is blamed. The accepted results are out of date.",
+    );
     shell("git rev-parse HEAD > .git/shallow");
     expect(blame("--base HEAD^1").conclusion).toMatch(/clone is shallow/);
   });
