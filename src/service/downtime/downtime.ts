@@ -60,6 +60,16 @@ export function listWorkOutages({ routes, silences }: KindHistory, usual: UsualW
   return [...ofRoutes, ...silences.map((silence) => measureSilence(silence, usual))];
 }
 
+/** A fault can break the very first call before it is sent. No attempt has then failed, but the late start is no chance either. */
+export function listLateStarts({ routes, silences }: KindHistory, { rhythm, firstAt }: UsualWork): WorkOutage[] {
+  const first = silences.find(({ after }) => after === -Infinity);
+  if (first === undefined) return [];
+  const heldSince = Math.min(...[...routes.values()].map(({ startHeldSince }) => startHeldSince));
+  // Random work may begin a mean gap later than it did in the baseline.
+  const from = forgiveDelay(Math.max(heldSince, firstAt + rhythm.gap - rhythm.meanGap), first.to);
+  return from < first.to ? [{ from, to: first.to, isOpen: first.isOpen, isSilent: true }] : [];
+}
+
 function listRouteOutages(name: string, { calm, interruptions }: RouteHistory, usual: UsualWork): WorkOutage[] {
   const { rhythm, firstAt } = usual;
   // Another replica may lead in the baseline.

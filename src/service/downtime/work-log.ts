@@ -10,6 +10,7 @@ import { NO_RHYTHM, RhythmTally, type Rhythm } from "./rhythm.ts";
 import { Candidates, type Evidence } from "./takeover.ts";
 
 const REFUSED = "no connection";
+const EARLY_BLOCKS_MAX = 64;
 
 /** Each is a node, or a cluster for the messages among its own nodes. */
 export interface Ends {
@@ -37,6 +38,8 @@ export interface RouteHistory extends Ends {
   /** Before the first fault. */
   readonly calm: Rhythm;
   readonly interruptions: readonly Interruption[];
+  /** The start of the first block that ended before its kind of work had begun; `Infinity` for none. */
+  readonly startHeldSince: Micros;
 }
 
 /** Plain data. */
@@ -88,6 +91,8 @@ export class Route {
   readonly interruptions: Interruption[] = [];
   calm = NO_RHYTHM;
   heldSince: Micros = Infinity;
+  /** {@link RouteHistory.startHeldSince} */
+  startHeldSince: Micros = Infinity;
   /** Its failures since its last success at which its caller had another server, and those after which the caller turned to one. */
   failures = { attempts: 0, followed: 0 };
   /** The successes after which its caller turned to another server. */
@@ -130,6 +135,8 @@ export class WorkLog {
   readonly #links = new Map<string, Map<string, Link>>();
   /** By caller: its latest attempt that has ended, if that kind of work has several routes. */
   readonly #latest = new Map<string, { readonly route: Route; readonly time: Micros; readonly hasFailed: boolean }>();
+  /** The first few blocks that have ended. They may have held up work before its first call. */
+  readonly #earlyBlocks: Block[] = [];
   #hasFaults = false;
 
   findRoute(name: string, ends: Ends): Route {
@@ -143,6 +150,8 @@ export class WorkLog {
       );
       link.routes.set(name, route);
       route.kind.routes.push(route);
+      for (const block of route.kind.tally.successes === 0 ? this.#earlyBlocks : [])
+        if (isBlocked(route, block)) route.startHeldSince = Math.min(route.startHeldSince, block.since);
     }
     return route;
   }
@@ -233,6 +242,7 @@ export class WorkLog {
 
   /** A block has ended just now. */
   endBlock(block: Block): void {
+    if (this.#earlyBlocks.length < EARLY_BLOCKS_MAX) this.#earlyBlocks.push(block);
     for (const { routes } of this.#listLinks())
       for (const route of routes.values())
         if (isBlocked(route, block)) route.heldSince = Math.min(route.heldSince, block.since);
@@ -260,7 +270,7 @@ export class WorkLog {
       ];
       const open = route.describeGap(route.backlog.read(), { to: now, isOpen: true });
       const interruptions = [...route.interruptions, { ...open, heldSince: Math.min(...starts) }];
-      return [nameRoute(ends), { ...ends, calm: route.calm, interruptions }];
+      return [nameRoute(ends), { ...ends, calm: route.calm, interruptions, startHeldSince: route.startHeldSince }];
     };
     return new Map(
       [...this.#kinds].map(([name, { routes, silences, tally }]) => [

@@ -1,6 +1,13 @@
 // Gives each step of a workload and each kind of regular work its outages, from the histories of a run and what is usual without faults.
 import type { Micros } from "../../trace/record.ts";
-import { joinOutages, listStepOutages, listWorkOutages, type Outage, type UsualStep } from "../downtime/downtime.ts";
+import {
+  joinOutages,
+  listLateStarts,
+  listStepOutages,
+  listWorkOutages,
+  type Outage,
+  type UsualStep,
+} from "../downtime/downtime.ts";
 import type { LoadHistory, StepHistory, Wait } from "../downtime/step-log.ts";
 import type { KindHistory } from "../downtime/work-log.ts";
 import type { FailingRequests } from "../regular/normal.ts";
@@ -59,6 +66,7 @@ interface WorkCircumstances extends Circumstances {
   /** True if the rules have found that whatever is still silent was not due any more. */
   readonly isWorkBack: boolean;
   readonly isLongRun: boolean;
+  readonly countsLateStart: boolean;
 }
 
 export function readStepSeries(
@@ -79,11 +87,14 @@ export function readStepSeries(
       const { step, waits } = history;
       const { latency } = findUsual(history);
       const failure = unusual.find(({ last }) => last.step === step);
+      const isOpen = failure !== undefined && !failure.isOver && failure.recurs;
+      // A cluster has recovered once it serves, even if a standby still refuses for a moment.
+      const delaysRecovery = failure !== undefined && (isOpen || served[i] === undefined);
       return {
         label: step,
         gap: load.gap,
         outages: joinOutages(outages.get(step) ?? [], [{ from: -Infinity, to: from }, ...lulls]),
-        lastFailure: failure && { time: failure.lastAt, isOpen: !failure.isOver && failure.recurs },
+        lastFailure: delaysRecovery ? { time: failure.lastAt, isOpen } : undefined,
         waits: waits.flatMap((wait) => (wait.to < from ? [] : { ...wait, from: wait.from + latency })),
       };
     });
@@ -92,14 +103,16 @@ export function readStepSeries(
 
 export function readWorkSeries(work: RegularWork, history: WorkHistory, circumstances: WorkCircumstances): Series {
   const { name, label, rhythm, firstAt, needsLoad } = work;
-  const { from, lulls, finalRest, isWorkBack, isLongRun } = circumstances;
+  const { from, lulls, finalRest, isWorkBack, isLongRun, countsLateStart } = circumstances;
   const pauseMax = findPauseMax(rhythm.gapMax);
   const rests = finalRest.to - finalRest.from > pauseMax ? [...lulls, finalRest] : lulls;
   const never: KindHistory = { routes: new Map(), silences: [{ after: -Infinity, to: history.now, isOpen: true }] };
   const kind = history.kinds.get(name) ?? never;
   const lastSuccessAt = kind.silences.at(-1)?.after ?? -Infinity;
 
-  const outages = listWorkOutages(kind, { rhythm, firstAt, rests }).flatMap((outage): Outage[] => {
+  const usual = { rhythm, firstAt, rests };
+  const found = [...listWorkOutages(kind, usual), ...(countsLateStart ? listLateStarts(kind, usual) : [])];
+  const outages = found.flatMap((outage): Outage[] => {
     const hasStopped = outage.isOpen && lastSuccessAt <= outage.from;
     if (hasStopped && isWorkBack && (outage.isSilent || isLongRun)) return [];
     // Nobody knows when work recovered that was back as soon as the clients were.

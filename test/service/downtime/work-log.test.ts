@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { joinOutages, listWorkOutages } from "../../../src/service/downtime/downtime.ts";
+import { joinOutages, listLateStarts, listWorkOutages } from "../../../src/service/downtime/downtime.ts";
 import { Candidates } from "../../../src/service/downtime/takeover.ts";
 import { WorkLog } from "../../../src/service/downtime/work-log.ts";
 
@@ -25,7 +25,7 @@ function follow(turns: number, choose: (turn: number) => { server: string; fails
   const history = log.read(turns * 100 * MS, []).get("rows")!;
   const outages = joinOutages(listWorkOutages(history, { rhythm, firstAt: 0, rests: [] }), []);
   const seconds = outages.reduce((sum, { from, to }) => sum + to - from, 0) / 1e6;
-  return { history, outages, seconds };
+  return { history, rhythm, outages, seconds };
 }
 
 describe("the log of regular work", () => {
@@ -50,6 +50,20 @@ describe("the log of regular work", () => {
       return { server, fails: turn === 101 };
     });
     expect(seconds).toBeLessThan(0.2);
+  });
+
+  it.for([
+    ["store", 9],
+    ["another node", 0],
+  ] as const)("counts a late first success after a reset of the link to %s as %i s", ([reset, seconds]) => {
+    const { rhythm } = follow(60, () => ({ server: "store" }));
+    const log = new WorkLog();
+    log.onFault();
+    log.endBlock({ since: 1_000 * MS, isBetween: ({ server }) => server === reset });
+    log.succeed({ route: log.findRoute("rows", { caller: "w", server: "store" }), begunAt: 9_999 * MS }, 10_000 * MS);
+    const history = log.read(10_050 * MS, []).get("rows")!;
+    const outages = listLateStarts(history, { rhythm, firstAt: 900 * MS, rests: [] });
+    expect(outages.reduce((sum, { from, to }) => sum + to - from, 0) / 1e6).toBe(seconds);
   });
 
   it("keeps as little of a long run as of a short one", () => {
