@@ -62,7 +62,7 @@ export function judgeTiming(
   const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
   const hidden = Object.entries(own ?? {}).filter(([metric]) => metric in INCIDENT_COUNTS);
   const felt = run.kept?.followsRevision2 === true ? all : keepFeltWork({ ...Object.fromEntries(hidden), ...all });
-  const metrics = subject?.incident.ways === undefined ? felt : keepCounts(felt);
+  const metrics = subject?.incident.ways === undefined ? dropMissedOverlap(felt, result) : keepCounts(felt);
   const { workCounts } = result;
   const ofRules = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
   const overlap = subject && findOverlap(metrics);
@@ -90,6 +90,13 @@ export function judgeTiming(
 function keepCounts(metrics: Metrics): Metrics {
   const isCount = (metric: string): boolean => WORK_METRICS.includes(metric) || metric in INCIDENT_COUNTS;
   return Object.fromEntries(Object.entries(metrics).filter(([metric]) => isCount(metric)));
+}
+
+/** `overlap` needs two replicas that each keep the rhythm. If a rule has found two leaders in another way, a zero would be false. */
+function dropMissedOverlap(metrics: Metrics, { verdicts }: RunResult): Metrics {
+  const { overlap, ...others } = metrics;
+  const isDoubled = verdicts.some(({ violation }) => violation?.facts?.["isDoubling"] === true);
+  return isDoubled && overlap?.value === 0 ? others : metrics;
 }
 
 /** The revision of suites since which this violation fails; 0 if it always did. See `../revisions.ts`. */

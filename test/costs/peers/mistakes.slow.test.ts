@@ -7,26 +7,33 @@ import { openCluster } from "./score.ts";
 const ISOLATED = "the leader of n is isolated";
 const BOTH = /both acknowledged writes for \d/;
 
-/** The mistake, the workload, the row, its verdict and its reason. */
-const CASES: [string, string, string, string, RegExp][] = [
+const VOTER = "a voter of n restarts during a cut";
+const STALE = /returned .* after a write/;
+
+/** The mistake, the workload, the row, its verdict, its reason, and the first timing that shows it. */
+const CASES: [string, string, string, string, RegExp, number?][] = [
   ["no-quorum-check", "http", ISOLATED, "warned", BOTH],
   ["wall-clock-lease", "register", `${ISOLATED} while its clock goes back`, "failed", /could write at once, for \d/],
-  ["unleased-reads", "marked", ISOLATED, "failed", /returned .* after a write/],
+  ["unleased-reads", "marked", ISOLATED, "failed", STALE],
   ["no-pre-vote", "register", "the link of a follower of n flaps", "warned", /lost its leadership/],
   ["deaf-leader-stays", "http", "the leader of n cannot receive", "warned", /although a majority was running/],
 ];
 const FURTHER_CASES: typeof CASES = [
   ["no-quorum-check", "register", ISOLATED, "failed", BOTH],
   ["early-ack", "http", ISOLATED, "warned", BOTH],
-  ["unleased-reads", "register", ISOLATED, "failed", /returned .* after a write/],
+  ["unleased-reads", "register", ISOLATED, "failed", STALE],
   ["deaf-leader-stays", "register", "the leader of n cannot receive", "warned", /although a majority was running/],
+  ["lease-from-ack", "register", "the leader of n is cut off behind slow links", "failed", STALE, 2],
+  ["forgets-promise", "register", VOTER, "failed", STALE],
+  ["no-catch-up", "register", VOTER, "failed", STALE, 4],
+  ["unsaved-state", "register", VOTER, "failed", STALE],
 ];
 
-async function expectReport([MISTAKE, workload, row, verdict, reason]: (typeof CASES)[number]): Promise<void> {
-  const mistaken = await (await openCluster({ ...MISTAKES[MISTAKE], MISTAKE, workload })).play(row);
+async function expectReport([MISTAKE, workload, row, verdict, reason, timing]: (typeof CASES)[number]): Promise<void> {
+  const mistaken = await (await openCluster({ ...MISTAKES[MISTAKE], MISTAKE, workload })).play(row, timing);
   expect(mistaken.reason).toMatch(reason);
   expect(mistaken.verdict).toBe(verdict);
-  const correct = await (await openCluster({ ...MISTAKES[MISTAKE], workload })).play(row);
+  const correct = await (await openCluster({ ...MISTAKES[MISTAKE], workload })).play(row, timing);
   expect(correct.reason ?? correct.verdict).toBe("passed");
 }
 

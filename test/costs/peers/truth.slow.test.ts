@@ -43,7 +43,7 @@ it("measures a sample of clusters rightly", async () => {
 });
 
 it("is right in nine of ten timings", { tags: "release", timeout: 3_600_000 }, async () => {
-  const { odd, ...scores } = await score(process.env["CLUSTER_SET"] ?? "first-result", { forms: 21, rows: 7 });
+  const { odd, ...scores } = await score(process.env["CLUSTER_SET"] ?? "third", { forms: 21, rows: 7 });
   console.log(`${odd}\n${JSON.stringify(scores)}`);
   const share = ({ count, of }: { count: number; of: number }): number => count / of;
   expect(share(scores.downtime)).toBeGreaterThanOrEqual(0.9);
