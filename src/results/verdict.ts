@@ -63,6 +63,9 @@ export interface ViolationStep {
   readonly isBad?: true;
 }
 
+/** @internal What the explanation of stopped work shows to be in its way. */
+export type Obstacle = "lost-subscription" | "endless-wait" | "kept-lock";
+
 /** A line of a program's stdout or stderr. */
 export interface PrintedLine {
   readonly node: string;

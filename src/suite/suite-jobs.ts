@@ -5,10 +5,8 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import { findFailureKey, identifyFailures, type IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { findReason } from "../runner/failures/failure.ts";
-import type { Trial, TrialOptions } from "../runner/failures/trial.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import { runAlone, runExclusively } from "../runner/run-alone.ts";
-import { runWritten } from "../runner/run-scenario.ts";
 import { SURVEY_SEED, type Survey } from "../runner/survey/survey.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { nearest } from "../text/nearest.ts";
@@ -19,9 +17,8 @@ import { findFormerOutcome, type JudgedTiming } from "./former-timing.ts";
 import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 import { playTiming, playWritten, readUsual } from "./incidents/incident-run.ts";
-import type { Incident } from "./incidents/incident.ts";
 import { blameLoad, findRuleRevision, judgeTiming } from "./incidents/judge-timing.ts";
-import { chooseRemedy } from "./incidents/remedy.ts";
+import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
 import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
@@ -166,7 +163,10 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
   const { result } = run.trial;
   const written = run.trial.written();
   const judged = result.verdicts.flatMap(({ checker, judged: count }) => (count > 0 ? checker : []));
-  const advised = subject && { ...subject, incident: await omitUnfoundedRemedy(subject.incident, run.trial, options) };
+  const advised = subject && {
+    ...subject,
+    incident: await runExclusively(() => fitRemedies(subject.incident, run.trial, options)),
+  };
   const outcome: TimingOutcome = { ...judgeTiming(run, advised), failures: [], judged };
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
     outcome: { ...outcome, ...more },
@@ -197,25 +197,6 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
     exitCode: result.exitCode,
     reason: `it fails without faults too, which cannot be accepted: ${outcome.reason ?? ""}`,
   });
-}
-
-/** An incident may have two faults, such as a refusal and a restart. The remedy for one is wrong if the other alone gives the failure. */
-async function omitUnfoundedRemedy(
-  incident: Incident,
-  { result, written }: Trial,
-  options: TrialOptions,
-): Promise<Incident> {
-  const kind = result.outcome === "violated" ? chooseRemedy(incident, result)?.onlyAfter : undefined;
-  const ids = result.faults.flatMap((fault) => (fault.kind === kind ? fault.id : []));
-  const rest = ids.length === 0 ? undefined : withoutFaults(written(), ids);
-  if (rest === undefined) return incident;
-  const { what } = findReason(result);
-  const other = await runExclusively(() =>
-    runWritten(rest, { ...options, purpose: "trial without a fault", strict: false, confirmedRules: what }),
-  );
-  if (other.result.outcome !== "violated" || !findReason(other.result).what.some((rule) => what.includes(rule)))
-    return incident;
-  return { ...incident, remedies: (incident.remedies ?? []).filter(({ onlyAfter }) => onlyAfter !== kind) };
 }
 
 async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRun): Promise<boolean> {

@@ -7,6 +7,8 @@ export class FaultActivity implements TraceListener {
   readonly triggers = ["fault", "state:process"];
   /** By node. */
   readonly starts = new Map<string, number>();
+  /** By id. `spec` is the JSON text of the fault, and `to` is `Infinity` while it lasts. */
+  readonly started = new Map<string, { readonly spec: string; to: Micros }>();
   readonly #active = new Set<string>();
   #lastEnd: Micros = -Infinity;
 
@@ -19,7 +21,11 @@ export class FaultActivity implements TraceListener {
     if (isProcessRecord(record) && isStart(record))
       this.starts.set(record.node, (this.starts.get(record.node) ?? 0) + 1);
     if (record.kind !== "fault") return;
-    if (record.phase === "start") this.#active.add(record.fault);
-    else if (record.phase === "stop" && this.#active.delete(record.fault)) this.#lastEnd = record.time;
+    const known = this.started.get(record.fault);
+    if (record.phase === "start") {
+      this.#active.add(record.fault);
+      this.started.set(record.fault, { spec: String(record.fields["spec"]), to: Infinity });
+    } else if (record.phase === "stop" && known !== undefined && this.#active.delete(record.fault))
+      this.#lastEnd = known.to = record.time;
   }
 }

@@ -119,7 +119,7 @@ function findKeptLock(stall: Stall): Change[] {
     const place = grant === undefined ? { ...lease.granted, node } : placeAt(grant);
     const effects = lease.exited ? [lease.exited.record] : [];
     return [
-      { ...place, text: text.trim(), label: "gets the lock", isAction: true, effects },
+      { ...place, text: text.trim(), label: "gets the lock", obstacle: "kept-lock", isAction: true, effects },
       describeWaits(waits, lease, stall),
     ];
   }
@@ -151,7 +151,8 @@ function describeWaits(
   const text = isBlocked
     ? `${step.node} waits${formatPlace(step)} for ${lock} that ${holder} holds, and still does ${formatLength(until - from)} later.`
     : `From here on, ${listWords(nodes)} ${nodes.length > 1 ? "find" : "finds"} ${lock} busy ${plural(steps.length, "time")}.`;
-  return { ...placeAt(step), text, label: isBlocked ? "waits for the lock" : "finds the lock busy", isAction: true };
+  const label = isBlocked ? "waits for the lock" : "finds the lock busy";
+  return { ...placeAt(step), text, label, obstacle: "kept-lock", isAction: true };
 }
 
 /** A kind of call that now always gets one answer, unlike without faults. A request of a client only shows the symptom. */
@@ -190,7 +191,7 @@ function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change |
     const blocker = activity.log.leases.findBlocker(step.call);
     if (blocker !== undefined && activity.log.leases.isUsedAsLock(blocker) && !isOrphaned) {
       const text = `${step.node} finds ${nameLock(blocker, activity)} busy${formatPlace(step)}: ${blocker.node} holds it. ${repeats.length} attempts in a row are refused.`;
-      return { ...placeAt(step), text, label: "finds the lock busy", isAction: true };
+      return { ...placeAt(step), text, label: "finds the lock busy", obstacle: "kept-lock", isAction: true };
     }
     const usualAnswer =
       other && outcome !== "failed" ? describeAnswer(other, control ?? activity).replace(/: .*/s, "") : "no error";

@@ -64,6 +64,7 @@ export class ConnectionChanges {
             ...placeAt(step),
             text,
             label: `${work.label}, no answer`,
+            obstacle: "endless-wait",
             effects: loss ? [loss.id, ...listCausingFaults([loss], activity.trace)] : [],
           },
         ];
@@ -106,6 +107,7 @@ export class ConnectionChanges {
           time: loss.time,
           text,
           label: "listens on a dead connection",
+          obstacle: "endless-wait",
           effects: [loss.id, ...listCausingFaults([loss], activity.trace)],
         };
       }
@@ -122,6 +124,7 @@ export class ConnectionChanges {
         time: again.opened.time,
         text,
         label: "does not subscribe again",
+        obstacle: "lost-subscription",
         effects: [closed.id],
       };
     }

@@ -1,7 +1,7 @@
 // What the parts of a stall's explanation share.
 import type { SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { ViolationStep } from "../../results/verdict.ts";
+import type { Obstacle, ViolationStep } from "../../results/verdict.ts";
 import { formatLine } from "../code-locations.ts";
 import type { RequestStep } from "../request-log.ts";
 import type { Activity } from "./activity.ts";
@@ -26,6 +26,8 @@ export interface Stall {
 
 /** Something that still differs from the usual when the rule fails. It states what the records show, and draws no conclusion. */
 export interface Change extends ViolationStep {
+  /** Set if it shows what blocks the work, which decides whether a remedy fits. */
+  readonly obstacle?: Obstacle;
   /** Records that a fault has caused, and that led to it. */
   readonly effects?: readonly RecordId[];
   /** True if the label of a call says what the node does, and is not the name of the call. */

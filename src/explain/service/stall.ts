@@ -2,7 +2,7 @@
 import { findClusterName } from "../../topology/clusters.ts";
 import type { WorkChart } from "../../results/cluster-explanation.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { Verdict, Violation, ViolationStep } from "../../results/verdict.ts";
+import type { Obstacle, Verdict, Violation, ViolationStep } from "../../results/verdict.ts";
 import { sentence } from "../../text/words.ts";
 import { readActivity, type Activity } from "./activity.ts";
 import { findChanges, findObstacles } from "./changes.ts";
@@ -29,6 +29,11 @@ export function explainStall(run: RecordedRun, violation: Violation, control?: R
   const activity = readActivity(run);
   const stall = activity && createStall(activity, violation, control && readActivity(control));
   return stall && describeStall(stall, violation, findChanges(stall));
+}
+
+/** What blocks the work, if the first step of its explanation says that. */
+export function findObstacle(run: RecordedRun, violation: Violation): Obstacle | undefined {
+  return explainStall(run, violation)?.steps[0]?.obstacle;
 }
 
 /**

@@ -1,4 +1,5 @@
 // One row of the table of built-in incidents. The engine has the rows that fit any program, and a pack adds those of its own.
+import type { Obstacle } from "../../results/verdict.ts";
 import type { FaultAction } from "../../sim/faults/actions.ts";
 import type { Draft } from "./incident.ts";
 
@@ -28,6 +29,10 @@ export interface IncidentParts {
 export interface IncidentRemedies {
   /** Work has stopped, or requests keep failing. */
   readonly stuck?: string;
+  /** @internal The obstacles that `stuck` removes. Any other one contradicts it. Default: all. */
+  readonly removes?: readonly Obstacle[];
+  /** @internal A client was told of its own mistake while the dependency was away. */
+  readonly misreported?: string;
   /** A process has ended with an error. */
   readonly crashed?: string;
   /** That error was an unhandled rejection. Default: `crashed`. */

@@ -248,6 +248,8 @@ export function machinePort(index: number, machineOf: () => SimMachine, world: M
     resolveAll: (name) =>
       hostNames.lookUp(network.ids[index] as NodeId, name).flatMap((id) => network.resolve(index, id) ?? []),
     isDisturbed: (sinceMsAgo) => faults.lastActive >= kernel.now - sinceMsAgo * 1_000,
+    listFaults: () =>
+      [...faults.started.values()].map(({ spec, to }) => ({ spec, endedMsAgo: Math.max(0, kernel.now - to) / 1_000 })),
     listExtras: (name) => hostNames.listExtras(name),
     countStarts: (node) => faults.starts.get(node) ?? 0,
     beginLookUp: (name) => {

@@ -102,11 +102,10 @@ export class Repository {
       const isCheckedOut = existsSync(join(this.root, path, ".git"));
       const ask = (...words: string[]): string | undefined =>
         isCheckedOut ? tryGit(words, this.#enter(`${path}/`)) : undefined;
-      const head = ask("rev-parse", "HEAD") ?? now.get(name);
+      const head = ask("rev-parse", "@") ?? now.get(name);
       if (head === old && !ask("status", "--porcelain", "--ignore-submodules=none"))
         this.copiedSubmodules.push({ path });
-      else if (ask("cat-file", "-t", old ?? "HEAD") === "commit")
-        this.#addCheckout({ prefix: `${path}/`, commit: old });
+      else if (ask("cat-file", "-t", old ?? "@") === "commit") this.#addCheckout({ prefix: `${path}/`, commit: old });
       else if (old !== undefined)
         this.copiedSubmodules.push({ path, change: `${old.slice(0, 7)} → ${head?.slice(0, 7) ?? "removed"}` });
     }

@@ -9,11 +9,10 @@ import { findEarliestViolated } from "../../results/headline.ts";
 import { TWO_LEADERS_REMEDY } from "../../explain/remedies.ts";
 import { findOverlap } from "../../results/metrics.ts";
 
-type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter" | "librarySetting">;
+type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter" | "librarySetting" | "removes">;
 
 /** The rules that are not in the catalog, by the first word of their names. */
 const SYMPTOMS: ReadonlyMap<string, Symptom> = new Map([
-  ["clients-succeed", "stuck"],
   ["no-uncaught-exception", "crashed"],
   ["at-most-once", "repeated"],
 ]);
@@ -22,6 +21,8 @@ const DEPLOYMENT_REMEDY =
   "If your deployments stop the old process before they start the new one, give the node `surge: false`. Otherwise let only the holder of a lease do this work.";
 const SPLIT_BRAIN_REMEDY =
   "Let a leader acknowledge a write only after a majority has stored it, or while it holds a lease that ends before a successor can be elected.";
+/** A 4xx, except those that say "not now": a timeout, a conflict, a lock and a rate limit. */
+const CLIENT_MISTAKE = /^4(?!08|09|23|25|29)\d\d\b/;
 
 /** @returns its lines. */
 export function adviseOnIncident(incident: Incident, result: RunResult): string[] {
@@ -40,11 +41,7 @@ export function chooseRemedy(
   { remedies = [] }: Incident,
   result: RunResult,
 ): { text: string; onlyAfter?: string | undefined; librarySetting?: IncidentRemedies["librarySetting"] } | undefined {
-  const [rule = ""] =
-    result.outcome === "violated"
-      ? findReason(result).what
-      : listWarnings(result).flatMap((warning) => warning.rule ?? []);
-  const symptom = findSymptom(rule.replace(/ .*/s, ""), result);
+  const symptom = findSymptom(result);
   // Two leaders explain repeated work and a warning, but no crash or stall.
   const overlap = (symptom ?? "repeated") === "repeated" ? findOverlap(result.metrics) : undefined;
   if (overlap?.isOfDeployment === true) return { text: DEPLOYMENT_REMEDY };
@@ -83,8 +80,28 @@ function findLibrary(result: RunResult, target: string): ClientLibrary | undefin
 }
 
 /** A rule of the user's own may fail for any reason, and has none. */
-function findSymptom(rule: string, result: RunResult): Symptom | undefined {
+export function findSymptom(result: RunResult): Symptom | undefined {
+  const [named = ""] =
+    result.outcome === "violated"
+      ? findReason(result).what
+      : listWarnings(result).flatMap((warning) => warning.rule ?? []);
+  const rule = named.replace(/ .*/s, "");
+  if (rule === "clients-succeed") return findSymptomOfClient(result);
   if (SYMPTOMS.get(rule) === "crashed" && result.errors?.[0]?.isRejection === true) return "rejected";
   const checker = findRunCatalog(result).checkers.find(({ name }) => name === rule);
   return checker?.isAboutStoppedWork === true ? "stuck" : SYMPTOMS.get(rule);
+}
+
+/** A wrong answer is no stopped work, and neither is a script that fails. */
+function findSymptomOfClient({ verdicts, faults }: RunResult): Symptom | undefined {
+  const violation = verdicts.find(({ checker }) => checker === "clients-succeed")?.violation;
+  if (violation === undefined || violation.facts?.["isStall"] === true) return "stuck";
+  const { observed, message, time } = violation;
+  // A step with `until` "still got" its answer when its time ran out.
+  if (/^(?:5\d\d|no answer|an answer after)\b/.test(observed) || message.includes(" still got ")) return "stuck";
+  // After the fault, the answer may be right: the dependency may have lost the data.
+  const isDuringFault = faults.some(
+    ({ startedAt, stoppedAt, touched }) => touched > 0 && startedAt <= time && (stoppedAt < 0 || time <= stoppedAt),
+  );
+  return isDuringFault && CLIENT_MISTAKE.test(observed) ? "misreported" : undefined;
 }

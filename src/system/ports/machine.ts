@@ -75,6 +75,8 @@ export interface Machine {
   resolveAll(name: string): readonly NodeId[];
   /** True if a fault acted at any time in the last so many ms. Only the clients of a workload have a use for it. */
   isDisturbed(sinceMsAgo: number): boolean;
+  /** @internal The JSON text of each fault that has started, and the time since its end, which is 0 while it lasts. */
+  listFaults?(): readonly { readonly spec: string; readonly endedMsAgo: number }[];
   /** @internal How often a node's process has been started. Only the clients of a workload have a use for it. */
   countStarts?(node: NodeId): number;
   /** @internal The extra replicas that a deployment has put behind a name for now. This is no look-up, so no fault acts on it. */

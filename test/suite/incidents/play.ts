@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { surveyScenario, toLoadedScenario } from "../../../src/runner/run-scenario.ts";
 import { chooseIncidents } from "../../../src/suite/incidents/choose-incidents.ts";
+import { fitRemedies } from "../../../src/suite/incidents/fit-remedies.ts";
 import { findIncidentBase, withIncidentSurvey } from "../../../src/suite/incidents/incident-base.ts";
 import { playTiming } from "../../../src/suite/incidents/incident-run.ts";
 import { judgeTiming } from "../../../src/suite/incidents/judge-timing.ts";
@@ -30,8 +31,12 @@ export async function listRows(scenario: object) {
     const incident = incidents.find((candidate) => candidate.name === name);
     if (incident === undefined)
       throw new Error(`No row "${name}" among: ${incidents.map((row) => row.name).join(", ")}`);
-    const run = await playTiming(base, { incident, timing }, { seed: nameTimingSeed(name, timing) });
-    return { ...judgeTiming(run, { base, incident }), trial: run.trial };
+    const options = { seed: nameTimingSeed(name, timing) };
+    const run = await playTiming(base, { incident, timing }, options);
+    return {
+      ...judgeTiming(run, { base, incident: await fitRemedies(incident, run.trial, options) }),
+      trial: run.trial,
+    };
   }
   return { incidents, names: incidents.map(({ name }) => name), play };
 }

@@ -26,6 +26,24 @@ it.each([
   ["app is killed", "charges twice", PAY, CHARGES, /idempotency key/],
   ["connections to db are reset", "charges twice", PAY, CHARGES, /idempotency key/],
   ["app is deployed", "stops at work", PAY, CHARGES, /On SIGTERM/],
+  // The evidence decides, and not the row alone.
+  [
+    "db restarts",
+    "denies access",
+    REDIS,
+    { workload: LOAD },
+    /^Usual remedy: [^\n]*Answer 503, so that clients retry\.$/,
+  ],
+  [
+    "connections to db are reset",
+    "subscribes once",
+    REDIS,
+    {},
+    /^Usual remedy: A subscription ends with its connection/,
+  ],
+  ["db restarts", "keeps its lock", REDIS, {}, /^$/],
+  // A 429 belongs to the outage only while the injected limit lasts.
+  ["db answers 429", "stays limited", PAY, { workload: LOAD }, /^If db has no rate limit/],
   // A row without a usual remedy, and a rule of the user's own, guess none.
   ["db answers 503", "stuck breaker", PAY, { workload: LOAD }, /^$/],
   ["db answers 429", "stuck breaker", PAY, { workload: LOAD }, /^If db has no rate limit/],

@@ -140,6 +140,46 @@ const SERVICES = {
       );
     });
   },
+  /** It passes on the status of its API, but never asks again after a 429. */
+  "stays limited"() {
+    let status = 200;
+    createServer(async (_, response) => {
+      if (status !== 429 || FIXED) status = (await fetch("http://db/rates")).status;
+      response.writeHead(status).end();
+    }).listen(80);
+  },
+  async "denies access"() {
+    const redis = await connectRedis({ enableOfflineQueue: false });
+    await new Promise((resolve) => redis.once("ready", resolve));
+    createServer(async (_, response) => {
+      response
+        .writeHead(
+          await redis.incr("uses").then(
+            () => 200,
+            () => (FIXED ? 503 : 403),
+          ),
+        )
+        .end();
+    }).listen(80);
+  },
+  async "subscribes once"() {
+    const publisher = await connectRedis();
+    const subscriber = await connectRedis({ autoResubscribe: Boolean(FIXED) });
+    await subscriber.subscribe("jobs");
+    setInterval(() => publisher.publish("jobs", "go").catch(ignore), 1_000);
+  },
+  async "keeps its lock"() {
+    const redis = await connectRedis({ maxRetriesPerRequest: 0, autoResendUnfulfilledCommands: false });
+    for (keepAlive(); ; await sleep(200))
+      try {
+        if (!(await redis.set("lock", crypto.randomUUID(), "PX", FIXED ? 2_000 : 1e10, "NX"))) continue;
+        await redis.incr("ticks");
+        await sleep(800);
+        await redis.del("lock");
+      } catch (error) {
+        console.error(error.message);
+      }
+  },
   alone: () => serve(async () => {}),
   async "rare call"() {
     const redis = await connectRedis();

@@ -1,8 +1,7 @@
 // Clients that put up with a busy service. A search uses them to tell an overload from a service that is stuck.
+import { TOO_MANY_REQUESTS } from "./rate-limit.ts";
 import { parseMilliseconds } from "./request.ts";
 import { TIMEOUT_MS, type RoundStep } from "./steps.ts";
-
-const TOO_MANY_REQUESTS = 429;
 
 /** Each request waits until all other clients can have had their turn, and accepts a rate limit. */
 export function withPatience({ steps }: Readonly<Record<string, unknown>>, clients: number): { steps: RoundStep[] } {

@@ -100,9 +100,9 @@ export function isPending(spec: Repeatable, result: Result): boolean {
   return spec.expect === undefined || isUnavailable(spec, result) || isExpected(spec, result.answer?.status ?? 0);
 }
 
-/** True for no answer, and for a 5xx that `expect` does not list. */
-export function isUnavailable(spec: Repeatable, { answer }: Result): boolean {
-  return answer === undefined || (answer.status >= 500 && !isExpected(spec, answer.status));
+/** True for no answer, and for a 5xx or the 429 of an injected rate limit that `expect` does not list. */
+export function isUnavailable(spec: Repeatable, { answer, isRateLimited = false }: Result): boolean {
+  return answer === undefined || ((answer.status >= 500 || isRateLimited) && !isExpected(spec, answer.status));
 }
 
 export function describeExpected({ expect = [], until = [] }: Repeatable): string {

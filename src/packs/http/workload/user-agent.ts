@@ -8,6 +8,7 @@ import { Content } from "../content.ts";
 import { getHeader, type ResponseHead } from "../parser.ts";
 import { encodeUtf8, formatHead, openTcp, requireMachine, type HeaderList } from "../wire.ts";
 import type { CookieJar } from "./cookie-jar.ts";
+import { isLimitInjected, TOO_MANY_REQUESTS } from "./rate-limit.ts";
 
 export interface OutgoingRequest {
   readonly method: string;
@@ -34,6 +35,8 @@ export type Result = ({ readonly answer: Content } | ({ readonly answer?: undefi
   /** Time for which its connection had been idle. A fault in that time may have broken it. */
   readonly idleMs: number;
   readonly isRedirected: boolean;
+  /** True for a 429 during an injected rate limit. */
+  readonly isRateLimited?: boolean;
   /** The node that received the request first, if its host has several. */
   readonly node?: NodeId | undefined;
 };
@@ -276,8 +279,10 @@ export class UserAgent {
     const isRedirected = fetch.redirects > 0;
     const { idleMs, node } = fetch;
     const timing = { latencyMs: this.#env.clock.monotonic() - fetch.startedAtMs, idleMs, isRedirected, node };
-    if ("answer" in end) fetch.onResult({ answer: end.answer, ...timing });
-    else fetch.onResult({ error: end.error, mayHaveArrived: end.mayHaveArrived || isRedirected, ...timing });
+    if ("answer" in end) {
+      const isRateLimited = end.answer.status === TOO_MANY_REQUESTS && isLimitInjected(this.#env, timing.latencyMs);
+      fetch.onResult({ answer: end.answer, isRateLimited, ...timing });
+    } else fetch.onResult({ error: end.error, mayHaveArrived: end.mayHaveArrived || isRedirected, ...timing });
   }
 }
 

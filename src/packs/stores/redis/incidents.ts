@@ -21,6 +21,7 @@ export const REDIS_INCIDENTS: readonly PackIncident[] = [
       onlyAfter: "redis-loading",
       stuck:
         "A restarted Redis accepts connections before it has read its data. Retry a command that fails with `LOADING`, although its connection is ready.",
+      removes: [],
     },
   },
   {
@@ -34,6 +35,7 @@ export const REDIS_INCIDENTS: readonly PackIncident[] = [
     needsConnections: true,
     remedies: {
       stuck: "Connect again after `READONLY`.",
+      removes: [],
       librarySetting: "readOnly",
     },
     unless: "{target} has no replica to fail over to",

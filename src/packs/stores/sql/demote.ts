@@ -43,7 +43,7 @@ export function defineFailoverIncident(program: string, remedy: string): PackInc
     length: "none",
     faults: ({ victim }) => [{ kind: `${program}-demote`, node: victim }],
     needsConnections: true,
-    remedies: { stuck: remedy, librarySetting: "readOnly" },
+    remedies: { stuck: remedy, removes: [], librarySetting: "readOnly" },
     unless: "{target} has no replica to fail over to",
   };
 }

@@ -11,6 +11,7 @@ import type { IncidentBase } from "../../../suite/incidents/incident-base.ts";
 import { playIncidents, playTiming } from "../../../suite/incidents/incident-run.ts";
 import { divideAmongSeeds, nameIncidentSeed, parseIncidentSeed } from "./incident-seeds.ts";
 import type { Incident } from "../../../suite/incidents/incident.ts";
+import { fitRemedies } from "../../../suite/incidents/fit-remedies.ts";
 import { blameLoad, judgeTiming } from "../../../suite/incidents/judge-timing.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed, type Aim } from "../../../suite/incidents/timings.ts";
 
@@ -55,7 +56,7 @@ export class IncidentSearch implements SearchStrategy {
     const ofLoad = await blameLoad(run.trial, base, options);
     const trial = ofLoad === undefined ? run.trial : await this.#runWithOwnLoad(options);
     if (incident === undefined) return trial;
-    const outcome = ofLoad ?? judgeTiming(run, { base, incident });
+    const outcome = ofLoad ?? judgeTiming(run, { base, incident: await fitRemedies(incident, trial, options) });
     const group = this.#groups.findIndex((incidents) => incidents.includes(incident));
     return { ...trial, incidents: { [incident.id]: { ...outcome, seed: nameIncidentSeed(group), timing } } };
   }

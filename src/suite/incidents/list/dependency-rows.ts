@@ -13,6 +13,9 @@ const FAILED_START = 7_000_000;
 const LOST_CONNECTION = {
   stuck:
     "Let the client reconnect without a limit, and plan the next attempt after an error too, as in a `finally` block.",
+  removes: [],
+  misreported:
+    "The service reports a failure of its dependency as the client's mistake. Answer 503, so that clients retry.",
   crashed: "Add a listener for the `error` event of the client or pool.",
   rejected: "A failed call was left unhandled. Await it inside a `try` block, or give it a `.catch`.",
   repeated: REPEATED,
@@ -42,6 +45,7 @@ const UNANSWERED: Omit<Row<Dependency>, "kind" | "name"> = {
   remedies: {
     stuck:
       "Give each call a timeout, as with `signal: AbortSignal.timeout(5000)`. A circuit breaker must count a probe that times out as a failure.",
+    removes: ["endless-wait", "kept-lock"],
     repeated: REPEATED,
   },
 };
@@ -107,6 +111,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
       ...LOST_CONNECTION,
       stuck:
         "If a call or a subscription still waits, give it a time limit or a ping in the client, and connect again when that fails. After an error, plan the next attempt too.",
+      removes: ["endless-wait"],
     },
   },
   {
@@ -182,6 +187,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
       onlyAfter: "refuse",
       stuck:
         "Retry the first connection until it succeeds, or exit with an error so that a supervisor starts the service again.",
+      removes: [],
     },
   },
 ];

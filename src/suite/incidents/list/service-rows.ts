@@ -26,6 +26,7 @@ export const CLIENTS_ROW: Row<Service> = {
   remedies: {
     stuck:
       "Release what a request holds in `finally`, or on the `close` event of its response. `finish` never comes for a client that has left.",
+    removes: ["endless-wait", "kept-lock"],
     crashed: "Catch the error of reading a request's body, which fails when its client hangs up.",
   },
 };
@@ -118,6 +119,7 @@ const SURROUNDING_ROWS: readonly Row<Service>[] = [
     remedies: {
       stuck:
         "Measure intervals with `performance.now()`. Take a stored time from the clock of the store, or distrust it if it lies too far in the future.",
+      removes: ["kept-lock"],
     },
     unless: "its clocks never jump that far",
   },
@@ -142,6 +144,7 @@ const SURROUNDING_ROWS: readonly Row<Service>[] = [
     timingsMax: 1,
     remedies: {
       stuck: "Switch on TCP keepalive with a delay below 4 minutes, or let the pool close idle connections.",
+      removes: ["endless-wait"],
       librarySetting: "idle",
     },
     unless: "no NAT or load balancer lies between {target} and its dependencies",
