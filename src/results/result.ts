@@ -10,6 +10,7 @@ import type { Micros, RecordId } from "../trace/record.ts";
 import type { Verdict } from "./verdict.ts";
 import type { Warning } from "./warning-kinds.ts";
 import type { Regression } from "./regression.ts";
+import type { TestScript } from "./test-script.ts";
 
 /** Version of `result.json`. */
 export const RESULT_VERSION = 1;
@@ -137,6 +138,8 @@ export interface RunResult {
   readonly shrunkFrom?: string;
   /** The command that makes such a run again, where `faultline run` does not: that of a test, `confirm`, or `replay` for the generated faults of a sweep. */
   readonly testCommand?: string;
+  /** The named steps of a test's script, and the error that ended it; absent if it has neither. */
+  readonly test?: TestScript;
   readonly scenarioName: string;
   /** Where it came from; `path` is relative to the working directory. */
   readonly source?: {

@@ -52,8 +52,8 @@ describe("the scripts of the manual", () => {
   it("has tests that pass, as do the examples of at most 25 lines", () => {
     const first = readFileSync(join(folder, "failover.test.ts"), "utf8");
     writeFileSync(join(folder, "patient.test.ts"), first.replace('"100ms"', '"2s"'));
-    const { code, text } = vitest("patient", "breaker", "requests", "properties", "scripts/");
-    expect(text).toContain("8 passed");
+    const { code, text } = vitest("patient", "breaker", "requests", "properties", "steps", "scripts/");
+    expect(text).toContain("9 passed");
     expect(code, text).toBe(0);
     for (const file of readdirSync("examples/scripts"))
       expect(readFileSync(join("examples/scripts", file), "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(25);

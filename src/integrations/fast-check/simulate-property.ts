@@ -13,6 +13,7 @@ import {
   SIMULATE_OPTIONS,
   whileTestRuns,
   type NodeOf,
+  type CheckedScenario,
   type SimScenario,
   type SimulateOptions,
 } from "../tests/simulate.ts";
@@ -43,7 +44,7 @@ export interface PropertyOptions extends SimulateOptions {
  * });
  */
 export async function simulateProperty<Value, const Scenario extends SimScenario>(
-  scenario: Scenario | ((value: NoInfer<Value>) => Scenario),
+  scenario: CheckedScenario<Scenario> | ((value: NoInfer<Value>) => Scenario),
   arbitrary: fc.Arbitrary<Value>,
   script: (sim: Sim<NodeOf<Scenario>>, value: Value) => unknown,
   options: PropertyOptions = {},

@@ -12,6 +12,7 @@ import { generatePlan } from "../../runner/run-scenario.ts";
 import { requireOptions } from "../../runner/script/arguments.ts";
 import { CallSite, ScriptError } from "../../runner/script/script-error.ts";
 import type { Sim } from "../../runner/script/sim.ts";
+import type { Plain } from "../../data/plain.ts";
 import type { RunResult } from "../../results/result.ts";
 import { findCurrentTest, type CurrentTest, type TestContext } from "./current-test.ts";
 import { printWarnings } from "./judged-run.ts";
@@ -25,14 +26,26 @@ import { addNotes } from "./declare-test.ts";
 import { explainTimeout } from "./explain-timeout.ts";
 
 /** Also accepts data that is declared `as const`. */
-type Frozen<Data> = Data extends (...args: never[]) => unknown
+type Frozen<Data> = Plain extends Data
   ? Data
-  : Data extends object
-    ? { readonly [Key in keyof Data]: Frozen<Data[Key]> }
-    : Data;
+  : Data extends (...args: never[]) => unknown
+    ? Data
+    : Data extends object
+      ? { readonly [Key in keyof Data]: Frozen<Data[Key]> }
+      : Data;
 
 /** A scenario that needs neither `name` nor `duration`, or the path of its file. Paths start at the working directory. */
 export type SimScenario = Frozen<Omit<ScenarioDefinition, "name" | "script"> & { name?: string }> | string | URL;
+
+type NodeKeys<Group> = Group extends unknown ? keyof Group : never;
+type UnknownNodeKeys<Scenario> = Scenario extends { readonly nodes: readonly (infer Group)[] }
+  ? Exclude<NodeKeys<Group>, keyof ScenarioDefinition["nodes"][number]>
+  : never;
+/**
+ * TypeScript reports no unknown key of an object whose own type it infers. A scenario with such a key in a node is therefore checked
+ * against {@link SimScenario} instead, as is one whose type is a parameter of the caller.
+ */
+export type CheckedScenario<Scenario> = SimScenario | ([UnknownNodeKeys<Scenario>] extends [never] ? Scenario : never);
 
 type UpTo<Count, Numbers extends number[] = [0]> = Numbers["length"] extends Count | 9
   ? Exclude<Numbers[number], 0> | Numbers["length"]
@@ -81,7 +94,7 @@ export const SIMULATE_OPTIONS = ["seeds", "reports", "report", "context", "keepT
  *   }));
  */
 export async function simulate<const Scenario extends SimScenario>(
-  scenario: Scenario,
+  scenario: CheckedScenario<Scenario>,
   script: Script<NodeOf<Scenario>>,
   options: SimulateOptions = {},
 ): Promise<void> {

@@ -10,6 +10,20 @@ import { listSimilar } from "./unknown-name.ts";
 
 type Issue = z.core.$ZodIssue;
 
+/** Our key for a key of Compose or Kubernetes that looks nothing like it. */
+const KEYS_OF_OTHER_TOOLS: ReadonlyMap<string, string> = new Map([
+  ["replicas", "count"],
+  ["instances", "count"],
+  ["scale", "count"],
+  ["environment", "env"],
+  ["depends_on", "after"],
+  ["dependsOn", "after"],
+  ["healthcheck", "ready"],
+  ["readinessProbe", "ready"],
+  ["working_dir", "cwd"],
+  ["workingDir", "cwd"],
+]);
+
 export interface Explained {
   readonly input: unknown;
   readonly schema: z.ZodType;
@@ -35,7 +49,12 @@ function explainIssue(issue: Issue, base: Path, explained: Required<Explained>):
       const known = fieldsAt(schema, path, input);
       return issue.keys.map((key) => {
         const message = `${name} has an unknown key "${key}".`;
-        const facts = { expected: oneOf(known), got: `"${key}"`, nearest: nearest(key, known) };
+        const ours = known.find((own) => KEYS_OF_OTHER_TOOLS.get(key) === own);
+        const facts = {
+          expected: oneOf(listSimilar(known, ours)),
+          got: `"${key}"`,
+          nearest: ours ?? nearest(key, known),
+        };
         return { code: "SCENARIO_UNKNOWN_KEY", path: [...path, key], message, ...facts };
       });
     }

@@ -15,6 +15,7 @@ export function stripModel(model: ReportModel, result: RunResult): ReportModel {
     lede: outcome === "holds" ? model.lede : "This page omits source code, bodies and parameters.",
     figures: model.figures.map((figure) => ({ ...figure, name: figure.name.replace(/\?\S*/, "") })),
     story: [],
+    test: undefined,
     reactions: [],
     cited: model.cited.map((cited) => ({ ...cited, text: "" })),
     notes: [],

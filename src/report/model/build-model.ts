@@ -104,6 +104,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     seed: result.seed,
     outcome: result.outcome,
     ...described,
+    ...(result.test && { test: result.test }),
     reactions,
     cited: describeCited(shown, listCitedRecords({ ...described, reactions }), decoders),
     ...createHeadline(result, { names, writers, acknowledged: ownAcknowledged, firstFault, trace }),

@@ -1,5 +1,6 @@
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Outcome, SummaryRow } from "../../results/result.ts";
+import type { TestScript } from "../../results/test-script.ts";
 import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
 import type { CitedRecord, Fact, Finding, Reaction, Rule, Status, StoryItem, Tone } from "./told-model.ts";
@@ -261,6 +262,8 @@ export interface ReportModel {
   /** Set for a run on real processes, which {@link replay} cannot repeat. */
   readonly isLive?: true;
   readonly story: readonly StoryItem[];
+  /** Of a run under a test's script; a bare page has none. */
+  readonly test?: TestScript | undefined;
   readonly reactions: readonly Reaction[];
   readonly findings: readonly Finding[];
   /** The records that the story and the findings link to, by rising record. */

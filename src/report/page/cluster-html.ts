@@ -6,6 +6,7 @@ import {
   type CodeLine,
   type ContextLine,
 } from "../../results/cluster-explanation.ts";
+import { SCRIPT_RULE } from "../../results/findings.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
 import { describeRuledOut } from "../history-words.ts";
@@ -16,6 +17,7 @@ import { CONTEXT_HEADING } from "../../text/words.ts";
 import { CYCLE_STYLE, cycleHtml } from "./cycle-html.ts";
 import { escapeHtml } from "./escape.ts";
 import { accountHtml, headlineHtml, stepsHtml } from "./html-parts.ts";
+import { testHtml } from "./test-html.ts";
 
 /** The picture is laid out for these widths, so that its text keeps its size, and the page shows one of them. */
 const WIDTHS = { broad: 1_248, narrow: 720, small: 380 } as const;
@@ -50,16 +52,23 @@ export function clusterTopHtml(
     list +
     notes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("") +
     linesHtml(CONTEXT_HEADING, context.map(contextHtml));
+  const { failure } = model.test ?? {};
+  const ofTest = failure?.place;
+  const isTestFirst = explanation.rule === SCRIPT_RULE;
+  const alsoFailed =
+    failure === undefined || isTestFirst
+      ? ""
+      : `<p class="lede">The test failed too, at ${formatSeconds(failure.time)}: ${escapeHtml(failure.message)}</p>`;
   const aside =
     linesHtml(
       "Stack",
       stack.map((frame) => `<p><code>${escapeHtml(frame)}</code></p>`),
     ) +
-    linesHtml("Your code", code.map(codeHtml)) +
+    linesHtml("Your code", [...code, ...(ofTest?.code ? [{ ...ofTest, role: "the test fails" }] : [])].map(codeHtml)) +
     linesHtml("Printed lines", printed.map(printedHtml));
-  return `<section id="failure">${headlineHtml("failed", headline)}
+  return `<section id="failure">${headlineHtml("failed", headline)}${alsoFailed}
 ${hasCycle ? cycleHtml(anomaly) : ""}${hasCycle && !hasFaults ? "" : `<div id="picture">${pictures.join("")}</div>`}
-${accountHtml(model, story, aside)}</section>`;
+${accountHtml(model, { story, aside, test: testHtml(model.test, model.story), isTestFirst })}</section>`;
 }
 
 function linesHtml(title: string, lines: readonly string[]): string {

@@ -8,6 +8,7 @@ import { whoWords } from "../words.ts";
 import { escapeHtml, hrefOf, sentenceHtml } from "./escape.ts";
 import { iconHtml } from "./icons.ts";
 import { ledeHtml, raceHtml } from "./race-html.ts";
+import { testHtml } from "./test-html.ts";
 import { isSkippedLive, NOT_REPEATABLE } from "../../results/live-words.ts";
 
 /** A story of more lines shows the others when it is asked. */
@@ -38,13 +39,24 @@ export function topHtml(model: ReportModel, picture = ""): string {
 export function runAccountHtml(model: ReportModel): string {
   const about = model.about === "" ? "" : `<p class="note">${escapeHtml(model.about)}</p>`;
   const facts = fold("About this run", factsHtml({ ...model, about: "" }));
-  return accountHtml(model, storyHtml(model) + figuresHtml(model), about + facts);
+  const story = storyHtml(model) + figuresHtml(model);
+  return accountHtml(model, { story, aside: about + facts, test: testHtml(model.test), isTestFirst: true });
+}
+
+interface Account {
+  readonly story: string;
+  readonly aside: string;
+  /** The steps of a test. */
+  readonly test: string;
+  /** False if the story explains a broken rule, which is often the cause of what that test saw. */
+  readonly isTestFirst: boolean;
 }
 
 /** The steps of a run, and beside them its replay command and whatever else a page has. */
-export function accountHtml(model: ReportModel, story: string, aside: string): string {
+export function accountHtml(model: ReportModel, { story, aside, test, isTestFirst }: Account): string {
   const steps = story === "" ? '<p class="note">No fault or change of role is recorded.</p>' : story;
-  return `<div class="account"><div><h2>What happened</h2>${steps}${OPEN_TIMELINE}</div>
+  const parts = [`<h2>What happened</h2>${steps}`, test];
+  return `<div class="account"><div>${(isTestFirst ? parts.toReversed() : parts).join("")}${OPEN_TIMELINE}</div>
 <div>${replayHtml(model)}${aside}</div></div>`;
 }
 
@@ -59,7 +71,7 @@ function factsHtml({ facts, about }: ReportModel): string {
 /** In place of {@link topHtml}: the violation in the user's requests and lines. */
 export function explainedTopHtml(model: ReportModel, explanation: Explanation, outcomes = ""): string {
   return `<div class="explained"><div>${titleHtml("failed", explanation.title)}${ledeHtml(explanation)}${outcomes}</div><div>${replayHtml(model)}</div></div>
-${raceHtml(explanation, OPEN_TIMELINE)}`;
+${raceHtml(explanation, testHtml(model.test, model.story) + OPEN_TIMELINE)}`;
 }
 
 /** The command with its options unbroken: a line may end only between them. */

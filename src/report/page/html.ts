@@ -14,6 +14,7 @@ import { pageHtml, viewsHtml } from "./html-page.ts";
 import { clusterRestHtml, explainedTopHtml, findingsHtml, restHtml, runAccountHtml, topHtml } from "./html-parts.ts";
 import { RACE_STYLE } from "./race-style.ts";
 import { stackHtml, STATUS_STYLE, statusHtml } from "./status-html.ts";
+import { TEST_STYLE } from "./test-html.ts";
 import { REGRESSION_STYLE, regressionHtml } from "./regression-html.ts";
 
 /** The picture of the whole run as XML, for a desktop and for a phone. */
@@ -45,6 +46,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
     body: viewsHtml(header, summaryHtml(content, picture) + omittedHtml(content)),
     style:
       (content.glance ? GLANCE_STYLE : "") +
+      (model.test ? TEST_STYLE : "") +
       (regression ? REGRESSION_STYLE : "") +
       (cluster ? CLUSTER_STYLE : "") +
       ((content.status ?? content.stack) ? STATUS_STYLE : "") +

@@ -39,7 +39,7 @@ export function hitAt(frame: Frame, [x, canvasY]: Point): Hit | undefined {
     messageAt(frame, point) ??
     pointAt(frame, point) ??
     (box === undefined
-      ? faultAt(scene, point)
+      ? (testStepAt(scene, point) ?? faultAt(scene, point))
       : box.kind === "client"
         ? callAt(scene, box, x)
         : bandAt(scene, box, point))
@@ -77,6 +77,14 @@ function pointAt({ scene: { model }, points }: Frame, [x, y]: Point): Hit | unde
   const time = at[place] as number;
   const text = texts[words[place] as number] ?? "";
   return { words: `${model.names[node[place] as number] ?? ""}  ${text}, ${formatSeconds(time)}`, record, time };
+}
+
+function testStepAt({ layout, view }: Scene, [x, y]: Point): Hit | undefined {
+  const earliest = timeAt(view, x - REACH);
+  const latest = timeAt(view, x + REACH);
+  const row = layout.testRows[Math.floor((y - layout.testTop) / ROW_PITCH)];
+  const step = row?.find(({ from, to }) => from <= latest && earliest <= to);
+  return step && { words: `Test  ${step.words}, ${describePeriod(step)}`, record: -1, time: step.from };
 }
 
 function faultAt({ model, layout, view }: Scene, [x, y]: Point): Hit | undefined {

@@ -4,6 +4,7 @@ import type { Band, NodeLane, ReportModel, Track } from "../model/model.ts";
 import { firstBandAfter } from "../model/state-at.ts";
 import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup } from "../model/lane-bands.ts";
 import { findLaneMarks, findSidesAt } from "../model/reachability.ts";
+import { listTestRows } from "../model/test-rows.ts";
 import { groupBy } from "../../data/maps.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
@@ -38,6 +39,8 @@ export interface LaneBox {
 }
 
 export interface Layout {
+  readonly testRows: readonly (readonly Band[])[];
+  readonly testTop: number;
   readonly faultsTop: number;
   readonly writersTop: number;
   readonly boxes: readonly LaneBox[];
@@ -65,6 +68,7 @@ export function trackTop({ headTop }: LaneBox, track: number): number {
 export class LanePlanner {
   readonly #model: ReportModel;
   readonly #nodes: readonly Content[];
+  readonly #testRows: readonly (readonly Band[])[];
   /** The most important node first. */
   readonly keyNodes: readonly number[];
 
@@ -78,6 +82,7 @@ export class LanePlanner {
       bands: listHeadBands(lane, model.endTime),
       tracks: listLaneTracks(lane, model.endTime),
     }));
+    this.#testRows = listTestRows(model);
     this.keyNodes = listKeyNodes(model);
   }
 
@@ -121,9 +126,14 @@ export class LanePlanner {
   #stack({ open, pinned }: Folding, gap: number): Layout {
     const { faults, writeRows, clients, nodes, acknowledged } = this.#model;
     const faultRows = faults.reduce((most, fault) => Math.max(most, fault.row + 1), 0);
-    const faultsTop = AXIS_HEIGHT + PADDING;
+    const testRows = this.#testRows;
+    const testTop = AXIS_HEIGHT + PADDING;
+    const faultsTop = testTop + testRows.length * ROW_PITCH;
     const writersTop = faultsTop + faultRows * ROW_PITCH;
-    let y = faultRows + writeRows.length === 0 ? AXIS_HEIGHT : writersTop + writeRows.length * ROW_PITCH + 2;
+    let y =
+      testRows.length + faultRows + writeRows.length === 0
+        ? AXIS_HEIGHT
+        : writersTop + writeRows.length * ROW_PITCH + 2;
     const contents: Content[] = [
       ...this.#nodes.filter((_, node) => pinned?.has(node) ?? true),
       ...(pinned === undefined ? [] : this.#listGroups(pinned)),
@@ -140,7 +150,7 @@ export class LanePlanner {
     });
     const acknowledgedTop = clients.length > 0 && acknowledged.length > 0 ? y : undefined;
     const height = y + (acknowledgedTop === undefined ? 0 : ROW_PITCH + PADDING);
-    return { faultsTop, writersTop, boxes, lanes, acknowledgedTop, height };
+    return { testRows, testTop, faultsTop, writersTop, boxes, lanes, acknowledgedTop, height };
   }
 
   #listGroups(pinned: ReadonlySet<number>): Content[] {

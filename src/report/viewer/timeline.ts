@@ -4,6 +4,7 @@ import { drawFaults, drawTints, drawWriters } from "./draw-faults.ts";
 import { drawFailures, drawLanes } from "./draw-lanes.ts";
 import { drawMessages, type DrawnMessage } from "./draw-messages.ts";
 import { drawPoints, type DrawnPoint } from "./draw-points.ts";
+import { drawTestSteps } from "./draw-test.ts";
 import type { Scene } from "./scene.ts";
 import { Surface } from "./surface.ts";
 import { createTheme, findPixelRatio, type Scheme, type Theme } from "./theme.ts";
@@ -48,6 +49,7 @@ export class Timeline {
 
     context.translate(0, -scene.scrollTop);
     drawTints(surface, scene);
+    drawTestSteps(surface, scene);
     drawFaults(surface, scene);
     drawWriters(surface, scene);
     drawLanes(surface, scene);

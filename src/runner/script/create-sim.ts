@@ -41,7 +41,7 @@ export function createSim(parts: SimParts): Sim {
     },
   };
   const members = {
-    ...bind({ ...reads, ...createFaults(parts) }, ({ name }, work) => {
+    ...bind({ ...reads, ...createFaults(parts), ...createGrouping(parts) }, ({ name }, work) => {
       turns.requireTurn(name);
       return work();
     }),
@@ -80,6 +80,18 @@ function bind(
     return [key, bound] as const;
   });
   return Object.fromEntries(entries);
+}
+
+function createGrouping({ namedSteps }: SimParts): Members<"step"> {
+  return {
+    step({ name, findSite }, title, body) {
+      if (typeof (title as unknown) !== "string" || title.trim() === "" || typeof (body as unknown) !== "function") {
+        const message = `${name} needs a name and a function, as in sim.step("fail over", async () => { … }).`;
+        throw new ScriptError("SCRIPT_ARGUMENT", message);
+      }
+      return namedSteps.run(title, findSite(), body);
+    },
+  };
 }
 
 type StepMember =

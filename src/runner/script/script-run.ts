@@ -32,6 +32,7 @@ import { FaultWriter, type NamedFault } from "../steering/fault-writer.ts";
 import { VISITED_RUN } from "../steering/moment.ts";
 import { createSim } from "./create-sim.ts";
 import { MessageLog } from "./message-log.ts";
+import { locateError, NamedSteps } from "./named-steps.ts";
 import { OutputReader } from "./output-reader.ts";
 import { describeThrown, ScriptError } from "./script-error.ts";
 import { ScriptWriter } from "./script-writer.ts";
@@ -41,6 +42,7 @@ import { Turns, type ScriptEnd } from "./turns.ts";
 import { WaitCursor } from "./wait-cursor.ts";
 import { withWarnings } from "../../lab/run/warnings.ts";
 import type { RunResult } from "../../results/result.ts";
+import type { TestScript, TestStep } from "../../results/test-script.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
@@ -78,6 +80,7 @@ interface Parts {
   readonly writer: ScriptWriter;
   readonly states: StateReader;
   readonly output: OutputReader;
+  readonly namedSteps: NamedSteps;
 }
 
 export class ScriptRun {
@@ -140,9 +143,11 @@ export class ScriptRun {
   #start(steering: Steering): void {
     const { scenario } = this.#loaded;
     const { cluster: world } = steering;
+    const writer = new ScriptWriter(steering, this.#loaded);
     const parts = {
       turns: new Turns(world),
-      writer: new ScriptWriter(steering, this.#loaded),
+      writer,
+      namedSteps: new NamedSteps(() => Math.max(writer.actedAt, world.kernel.now)),
       states: new StateReader(world, scenario),
       output: new OutputReader(world),
       messages: new MessageLog(world, scenario),
@@ -168,7 +173,7 @@ export class ScriptRun {
       createOtherRuns: createRunsSoFar,
     });
     const onEnd = (end: ScriptEnd): void => {
-      const failure = findFailure(end, parts.turns);
+      const failure = findFailure(end, parts);
       parts.writer.close(
         failure ? { text: `The script fails: ${summarize(failure.error)}`, fails: true } : { text: "The script ends." },
       );
@@ -199,12 +204,13 @@ export class ScriptRun {
     turns.onRunEnd();
   }
 
-  #judge({ result, trace }: FinishedRun, { steering, turns, writer, states, output }: Parts): ScriptOutcome {
+  #judge({ result, trace }: FinishedRun, parts: Parts): ScriptOutcome {
+    const { steering, turns, writer, states, output, namedSteps } = parts;
     const end = turns.end as ScriptEnd;
     if (end.how === "aborted") throw end.error;
     const unknownKeys = states.listUnknownKeys();
     const typo = unknownKeys.find(({ isTypo }) => isTypo);
-    const found = findFailure(end, turns) ?? typo;
+    const found = findFailure(end, parts) ?? typo;
     const isOutlived = end.how === "outlived";
     const failure = found && {
       error: found.error,
@@ -224,7 +230,8 @@ export class ScriptRun {
       // A run that ended early had no time for the last faults.
       ...(isOutlived ? [] : warnOfUnstartedFaults(writer.faults, result)),
     ];
-    const written = withWarnings({ ...result, scenario: writer.written as Plain }, warnings);
+    const test = describeTest(namedSteps.list(failure?.time ?? result.endTime), failure, result);
+    const written = withWarnings({ ...result, scenario: writer.written as Plain, ...(test && { test }) }, warnings);
     return { run: { result: written, ...(trace && { trace }) }, failure };
   }
 
@@ -241,6 +248,18 @@ export class ScriptRun {
       `The fault ${late.id} began after the default end of the workloads, ${formatDuration(until)}. Give them a later "until".`,
     ];
   }
+}
+
+/** An error that only follows from a broken rule is none of the test's. */
+function describeTest(
+  steps: readonly TestStep[],
+  failure: ScriptFailure | undefined,
+  { exitCode }: RunResult,
+): TestScript | undefined {
+  if (failure === undefined || (failure.isConsequence && exitCode !== 0))
+    return steps.length === 0 ? undefined : { steps };
+  const { time, record, error } = failure;
+  return { steps, failure: { time, record, message: summarize(error), place: locateError(error) } };
 }
 
 /** The faults of a script are optional, since a generated one may have no effect. One that found no node has tested nothing. */
@@ -265,8 +284,15 @@ function summarize(error: unknown): string {
 }
 
 /** A script that returns while a step is under way has skipped whatever was to follow that step. */
-function findFailure(end: ScriptEnd, { openStep }: Turns): { readonly error: unknown } | undefined {
+function findFailure(
+  end: ScriptEnd,
+  { turns: { openStep }, namedSteps: { open } }: Pick<Parts, "turns" | "namedSteps">,
+): { readonly error: unknown } | undefined {
   if (end.how !== "returned") return end;
+  if (open !== undefined) {
+    const message = `The script ended while sim.step(${JSON.stringify(open.name)}) was still under way. Await it.`;
+    return { error: open.site.blame(new ScriptError("SCRIPT_NOT_AWAITED", message)) };
+  }
   if (openStep === undefined) return undefined;
   const message = openStep.isAwaited
     ? `The script ended while ${openStep.name} was still under way. Await the function that calls it, and every step of a Promise.race().`

@@ -5,6 +5,7 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Readiness } from "../../lab/stack/start-order.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import type { MessageLog } from "./message-log.ts";
+import type { NamedSteps } from "./named-steps.ts";
 import type { OutputReader } from "./output-reader.ts";
 import type { CallSite } from "./script-error.ts";
 import type { ScriptWriter } from "./script-writer.ts";
@@ -26,6 +27,7 @@ export interface SimParts {
   /** The related runs of the script so far. */
   readonly createOtherRuns: () => OtherRuns;
   readonly cursor: WaitCursor;
+  readonly namedSteps: NamedSteps;
   readonly readiness: Readiness;
 }
 

@@ -11,7 +11,31 @@ type Or<Known extends string> = Known | (string & {});
 type Role = "leader" | "followers" | "any-follower" | "minority" | "majority" | "all" | "rest";
 /** A node, a group or a role, or a list of them. */
 type Targets<Node extends string> = Or<Node | Role> | readonly Or<Node | Role>[];
-type StateKey = Or<"process" | "role" | "fence" | "writable" | "coordinator">;
+
+type SplitBrainState = "healthy" | "split_brain_detected" | "resolved" | "failed";
+/** The states of the machines and the components, with their values. The name of an instance follows `>`. */
+interface OwnStates {
+  process: "up" | "down" | "paused";
+  role: "leader" | "follower" | "candidate" | "pre-candidate" | "primary" | "replica";
+  lease: "valid" | "expired";
+  snapshot: "installing" | "idle";
+  fence: "open" | "fencing" | "fenced" | "failed";
+  writable: "yes" | "no";
+  quorum: "yes" | "no";
+  coordinator: SplitBrainState;
+  guard: SplitBrainState | "off" | "starting" | "broken";
+  failover: "primary" | "replica";
+  health: "healthy" | "degraded" | "unhealthy";
+  shutdown: "under-way" | "ended" | "refuses-to-start";
+  replica: "idle" | "asking" | "streaming" | "restoring" | "refused" | "stuck";
+  halt: "none" | "asked" | "held" | "given-back";
+  "lock>": "held" | "waiting" | "free";
+  "breaker>": "closed" | "open" | "half-open";
+}
+/** A program may report any other state, and any value under one of these names. */
+type StateKey = Or<keyof OwnStates>;
+type FamilyOf<Key> = Key extends `${infer Family}>${string}` ? `${Family}>` : Key;
+type StateValue<Key> = Or<OwnStates[FamilyOf<Key> & keyof OwnStates]>;
 
 /** A fault that the script has started. */
 export interface FaultHandle {
@@ -86,13 +110,19 @@ export interface Sim<Node extends string = string> {
   /** The running node that claims to lead with the highest term, if any. @param cluster  Needed if several clusters have a leader. */
   leader(cluster?: string): Or<Node> | undefined;
   /** The current value of a state, such as `role` or `fence`. A node that is down has only `process`. */
-  state(node: Or<Node>, key: StateKey): string | undefined;
+  state<Key extends StateKey>(node: Or<Node>, key: Key): StateValue<Key> | undefined;
   /** All current states of a node. */
   states(node: Or<Node>): Readonly<Record<string, string>>;
   /** The lines that a node has printed so far, to stdout and stderr, also before a restart. */
   output(node: Or<Node>): string[];
   /** The decoded messages that have arrived so far, such as those of WebSocket. @param pattern  `"client -> server edit"`; default all. */
   messages(pattern?: string): SimMessage[];
+
+  /**
+   * Gives a part of the test a name, under which the report shows it, and returns what its function returns. Calls can be nested.
+   * It lets no time pass by itself, and does not change the run.
+   */
+  step<Value>(name: string, body: () => Value): Promise<Awaited<Value>>;
 
   /**
    * Waits until the stack is ready, which is the moment from which a fault with `since: ready` counts.
