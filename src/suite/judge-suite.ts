@@ -3,7 +3,7 @@ import { adviseOnIdleRule } from "../lab/run/listed-rules.ts";
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import type { Blame } from "../results/regression.ts";
-import { plural } from "../text/words.ts";
+import { plural, shortSeconds } from "../text/words.ts";
 import { groupByCause } from "./causes.ts";
 import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
 import { linkTimelines } from "./timelines.ts";
@@ -70,7 +70,7 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     rows,
     causes: listCauses(parts.rows),
     doubts,
-    notes,
+    notes: [...notes, ...describeOutgrown(parts.rows.map(({ result }) => result))],
     notices: update === undefined ? [...new Set(notices)] : [],
     checked,
     exitCode: worstExitCode([
@@ -113,4 +113,14 @@ function listDoubts({ facts, rows }: SuiteParts, { isShard }: Coverage): string[
   if (rows.length < rowCount || rows.some(({ result }) => result.isSample)) return [];
   const idle = incidents.requiredRules.filter((rule) => rows.every(({ checked }) => !checked.includes(rule)));
   return idle.map((rule) => `The listed rule ${rule} had nothing to check. ${adviseOnIdleRule(rule)}`);
+}
+
+function describeOutgrown(rows: readonly RowResult[]): string[] {
+  const [first, ...others] = rows.filter(({ outgrown }) => outgrown !== undefined);
+  if (first?.outgrown === undefined) return [];
+  const { length, longestTimer } = first.outgrown;
+  const more = others.length === 0 ? "" : ` The same holds for ${plural(others.length, "more row")}.`;
+  return [
+    `The fault of "${first.name}" keeps its accepted length of ${shortSeconds(first.length ?? 0)}. The longest ${longestTimer} now, so the fault would last ${shortSeconds(length)}.${more} To use the new length, delete the row's "length" from the accepted results, and run --update.`,
+  ];
 }

@@ -26,6 +26,7 @@ import { applyRenames, findRenames } from "./renames.ts";
 import { followsRevision2, waitsWholeTurn } from "./revisions.ts";
 import type { Accepted, Cost, Margins, PlannedRow } from "./suite.ts";
 import type { KeptConditions } from "./incidents/timings.ts";
+import { describeLease } from "./incidents/list/lengths.ts";
 
 const NO_INCIDENTS =
   "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
@@ -96,16 +97,17 @@ async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly is
   const accepted = applyRenames(stored, renames);
   const lengths = listLengths(accepted);
   return {
-    rows: chooseIncidents(base, lengths).map((incident) =>
-      planRow(incident, base, isUpdate ? undefined : accepted.get(incident.name)),
-    ),
+    rows: chooseIncidents(base, lengths).map((incident) => {
+      const row = planRow(incident, base, isUpdate ? undefined : accepted.get(incident.name));
+      const { length = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
+      return length > incident.length ? { ...row, outgrown: { length, longestTimer: describeLease(base) } } : row;
+    }),
     renames: [...renames],
     margins: findMargins(base.template.scenario),
     notes: [
       ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
       ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
       ...listScenarioNotes(faultless),
-      ...listShortRows(incidents, lengths),
     ],
     faultless,
     survey,
@@ -147,13 +149,4 @@ function listSettings(loaded: LoadedScenario): Pick<PlannedRow, "checks" | "marg
 
 export function listLengths(accepted: Accepted = new Map()): Lengths {
   return new Map([...accepted].map(([name, { length }]) => [name, length]));
-}
-
-function listShortRows(incidents: readonly Incident[], lengths: Lengths): string[] {
-  const [short, ...others] = incidents.filter(({ name, length }) => (lengths.get(name) ?? length) < length);
-  if (short === undefined) return [];
-  const rows = `"${short.name}"${others.length === 0 ? "" : ` and ${others.length} more`}`;
-  return [
-    `The fault of ${rows} lasts as long as when it was accepted, but a lock or a timer is now longer. For a fault that outlasts it again, delete the row's "length" from the accepted results, and run --update.`,
-  ];
 }

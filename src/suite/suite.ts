@@ -116,6 +116,8 @@ export interface PlannedRow extends Conditions, KeptConditions, Pick<Settings, "
   readonly isUnused?: boolean | undefined;
   /** True if a service of its scenario runs as a command. */
   readonly hasCommandService?: true;
+  /** If its fault keeps an accepted length that has become too short: the length that it would get today, and the timer behind that. */
+  readonly outgrown?: { readonly length: Micros; readonly longestTimer: string };
 }
 
 export interface TimingOutcome extends IncidentOutcome {

@@ -4,6 +4,7 @@ import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
 import type { SearchedScenario } from "../../../runner/faults/variations.ts";
+import { shortSeconds } from "../../../text/words.ts";
 
 const SECOND: Micros = 1_000_000;
 const LIMITS = {
@@ -42,6 +43,14 @@ export function findLease({ survey }: SearchedScenario): Micros {
   return lock || findLongestTimer(survey);
 }
 
+/** `lock is 30 s`. The lengths of most incidents follow from it. */
+export function describeLease(searched: SearchedScenario): string {
+  const hasLock = searched.survey.nodes.some(({ lockMs = 0 }) => lockMs > 0);
+  const interval = findRarestInterval(searched);
+  const lease = findLease(searched);
+  return `${hasLock && lease >= interval ? "lock" : "timer"} is ${shortSeconds(Math.max(lease, interval))}`;
+}
+
 /** @param sites  The calls of the subject. */
 export function findLengths(searched: SearchedScenario, sites: readonly Site[]): Lengths {
   const { survey } = searched;
@@ -64,7 +73,7 @@ export function findLengths(searched: SearchedScenario, sites: readonly Site[]):
 /** A time in which the lease expires, another replica takes over, and both replicas have two turns at their work. */
 export function outlastTakeover(searched: SearchedScenario): Micros {
   const [from, to] = searched.survey.window;
-  // A scenario covers two turns of its regular work, so a longer timer is not the period of that work.
+  // A scenario covers at least two turns of its regular work, so a longer timer is not the period of that work.
   const twoTurns = Math.min(2 * findLongestTimer(searched.survey), to - from);
   return offBeat(roundUp(outlast(findLease(searched)) + Math.max(LIMITS.timerMin, twoTurns)));
 }
