@@ -53,6 +53,7 @@ install_servers() {
   has g++ || packages+=(g++)
   has etcd || packages+=(etcd-server)
   has gdb || packages+=(gdb)
+  has genhtml || packages+=(lcov)
   has ss || packages+=(iproute2)
   has readelf || packages+=(binutils)
   has python3 || packages+=(python3)

@@ -28,8 +28,6 @@ export interface RunOptions extends ReliableRunOptions {
   readonly confirmedCounts?: ServiceOptions["confirmedCounts"];
   /** @internal {@link ServiceOptions.soughtRule} */
   readonly soughtRule?: ServiceOptions["soughtRule"];
-  /** @internal {@link ServiceOptions.skipsLearnedCounts} */
-  readonly skipsLearnedCounts?: ServiceOptions["skipsLearnedCounts"];
   /** The earlier name of `timeoutFactor`. */
   readonly patience?: number;
   /** The earlier name of `batchEvents`. */
@@ -43,7 +41,7 @@ export interface RunOptions extends ReliableRunOptions {
 /** Translates the earlier names of options, and turns `notesOrigins` and the options of the analysis into their extensions. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
   const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...rest } = options;
-  const { createOtherRuns, confirmedRules, confirmedCounts, soughtRule, skipsLearnedCounts, ...current } = rest;
+  const { createOtherRuns, confirmedRules, confirmedCounts, soughtRule, ...current } = rest;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../service/tasks/origin-log.ts")).noteOrigins);
   return {
@@ -58,7 +56,6 @@ export async function resolveRunOptions(options: RunOptions): Promise<ReliableRu
       confirmedRules,
       confirmedCounts,
       soughtRule,
-      skipsLearnedCounts,
     }),
   };
 }

@@ -1,4 +1,6 @@
 // The rows that break single calls, the counts that retries hide, and the error handlers that never ran.
+import { spawnSync } from "node:child_process";
+import { rolldown } from "rolldown";
 import { expect, it } from "vitest";
 import { createFolder } from "./folder.ts";
 
@@ -30,6 +32,8 @@ createServer(async (request, response) => {
   })
   .listen(80);
 `;
+/** Counted by hand, with the first lines of the two handlers. */
+const STATEMENT_LINES = [4, 5, 6, 7, 8, 9, 10, 11, 12, 15, 18, 19, 20, 21, 22, 24, 25];
 const write = { status: 201, idempotencyKey: "Idempotency-Key" };
 const createShop = (only: string[]) => ({
   "api.mjs": API,
@@ -69,7 +73,7 @@ it("finds a storm of retries", () => {
   expect(folder.run("run shop.yaml --no-report").text).toMatch(/got worse\n +outage-calls \d+ → \d+/);
 });
 
-it("lists the error handlers that never ran, with one worker and with two", () => {
+it("lists the error handlers that never ran, with a cold cache and a warm one, one worker and two", () => {
   const folder = createFolder(createShop(["erp refuses connections", "erp answers 503"]));
   const read = (flags: string) => {
     const { text } = folder.run(`run shop.yaml --coverage ${flags}`);
@@ -78,8 +82,71 @@ it("lists the error handlers that never ran, with one worker and with two", () =
   const [listed, lcov] = read("--workers 2");
   expect(listed).toBe("1 of 2 error handlers ran. These never did:\n  api.mjs:24\n");
   expect(lcov?.match(/^DA:\d+,0$/gm)).toEqual(["DA:24,0", "DA:25,0"]);
+  expect(lcov?.match(/^DA:\d+/gm)?.map((line) => Number(line.slice(3)))).toEqual(STATEMENT_LINES);
+  folder.run("run shop.yaml --no-report");
   expect(read("--workers 1")).toEqual([listed, lcov]);
   expect(read("-t 503")[0]).toBe("0 of 2 error handlers ran. These never did:\n  api.mjs:11\n  api.mjs:24\n");
+});
+
+it("counts a bundle by the lines of its source, in a file that genhtml reads", async ({ skip }) => {
+  const folder = createFolder(createShop(["erp answers 503"]));
+  const bundle = await rolldown({ input: `${folder.path}/api.mjs`, platform: "node" });
+  await bundle.write({ file: `${folder.path}/dist/api.mjs`, sourcemap: true, minify: true });
+  folder.edit("shop.yaml", "./api.mjs", "./dist/api.mjs");
+  expect(folder.run("run shop.yaml --coverage").text).toContain("These never did:\n  api.mjs:11\n  api.mjs:24\n");
+
+  const options = { cwd: folder.path, encoding: "utf8" } as const;
+  const { stdout, error } = spawnSync("genhtml", ["--branch-coverage", "-o", "html", "reports/lcov.info"], options);
+  skip(error !== undefined, "genhtml is not installed");
+  expect(stdout).toContain("(0 of 2 branches)");
+});
+
+it("counts the requests that fail after a break is over, as when an error is cached", () => {
+  const api = `import { createServer } from "node:http";
+let rate;
+setInterval(() => (rate = undefined), 4000);
+createServer(async (_, response) => {
+  rate ??= fetch("http://erp/invoices", { method: "POST", signal: AbortSignal.timeout(200) }).then((answer) => answer.text());
+  await rate.catch(() => { response.statusCode = 503; rate = undefined; });
+  response.end("ok");
+}).listen(80);
+`;
+  const folder = createFolder({ ...createShop(["each call to erp fails once"]), "api.mjs": api });
+  folder.edit("shop.yaml", '"expect":201', '"expect":200');
+  folder.edit("shop.yaml", '"until":"10s"', '"until":"20s"');
+  expect(folder.run("run shop.yaml --update --no-report").code).toBe(0);
+  folder.edit("api.mjs", "rate = undefined; }", "}");
+  expect(folder.run("run shop.yaml --no-report").text).toMatch(/got worse[^]* 0 → \d+[^]*api\.mjs:5/);
+});
+
+it("finds a worker without a load that stops 25 s after an outage", () => {
+  const worker = `let hasFailed = false;
+const timer = setInterval(async () => {
+  const answer = await fetch("http://erp/invoices", { method: "POST" }).catch(() => {});
+  if (answer && hasFailed) setTimeout(() => clearInterval(timer), 25_000);
+  hasFailed = !answer;
+}, 1000);
+setInterval(() => {}, 1000);
+`;
+  const { nodes, incidents } = JSON.parse(createShop(["erp refuses connections"])["shop.yaml"]);
+  const folder = createFolder({
+    "api.mjs": worker,
+    "shop.yaml": JSON.stringify({ nodes, incidents, duration: "15s" }),
+  });
+  expect(folder.run("run shop.yaml --no-report").text).toContain("POST /invoices to erp never succeeded again");
+  folder.edit("api.mjs", "clearInterval(timer)", "{}");
+  expect(folder.run("run shop.yaml --no-report").code).toBe(0);
+});
+
+it("counts lost work in the runs of a search that are no incidents", () => {
+  const folder = createFolder({
+    ...createShop(["erp answers 503"]),
+    "api.mjs": API.replace("isDone ? 201 : 503", "201"),
+  });
+  folder.edit("api.mjs", "attempt < 3", "attempt < 2");
+  const { text, code } = folder.run("explore shop.yaml --seeds 1..6 --no-report");
+  expect(text).toMatch(/lost work: \d+ of \d+ .* never reached erp POST .* first seed \d/);
+  expect(code).toBe(0);
 });
 
 it("counts the attempts that fail in a deployment without draining, although retries cure them", () => {

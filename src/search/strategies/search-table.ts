@@ -18,6 +18,7 @@ import { findIncidentBase } from "../../suite/incidents/incident-base.ts";
 import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 import { IncidentSearch } from "./incidents/incident-search.ts";
 import { listOpeningRuns, parseIncidentSeed } from "./incidents/incident-seeds.ts";
+import type { WorkCount } from "../../results/work-counts.ts";
 
 export interface Search {
   readonly loaded: LoadedScenario;
@@ -69,11 +70,19 @@ export function createSearch(given: Search): Strategy {
     return { seed, ...assignRun(number, NEMESIS_SHARES[cluster.standing]) };
   };
   const created = new Map<string, ReturnType<StrategyRow["create"]>>();
+  /** The lost and repeated work that earlier runs have shown. It needs no second control, nor the whole wait. */
+  const proven = new Map<string, WorkCount>();
   const run: Strategy["run"] = async (options) => {
     const seed = numberSeed(options.seed);
     const { name, create } = STRATEGIES.find(({ takes }) => takes(seed, search)) as StrategyRow;
-    const own = { ...options, skipsLearnedCounts: parseTimingSeed(options.seed) === undefined };
+    // The row of an incident must not depend on what else this process has run.
+    const own =
+      parseTimingSeed(options.seed) === undefined ? { ...options, confirmedCounts: [...proven.values()] } : options;
     const trial = await trySeed(await getOrAdd(created, name, () => create(search)), own, seed.number);
+    for (const count of trial.result.workCounts ?? []) {
+      const key = `${count.metric} ${count.work ?? ""}`;
+      if (proven.get(key)?.hasLateUnit !== true) proven.set(key, count);
+    }
     const isClusterFailure = cluster?.standing === "subject" && trial.result.outcome === "violated";
     return isClusterFailure ? { ...trial, isOfCluster: true } : trial;
   };

@@ -183,6 +183,7 @@ async function runTrial(
   const coverage = family && countCoverage(trial, result, undecided);
   const note = coverage && failures.length === 0 && result.warnings?.find(({ kind }) => kind === "endless-work")?.text;
   const endless = typeof note === "string" && { endless: { runs: 1, place, seed, note } };
+  const lossy = coverage && failures.length === 0 && trial.incidents === undefined && noteWorkCounts(result, place);
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
     found: failures.map(({ fingerprint }) => fingerprint),
@@ -191,13 +192,27 @@ async function runTrial(
   return {
     outcomes: {
       tallies: {
-        [scenario]: { ...tally, ...coverage, ...endless, ...listReports(trial, { place, knownIds, failures }) },
+        [scenario]: {
+          ...tally,
+          ...coverage,
+          ...endless,
+          ...lossy,
+          ...listReports(trial, { place, knownIds, failures }),
+        },
       },
       failures,
       undecided,
     },
     event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
   };
+}
+
+function noteWorkCounts({ workCounts = [], seed }: RunResult, place: RunNumber): Pick<RunStatistics, "workCounts"> {
+  const noted = workCounts.map(({ metric, work = "", text, check }) => {
+    const note = check === undefined ? text : `${text}. To fail such a run, add to checks: ${check}`;
+    return [`${metric} ${work}`, { runs: 1, place, seed, note }] as const;
+  });
+  return noted.length === 0 ? {} : { workCounts: Object.fromEntries(noted) };
 }
 
 function listReports(

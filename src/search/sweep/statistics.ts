@@ -44,6 +44,8 @@ export interface RunStatistics {
   readonly tacticEffects?: Counts;
   /** In a search: the passing runs in which the cluster did not come to rest, and the note of the first. */
   readonly endless?: NotedRuns;
+  /** In a search, outside its table of incidents: the passing runs that lost or repeated work, by metric and kind of work. */
+  readonly workCounts?: Readonly<Record<string, NotedRuns>>;
   /** The number of runs with a warning; absent if there are none. */
   readonly warned?: number;
   /** For each rule that gave a warning, and each other kind of warning: its runs, and the first warning. */
@@ -227,6 +229,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
       tacticEffects: addCounts(a.tacticEffects ?? {}, b.tacticEffects ?? {}),
     }),
     ...(endless && { endless }),
+    ...((a.workCounts ?? b.workCounts) && { workCounts: addNotedByRule(a.workCounts, b.workCounts) }),
     ...((a.warnings ?? b.warnings) && {
       warned: (a.warned ?? 0) + (b.warned ?? 0),
       warnings: addNotedByRule(a.warnings, b.warnings),

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { parse, type AnyNode } from "acorn";
 import { readCounts } from "../../sim/node/loader/coverage-counts.ts";
 import type { Coverage, FileCoverage } from "./coverage.ts";
+import { moveToSources } from "./to-sources.ts";
 
 const OWN_FOLDER = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -32,8 +33,9 @@ export async function takeCoverage(): Promise<Coverage> {
     const path = url.startsWith("file:") ? fileURLToPath(url) : url;
     if (!path.startsWith(process.cwd()) || path.includes("node_modules") || path.startsWith(OWN_FOLDER)) continue;
     const { scriptSource: script } = await session.post("Debugger.getScriptSource", { scriptId });
+    const source = readSource(path);
     // The compiled form of TypeScript has the lines of its source.
-    const { text, tree } = parseFirst([readSource(path), script]) ?? {};
+    const { text, tree } = parseFirst([source, script]) ?? {};
     if (text === undefined || tree === undefined) continue;
     const countAt = readCounts(text, script, functions);
     const read = (nodes: readonly AnyNode[]): FileCoverage["lines"] =>
@@ -43,7 +45,8 @@ export async function takeCoverage(): Promise<Coverage> {
         return count === undefined ? [] : { line, column, hasRun: count > 0 };
       });
     const nodes = listNodes(tree);
-    files.push({ path, lines: read(nodes.filter(isStatement)), handlers: read(nodes.flatMap(findHandler)) });
+    const file = { path, lines: read(nodes.filter(isStatement)), handlers: read(nodes.flatMap(findHandler)) };
+    files.push(...moveToSources(file, source));
   }
   return files;
 }
@@ -88,7 +91,13 @@ function findHandler(node: AnyNode): AnyNode[] {
   const { property } = node.callee;
   const name = property.type === "Identifier" ? property.name : "";
   const [first, second] = node.arguments;
-  const isOfError = (name === "on" || name === "once") && first?.type === "Literal" && first.value === "error";
+  const isOfError = (name === "on" || name === "once") && readText(first) === "error";
   const callback = name === "catch" ? first : isOfError || name === "then" ? second : undefined;
   return callback?.type === "ArrowFunctionExpression" || callback?.type === "FunctionExpression" ? [callback.body] : [];
+}
+
+/** A minifier writes each string in backticks. */
+function readText(node: AnyNode | undefined): unknown {
+  if (node?.type === "TemplateLiteral") return node.expressions.length === 0 ? node.quasis[0]?.value.cooked : undefined;
+  return node?.type === "Literal" ? node.value : undefined;
 }

@@ -7,7 +7,7 @@ import { plural } from "../../text/words.ts";
 /** Set for the workers of a command that measures coverage. */
 export const COVERAGE_VARIABLE = "FAULTLINE_COVERAGE";
 
-interface Place {
+export interface Place {
   readonly line: number;
   readonly column: number;
   /** How often depends on the runs that each worker repeats, so only this is kept. */

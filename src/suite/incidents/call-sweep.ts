@@ -5,6 +5,7 @@ import type { CallPlace } from "../../sim/faults/trigger.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { BrokenCall, CallBreaks } from "../../runner/failures/incident-outcome.ts";
 import type { CallWay, Incident } from "./incident.ts";
+import { plural } from "../../text/words.ts";
 
 /** Deeper frames only say which request or job has led to the call. */
 const FRAMES_MAX = 3;
@@ -23,6 +24,8 @@ export class CallSweep {
   readonly #follower: Follower;
   /** By the key of a site. */
   readonly #pending = new Map<string, DueBreak[]>();
+  /** The sites beyond the limit. */
+  readonly #leftOut = new Set<string>();
   readonly #seenCalls = new Set<string>();
 
   constructor(incident: Incident, follower: Follower) {
@@ -43,8 +46,10 @@ export class CallSweep {
     const site = [call, ...lines].join(" ");
     // After a break, retries and clean-ups make the same calls from new lines.
     const isUsual = this.done.length === 0 || !this.#seenCalls.has(call) || this.#incident.onlyBreaks !== undefined;
-    if (!this.#pending.has(site) && isUsual && this.#pending.size < SITES_MAX)
-      this.#pending.set(site, this.#listBreaks(step, { site, call, lines }));
+    if (!this.#pending.has(site) && isUsual) {
+      if (this.#pending.size < SITES_MAX) this.#pending.set(site, this.#listBreaks(step, { site, call, lines }));
+      else this.#leftOut.add(site);
+    }
     this.#seenCalls.add(call);
     const due = this.isArmed ? this.#pending.get(site)?.shift() : undefined;
     if (due === undefined) return undefined;
@@ -57,7 +62,9 @@ export class CallSweep {
   read(): CallBreaks {
     const waiting = [...this.#pending.values()].flatMap(([due]) => due ?? []);
     const unseen = this.#incident.sites.flatMap(({ name }) => (this.#seenCalls.has(name) ? [] : name));
-    return { done: this.done, missed: [...waiting.map(nameSite), ...unseen] };
+    const { size } = this.#leftOut;
+    const leftOut = size === 0 ? [] : [`${plural(size, "site")} beyond the limit of ${SITES_MAX}`];
+    return { done: this.done, missed: [...waiting.map(nameSite), ...unseen, ...leftOut] };
   }
 
   #listBreaks(step: Step, { site, call, lines }: Pick<BrokenCall, "call" | "lines"> & { site: string }): DueBreak[] {

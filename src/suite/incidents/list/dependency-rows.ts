@@ -9,6 +9,8 @@ import type { Dependency } from "./subjects.ts";
 const RECONNECT_RESETS = 4;
 /** The time in which a service that has started again finds its dependency down. */
 const FAILED_START = 7_000_000;
+/** A timer that the outage has left behind may stop the work after it has come back. */
+const LATE_STOP = 60_000_000;
 
 const LOST_CONNECTION = {
   stuck:
@@ -69,6 +71,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     title: "{victim} is down for {length}",
     families: ["kills"],
     length: "outage",
+    watch: LATE_STOP,
     faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
     fits: ({ mayBeKilled }) => mayBeKilled,
     isEarly: true,
@@ -80,6 +83,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     title: "{victim} is unreachable for {length}",
     families: ["losses", "partitions"],
     length: "outage",
+    watch: LATE_STOP,
     faults: (parts, { hasConnections }) => [...(hasConnections ? [reset(parts)] : []), cut(parts)],
     fits: ({ mayBeKilled }) => !mayBeKilled,
     isEarly: true,
@@ -137,6 +141,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     title: "{victim} refuses connections for {length}",
     families: ["losses"],
     length: "outage",
+    watch: LATE_STOP,
     faults: ({ victim, users, length }) => [{ kind: "refuse", node: victim, clients: users, for: length }],
     needsConnections: true,
     fits: ({ mayBeKilled }) => !mayBeKilled,
