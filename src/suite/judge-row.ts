@@ -5,10 +5,11 @@ import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { groupBy } from "../data/maps.ts";
 import { plural } from "../text/words.ts";
 import { compareCosts, describeMove, type Comparison } from "./compare.ts";
-import { isAddedSince, REVISION, type Revision } from "./revisions.ts";
+import { followsRevision2, isAddedSince, REVISION, type Revision } from "./revisions.ts";
 import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import { findHighest, findWorst, readMove } from "./worst-timing.ts";
+import { TIMES } from "../service/times.ts";
 
 const FAILED = exitCodeOf("violated");
 const INCONCLUSIVE = exitCodeOf("inconclusive");
@@ -200,9 +201,11 @@ function compareRow(
   const isDoubtful = outcomes.some(
     ({ verdict, metrics = {} }) => verdict === "failed" || Object.values(metrics).some((own) => own?.isOpen),
   );
-  // Before revision 1, a later call with the id of a lost unit hid that loss.
+  // Before revision 1, any later call with the id of a lost unit hid that loss. Before revision 3, one to its own route made it a delay.
+  const wasDelay = followsRevision2(old) && (old.metrics["extra-delay"]?.most ?? 0) > TIMES.outage;
   const wasHidden =
-    old.revision === undefined && outcomes.some(({ workCounts }) => workCounts?.some((count) => count.hasLaterCall));
+    (old.revision === undefined || wasDelay) &&
+    outcomes.some(({ workCounts }) => workCounts?.some((count) => count.hasLaterCall));
   const comparison = compareCosts(old, now, margins, { isDoubtful, redefined: wasHidden ? ["lost"] : [] });
   if (onBase === undefined || comparison.change in CHANGE_EXIT_CODES) return comparison;
   const { fails, failedTimings } = now;

@@ -46,18 +46,27 @@ export class LearnedCounts {
     const { effects } = this.#log;
     const { ofClients, ofServices } = this.#sites;
     const starts = (flow.isFromClient ? ofClients : ofServices).get(flow.from) ?? [];
-    const all = listDistinctUnits(starts, flow.id, this.#log);
-    // A client deposits a parcel and collects it a second later, and a relay texts it after two. The baseline takes the text for an effect
-    // of collecting. If a fault delays the client, the text comes first, and nothing is lost.
-    if (!flow.hasEarlierCall) for (const [id, unit] of all) all.set(id, { ...unit, since: -1 });
+    const applyAll = (writes: readonly Attempt[]): Map<string, Unit> => {
+      const own = listDistinctUnits(starts, flow.id, this.#log);
+      // A client deposits a parcel and collects it a second later, and a relay texts it after two. The baseline takes the text for an
+      // effect of collecting. If a fault delays the client, the text comes first, and nothing is lost.
+      if (!flow.hasEarlierCall) for (const [id, unit] of own) own.set(id, { ...unit, since: -1 });
+      applyEffects(own, writes, { effects });
+      return own;
+    };
     const byShape = groupBy(ofServices.get(flow.to) ?? [], (write) => hasShape(write, flow.shape));
-    applyEffects(all, byShape.get(true) ?? [], { effects });
+    const alike = byShape.get(true) ?? [];
+    const byLateness = groupBy(alike, ({ call }) => call.sent.time > endTime + TIMES.outage);
+    const late = byLateness.get(true) ?? [];
+    const inTime = applyAll(byLateness.get(false) ?? []);
+    // An hourly job may charge every customer at the same route, for another invoice.
+    let hasLaterCall = isRoutine(late, inTime);
+    const all = late.length === 0 || hasLaterCall ? inTime : applyAll(alike);
     const units = [...all.values()].filter(({ acknowledged }) => acknowledged.time <= endTime);
     // An answer such as `{ paid: false }` has promised nothing.
     const open = units.filter((unit) => (unit.ending ?? unit.doubt) === undefined && isUsual(unit.start, flow.answers));
     const missing = new Map(open.map((unit) => [unit.id, unit]));
     const detours = new Set<string>();
-    let hasLaterCall = false;
     const unusual = [...ofServices].filter(([site]) => !flow.sites.has(site));
     for (const [site, writes] of missing.size === 0 ? [] : [...unusual, [flow.to, byShape.get(false) ?? []] as const]) {
       const arrived = writes.filter((write) => write.call.received && effects.find(write).type !== "none");
