@@ -6,7 +6,7 @@
 // 2. `list/list-incidents.ts` applies tables of incidents to its survey, and gets "redis is down".
 //    `choose-incidents.ts` applies the key `incidents`.
 // 3. Each run of an incident is a *timing*, which `timings.ts` spreads over the work. Its seed names both: `incident.redis-is-down.3`.
-// 4. `incident-run.ts` makes that run. `player.ts` starts the faults and waits until the service is back to normal, and `open-end.ts`
+// 4. `incident-run.ts` makes that run. `player.ts` starts the faults, `round-watch.ts` waits until the service is back to normal, and `open-end.ts`
 //    keeps the load going for that long. The run is then written down as an ordinary scenario.
 //
 // The folder `suite` runs all timings for `faultline run`. A search runs the first of each, through `incident-search.ts`.

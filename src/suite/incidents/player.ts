@@ -1,16 +1,15 @@
-// Starts an incident in a run that is under way, and waits until the service is back to normal. A search may play a few in a row.
+// Starts an incident in a run that is under way, at the moment that its timing aims at. `round-watch.ts` then waits for its end.
+// A search may play a few in a row.
 import { findGapMax } from "../../service/recovery/control.ts";
 import { faultLog } from "../../lab/checkers/faults/fault-log.ts";
 import { spinningView } from "../../service/calls/spinning.ts";
 import type { Steering } from "../../lab/run/extension.ts";
-import type { Scenario } from "../../lab/scenario/model.ts";
 import { faultsEnd } from "../../lab/scenario/timeline.ts";
 import { findHolder } from "../../service/holders.ts";
 import { leasesView } from "../../service/leases.ts";
-import { findLastSuccess, Recovery } from "../../service/regular/normal.ts";
+import { findLastSuccess } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { successLog } from "../../service/regular/success-log.ts";
-import { findLongestLimit } from "../../runner/plans/settling.ts";
 import { FaultWriter, type Moment, type NamedFault } from "../../runner/steering/fault-writer.ts";
 import { watchSetUp } from "../../runner/survey/set-up.ts";
 import { StepLog } from "../../runner/survey/step-log.ts";
@@ -19,67 +18,38 @@ import { LeaderWatch } from "../../topology/leadership.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
 import type { FaultDraft, Incident, Prelude } from "./incident.ts";
-import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
+import { PROOF_MIN, TIMES } from "../../service/times.ts";
 import { outageMeter, type MeterBaseline } from "../../service/outages/meter.ts";
 import { requestLog } from "../../service/outages/requests.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { Aim } from "./timings.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import { servingLog } from "../../service/serving/serving-log.ts";
-import { doubtDeposition, doubtMajority } from "./cluster-doubts.ts";
-import type { ProbeSpan } from "./probe-span.ts";
+import { doubtDeposition } from "./cluster-doubts.ts";
 import { CallSweep } from "./call-sweep.ts";
 import { HiddenCounts } from "./hidden-counts.ts";
-import type { Follower } from "../../service/runs/following.ts";
 import type { CallPlace } from "../../sim/faults/trigger.ts";
+import { AIM_MAX, RoundWatch, type Course, type Round, type WatchOptions } from "./round-watch.ts";
 
 const POLL: Micros = 500_000;
 /** The time for which the service works before an incident, once each kind of its work has succeeded. */
 const LEAD: Micros = 7_500_000;
 /** The time for which probes show who serves, before an incident begins. */
 const PROBE_LEAD: Micros = 1_000_000;
-/** Probes go on for this long after the faults, since a node that returns may disturb the others. */
-const PROBE_TAIL: Micros = 3_000_000;
-/** The longest wait for the step at which an incident is to begin. */
-const AIM_MAX: Micros = 300_000_000;
 /** The calls that one incident hits lie within this time. */
 const SERIES_MAX: Micros = 5_000_000;
-/** The least time between the end of one break of a call and the next. Work that comes at least this often must succeed in between. */
-const BREAK_GAP: Micros = 5_000_000;
 
-export interface Round extends Aim {
-  readonly begunAt: Micros;
-  readonly faultIds: string[];
-  /** Those of `faultIds` that only prepare the incident. */
-  readonly preludeIds: string[];
-  cost: IncidentCost;
-  /** The node that led when it began. */
-  readonly leader: string | undefined;
-  /** {@link IncidentRun.doubt} */
-  doubt?: string | undefined;
-}
-
-export interface PlayerOptions {
-  readonly scenario: Scenario;
+export interface PlayerOptions extends WatchOptions {
   readonly survey: Survey;
   readonly aims: readonly [Aim, ...Aim[]];
   /** If the scenario lists the faults of the only incident: their ids. */
   readonly listedIds: readonly string[];
   /** The time from which those faults count their own times. */
   readonly listedAt: Micros;
-  readonly probes: ProbeSpan;
-  readonly work: readonly RegularWork[];
   readonly baseline: MeterBaseline;
-  readonly lease: Micros;
-  /** In a run that breaks single calls: what follows its code. */
-  readonly follower: Follower | undefined;
   readonly onEnd: () => void;
 }
-
-/** Each `yield` waits for the next poll. */
-type Course<Result = void> = Generator<void, Result>;
 
 export class IncidentPlayer {
   static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog, spinningView, servingLog];
@@ -89,6 +59,7 @@ export class IncidentPlayer {
   readonly #run: Steering;
   readonly #options: PlayerOptions;
   readonly #writer: FaultWriter;
+  readonly #watch: RoundWatch;
   readonly #steps: StepLog;
   readonly #isSetUp: () => boolean;
   readonly #clients: ReadonlySet<string>;
@@ -99,12 +70,9 @@ export class IncidentPlayer {
   readonly #leaders = new Map<Incident, LeaderWatch>();
   /** The incident that waits for a step. */
   #aimed: { readonly aim: Aim; readonly sites: readonly Site[]; readonly startAt: Micros } | undefined;
-  /** The calls that the current incident may still hit. */
-  #series: { readonly aim: Aim; left: number; readonly until: Micros } | undefined;
   readonly #sweep: CallSweep | undefined;
   /** Of the only incident. */
   readonly #hidden: HiddenCounts | undefined;
-  #countsBefore = { attempts: 0, failed: 0 };
 
   constructor(run: Steering, options: PlayerOptions) {
     const { scenario, survey } = options;
@@ -124,6 +92,12 @@ export class IncidentPlayer {
     this.#sweep = options.follower && new CallSweep(incident, options.follower);
     this.#hidden =
       other === undefined && kept?.followsRevision2 !== true ? new HiddenCounts(run, incident, survey) : undefined;
+    this.#watch = new RoundWatch(run, {
+      ...options,
+      sweep: this.#sweep,
+      hidden: this.#hidden,
+      listAdded: () => this.faults,
+    });
     run.faults.observe((step, place) => this.#onStep(step, place));
     run.readView(outageMeter).baseline = options.baseline;
     const course = this.#playAll();
@@ -152,7 +126,9 @@ export class IncidentPlayer {
     for (const aim of aims) {
       if (listedIds.length > 0) this.#notePlayed(aim, listedIds);
       else yield* this.#sweep === undefined ? this.#aim(aim) : this.#breakCalls(aim, this.#sweep);
-      const isNormal = yield* this.#awaitRecovery(this.played.at(-1) as Round);
+      const isNormal = yield* this.#watch.awaitRecovery(this.played.at(-1) as Round, {
+        isLast: this.played.length === aims.length,
+      });
       if (!isNormal || this.#run.listViolated().length > 0) return;
     }
   }
@@ -163,14 +139,14 @@ export class IncidentPlayer {
     const { board } = this.#run.cluster;
     const isWorking = (id: string): boolean =>
       board.get(id, "process") !== undefined && board.get(id, "workload")?.value !== "setup";
-    yield* this.#waitUntil(Math.max(survey.window[0], faultsEnd(scenario)));
+    yield* this.#watch.waitUntil(Math.max(survey.window[0], faultsEnd(scenario)));
     const isReady = (): boolean => this.#isSetUp() && [...this.#clients].every(isWorking);
-    if (!(yield* this.#waitUntil(this.#now + TIMES.outage, isReady))) return false;
+    if (!(yield* this.#watch.waitUntil(this.#now + TIMES.outage, isReady))) return false;
     const wholeTurnAt = this.#now + PROOF_MIN / 2 + findGapMax(work);
-    yield* this.#waitUntil(Math.min(wholeTurnAt, this.#now + LEAD));
+    yield* this.#watch.waitUntil(Math.min(wholeTurnAt, this.#now + LEAD));
     // If a slow job met its first fault before its first success, its missed turn would not count as downtime.
     const hasBegun = (kind: RegularWork): boolean => findLastSuccess(kind, this.#run.readView(successLog)) > -Infinity;
-    yield* this.#waitUntil(wholeTurnAt, () => aims[0].kept?.waitsWholeTurn !== true && work.every(hasBegun));
+    yield* this.#watch.waitUntil(wholeTurnAt, () => aims[0].kept?.waitsWholeTurn !== true && work.every(hasBegun));
     return this.#run.listViolated().length === 0;
   }
 
@@ -181,45 +157,39 @@ export class IncidentPlayer {
     let startAt = this.#now + delay;
     probes.beginAt(startAt);
     if (probes.hasProbers) startAt += PROBE_LEAD;
-    yield* this.#waitUntil(startAt - POLL);
+    yield* this.#watch.waitUntil(startAt - POLL);
     if (aim.prelude !== undefined) startAt = yield* this.#playPrelude(aim, aim.prelude, startAt);
     if (site !== undefined) {
       const { lease, work } = this.#options;
       const wait = Math.min(AIM_MAX, 2 * (Math.max(findGapMax(work), (to - from) / site.count) + lease));
       for (const sites of [[site], incident.sites]) {
         this.#aimed = { aim, sites, startAt };
-        if (yield* this.#waitUntil(this.#now + wait, () => this.#aimed === undefined)) return;
+        if (yield* this.#watch.waitUntil(this.#now + wait, () => this.#aimed === undefined)) return;
       }
     }
     if (incident.hitCalls !== undefined) {
       this.#aimed = { aim, sites: incident.sites, startAt };
-      yield* this.#waitUntil(startAt + AIM_MAX, () => this.#aimed === undefined);
+      yield* this.#watch.waitUntil(startAt + AIM_MAX, () => this.#aimed === undefined);
       this.#aimed = undefined;
       this.#notePlayed(aim, []);
       return;
     }
     if (incident.leader !== undefined)
-      yield* this.#waitUntil(this.#now + TIMES.patience, () => this.#findLeader(incident) !== undefined);
+      yield* this.#watch.waitUntil(this.#now + TIMES.patience, () => this.#findLeader(incident) !== undefined);
     const begin = (): void => this.#begin(aim, this.#chooseVictim(incident), this.#writer.findNextMoment().at);
     this.#aimed = { aim, sites: [], startAt };
     this.#run.cluster.at(Math.max(startAt, this.#now), begin);
-    yield* this.#waitUntil(Infinity, () => this.#aimed === undefined);
+    yield* this.#watch.waitUntil(Infinity, () => this.#aimed === undefined);
   }
 
   /** To wait for a full recovery after each break would cost six times as much. The rules judge the end of the run. */
   *#breakCalls(aim: Aim, sweep: CallSweep): Course {
     const { survey, work, lease } = this.#options;
-    const quick = work.filter(({ type, gapMax }) => type !== "read" && gapMax <= BREAK_GAP);
     const turn = Math.max(survey.window[1] - survey.window[0], 2 * findGapMax(work));
     while (sweep.hasPending && this.#run.listViolated().length === 0) {
       sweep.isArmed = true;
-      if (!(yield* this.#waitUntil(this.#now + turn + lease, () => !sweep.isArmed))) break;
-      const round = this.played.at(-1) as Round;
-      const healedAt = yield* this.#awaitFaults({ ...round, faultIds: round.faultIds.slice(-1), begunAt: 0 });
-      const isBack = (): boolean =>
-        this.#now >= healedAt + BREAK_GAP &&
-        quick.every((kind) => findLastSuccess(kind, this.#run.readView(successLog)) > healedAt);
-      if (!(yield* this.#waitUntil(healedAt + lease + TIMES.patience + TIMES.outage, isBack))) break;
+      if (!(yield* this.#watch.waitUntil(this.#now + turn + lease, () => !sweep.isArmed))) break;
+      if (!(yield* this.#watch.awaitBreak(this.played.at(-1) as Round))) break;
     }
     sweep.isArmed = false;
     this.#notePlayed(aim, []);
@@ -243,8 +213,8 @@ export class IncidentPlayer {
     // A poll would notice the end too late for the first call after it.
     const lengths = faults.map((fault) => parseDuration(textOf(fault["for"])) ?? Infinity);
     const knownEnd = time + Math.max(...lengths);
-    const end = knownEnd < Infinity ? knownEnd : yield* this.#awaitFaults(this.played.at(-1) as Round);
-    yield* this.#waitUntil(end + pause - POLL);
+    const end = knownEnd < Infinity ? knownEnd : yield* this.#watch.awaitFaults(this.played.at(-1) as Round);
+    yield* this.#watch.waitUntil(end + pause - POLL);
     return end + pause;
   }
 
@@ -293,7 +263,7 @@ export class IncidentPlayer {
 
   /** See {@link Incident.hitCalls}. */
   #hitFurtherCall(step: Step, site: string): void {
-    const series = this.#series;
+    const series = this.#watch.series;
     if (series === undefined || series.left === 0 || this.#now > series.until) return;
     const { aim } = series;
     const nth = aim.incident.sites.some(({ name }) => name === site) ? this.#steps.findNth(site, step) : undefined;
@@ -330,7 +300,7 @@ export class IncidentPlayer {
   #begin(aim: Aim, victim: string, at: Moment["at"]): void {
     this.#aimed = undefined;
     const { hitCalls = 1 } = aim.incident;
-    this.#series = { aim, left: hitCalls - 1, until: this.#now + SERIES_MAX };
+    this.#watch.series = { aim, left: hitCalls - 1, until: this.#now + SERIES_MAX };
     this.#strike(aim, victim, at);
   }
 
@@ -352,7 +322,7 @@ export class IncidentPlayer {
   #notePlayed(aim: Aim, faultIds: readonly string[]): void {
     const round = this.played[this.#options.aims.indexOf(aim)];
     if (round !== undefined) return void round.faultIds.push(...faultIds);
-    this.#countsBefore = { ...this.#run.readView(requestLog).counts };
+    this.#watch.beginRound();
     this.played.push({
       ...aim,
       begunAt: this.#now,
@@ -362,89 +332,6 @@ export class IncidentPlayer {
       leader: this.#findLeader(aim.incident),
     });
     this.#resetPorts.clear();
-  }
-
-  /** @returns true if the service is back to normal. */
-  *#awaitRecovery(round: Round): Course<boolean> {
-    const { work, lease, scenario } = this.#options;
-    const healedAt = (yield* this.#awaitFaults(round)) + (round.watch ?? 0);
-    if (round.watch !== undefined) yield* this.#waitUntil(healedAt, () => this.#run.listViolated().length > 0);
-    const recovery = new Recovery(work);
-    recovery.after = healedAt;
-    const isServing = (): boolean =>
-      this.#run.readView(outageMeter).readServing(this.#now, round.begunAt)?.writeOutages.at(-1)?.isOpen !== true;
-    if (this.#options.probes.hasProbers && this.played.length === this.#options.aims.length) {
-      yield* this.#waitUntil(healedAt + TIMES.patience, () => this.#now >= healedAt + PROBE_TAIL && isServing());
-      this.#options.probes.endAt(this.#now);
-    }
-    const isNormal = (): boolean =>
-      recovery.update(this.#run.readView(successLog), this.#now) &&
-      this.#now >= healedAt + PROOF_MIN &&
-      this.#run.readView(outageMeter).listFailing().length === 0;
-    // TCP and most clients double their pauses, so they may wait for as long again as the fault lasted.
-    const patience = round.incident.length + lease + TIMES.patience + PROOF_MIN + GAPS * findGapMax(work);
-    // The rules follow such a loop in a long run, at a fraction of the cost.
-    const isSpinning = (): boolean =>
-      this.#now >= healedAt + TIMES.patience + PROOF_MIN && this.#run.readView(spinningView).list(this.#now).length > 0;
-    yield* this.#waitUntil(healedAt + patience, () => isNormal() || isSpinning());
-    const limit = healedAt + patience + TIMES.outage + findLongestLimit(scenario);
-    yield* this.#waitUntil(limit, () => !this.#run.isRuleWaiting(healedAt) || isSpinning());
-    const isBack = isNormal();
-    round.cost = this.#measure(round, isBack ? undefined : this.#now - healedAt);
-    round.doubt ??= doubtMajority(this.#run, round.incident, round.begunAt);
-    return isBack;
-  }
-
-  #measure(round: Round, abnormalFor: Micros | undefined): IncidentCost {
-    const { incident, begunAt } = round;
-    const meter = this.#run.readView(outageMeter);
-    const metrics = { ...meter.read(this.#now, incident.position === "first" ? 0 : begunAt)() };
-    if (metrics["unserved"] !== undefined && meter.listFailing().length > 0)
-      metrics["unserved"] = { ...metrics["unserved"], isOpen: true };
-    const { loads, counts } = this.#run.readView(requestLog);
-    const before = this.#countsBefore;
-    const normalAfter = metrics["recovery"]?.value;
-    return {
-      ...(loads.length > 0 && { requests: counts.attempts - before.attempts, failed: counts.failed - before.failed }),
-      ...(abnormalFor === undefined ? normalAfter !== undefined && { normalAfter } : { abnormalFor }),
-      metrics: { ...metrics, ...this.#hidden?.measure(round, this.#options.follower) },
-      ...(this.#sweep && { breaks: this.#sweep.read() }),
-    };
-  }
-
-  /** @returns the end of the round's faults, or the first effect of one that has no end. */
-  *#awaitFaults({ faultIds, incident, begunAt }: Round): Course<Micros> {
-    const { scenario } = this.#options;
-    const isLasting = (id: string): boolean => {
-      const fault = [...scenario.faults, ...this.faults].find((listed) => listed.id === id);
-      return (
-        (fault?.for ?? fault?.until) === undefined &&
-        scenario.catalog.faultKinds.find(fault?.kind ?? "")?.endsItself !== true
-      );
-    };
-    const listEnds = (): Micros[] => {
-      const own = this.#run.readView(faultLog).started.filter(({ id }) => faultIds.includes(id));
-      const ends = own.map(({ id, touchedAt, to }) =>
-        incident.position === "last" || (to === Infinity && isLasting(id)) ? touchedAt : to,
-      );
-      return ends.filter(Number.isFinite);
-    };
-    const limit =
-      Math.max(this.#now, begunAt + incident.length, faultsEnd(scenario)) +
-      AIM_MAX * Math.max(1, incident.nodes.length);
-    yield* this.#waitUntil(this.#series?.until ?? 0, () => this.#series?.left === 0);
-    yield* this.#waitUntil(limit, () => listEnds().length === faultIds.length);
-    if (incident.reconnectResets !== undefined) yield* this.#waitUntil(this.#now + incident.length);
-    return Math.max(begunAt, ...listEnds());
-  }
-
-  /** @returns true if `isEnough` ended the wait. */
-  *#waitUntil(time: Micros, isEnough = (): boolean => false): Course<boolean> {
-    while (!isEnough()) {
-      if (this.#now >= time) return false;
-      yield;
-    }
-    return true;
   }
 }
 
