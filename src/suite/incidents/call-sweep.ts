@@ -6,6 +6,7 @@ import type { Step } from "../../trace/calls/step.ts";
 import type { BrokenCall, CallBreaks } from "../../runner/failures/incident-outcome.ts";
 import type { CallWay, Incident } from "./incident.ts";
 import { plural } from "../../text/words.ts";
+import { truncate } from "../../trace/decoder.ts";
 
 /** Deeper frames only say which request or job has led to the call. */
 const FRAMES_MAX = 3;
@@ -61,10 +62,14 @@ export class CallSweep {
 
   read(): CallBreaks {
     const waiting = [...this.#pending.values()].flatMap(([due]) => due ?? []);
-    const unseen = this.#incident.sites.flatMap(({ name }) => (this.#seenCalls.has(name) ? [] : name));
+    const unseen = this.#incident.sites.flatMap(({ name }) =>
+      this.#seenCalls.has(name) ? [] : { call: name, lines: [] },
+    );
     const { size } = this.#leftOut;
     const leftOut = size === 0 ? [] : [`${plural(size, "site")} beyond the limit of ${SITES_MAX}`];
-    return { done: this.done, missed: [...waiting.map(nameSite), ...unseen, ...leftOut] };
+    // A statement may have thousands of characters.
+    const missed = [...waiting, ...unseen].map(({ call, lines }) => nameSite({ call: truncate(call), lines }));
+    return { done: this.done, missed: [...new Set(missed), ...leftOut] };
   }
 
   #listBreaks(step: Step, { site, call, lines }: Pick<BrokenCall, "call" | "lines"> & { site: string }): DueBreak[] {

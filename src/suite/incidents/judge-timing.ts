@@ -64,7 +64,9 @@ export function judgeTiming(
   const felt = run.kept?.followsRevision2 === true ? all : keepFeltWork({ ...Object.fromEntries(hidden), ...all });
   const metrics = subject?.incident.ways === undefined ? dropMissedOverlap(felt, result) : keepCounts(felt);
   const { workCounts } = result;
-  const ofRules = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
+  // Breaks of single calls follow each other, so their backlog may take any time to drain.
+  const isLate = cost.abnormalFor !== undefined && subject?.incident.ways === undefined;
+  const ofRules = judged.verdict === "passed" && isLate ? NOT_BACK : judged;
   const overlap = subject && findOverlap(metrics);
   // Two leaders may do no harm, so they only warn. A warning of the run has named the two nodes of a cluster, unless that has no leader.
   const isOfService = overlap !== undefined && overlap.nodes === undefined;
