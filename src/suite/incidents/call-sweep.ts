@@ -83,5 +83,5 @@ export class CallSweep {
 
 /** `shop -> erp POST /vouchers at shop.mjs:12, from shop.mjs:30` */
 export function nameSite({ call, lines }: Pick<BrokenCall, "call" | "lines">): string {
-  return lines.length === 0 ? call : `${call} at ${lines.join(", from ")}`;
+  return lines.length === 0 ? call : `${call} at ${[...new Set(lines)].join(", from ")}`;
 }
