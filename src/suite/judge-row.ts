@@ -133,7 +133,9 @@ export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOut
   const isOpen = isUpdate
     ? isClose || !isKept
     : isClose && worseFailures === undefined && regressions.every(({ isNarrow }) => isNarrow);
-  return isOpen && hasVaryingCost(cost, margins) ? FURTHER_FACTOR * timings : timings;
+  // A few timings may all meet the expensive case of a row that is known to vary.
+  const varies = hasVaryingCost(cost, margins) || (!isUpdate && old !== undefined && hasVaryingCost(old, margins));
+  return isOpen && varies ? FURTHER_FACTOR * timings : timings;
 }
 
 function describeRare(move: Move, outcomes: readonly TimingOutcome[]): string {

@@ -218,6 +218,10 @@ describe("the rule", () => {
     expect(countNeededTimings(ROW, lock(30), { ...update, accepted: undefined })).toBe(24);
   });
 
+  it("gets further timings if all the planned ones have met the expensive case that it was accepted with", () => {
+    expect(countNeededTimings(ROW, eight(usage(30)), context)).toBe(24);
+  });
+
   it("is worse only if the further timings confirm it", () => {
     expect(judge([...lock(60), ...lock(60), ...cheap], accepted).change).toBe("worse");
     expect(judge([...lock(60), ...cheap, ...cheap], accepted).change).toBe("same");

@@ -11,8 +11,8 @@ it("finds longer outages, and passes harmless changes", () => {
   expect({ harmless, longerByHalf, doubled, fourfold }).toMatchInlineSnapshot(`
     {
       "doubled": {
-        "of": 30,
-        "red": 30,
+        "of": 33,
+        "red": 33,
       },
       "fourfold": {
         "of": 33,
@@ -24,8 +24,8 @@ it("finds longer outages, and passes harmless changes", () => {
         "rows": 900,
       },
       "longerByHalf": {
-        "of": 21,
-        "red": 21,
+        "of": 26,
+        "red": 25,
       },
     }
   `);
