@@ -68,9 +68,12 @@ export function exceeds(now: Range, old: Range, subject: Subject): boolean {
   return judgeRange(now, old, subject) === "worse";
 }
 
-/** True if the timings differ by more than the margin, so that luck may decide a comparison. */
+/**
+ * True if the timings differ by clearly more than the margin, so that luck may decide a comparison. Under a load of one request a
+ * second, even a steady service differs by that second and a few milliseconds.
+ */
 export function varies(range: Range, subject: Subject): boolean {
-  return range.isOpen !== true && range.most - range.least > findMargin(range, subject);
+  return range.isOpen !== true && range.most - range.least > (1 + SHARE) * findMargin(range, subject);
 }
 
 /** The counts of work that no row has accepted. */
