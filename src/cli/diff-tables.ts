@@ -10,7 +10,15 @@ import { compareCosts, type Comparison } from "../suite/compare.ts";
 import { createRange, listNeverSeen } from "../suite/ranges.ts";
 import { CHANGE_EXIT_CODES } from "../suite/judge-row.ts";
 import { describeMove } from "../suite/suite-table.ts";
-import { nameTest, SUITE_VERSION, type Accepted, type Cost, type Margins, type SuiteResult } from "../suite/suite.ts";
+import {
+  listShownDifferences,
+  nameTest,
+  SUITE_VERSION,
+  type Accepted,
+  type Cost,
+  type Margins,
+  type SuiteResult,
+} from "../suite/suite.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
 import type { Measurement } from "../results/metrics.ts";
 import { join } from "../text/paths.ts";
@@ -46,6 +54,8 @@ export function diffTables(flags: Paths): number | undefined {
       "It is missing, or not the same kind of result as the other.",
     );
   const neverSeen = listNeverSeen(first.rows);
+  /** By row: the differences that the text lists. JSON has all. */
+  const shown = new Map<string, readonly string[]>();
   const rows = [...new Set([...first.rows.keys(), ...second.rows.keys()])].map((name) => {
     const old = first.rows.get(name);
     const now = second.rows.get(name);
@@ -54,10 +64,12 @@ export function diffTables(flags: Paths): number | undefined {
     const compare = [first, second].some(({ endedEarly }) => endedEarly?.includes(name))
       ? compareFailures
       : compareCosts;
-    const { change, differences, notices } =
+    const compared =
       old && now
         ? compare(old, now, margins)
         : { change: old ? ("gone" as const) : ("new" as const), differences: now?.fails ?? [], notices: [] };
+    const { change, differences, notices } = compared;
+    shown.set(name, listShownDifferences(compared));
     return {
       name,
       change,
@@ -67,7 +79,8 @@ export function diffTables(flags: Paths): number | undefined {
     };
   });
   const changed = rows.filter(({ change }) => change !== "same");
-  const lines = changed.flatMap(({ name, change, differences, exitCode }) => {
+  const lines = changed.flatMap(({ name, change, exitCode }) => {
+    const differences = shown.get(name) ?? [];
     const mark = MARKS[exitCode === 0 ? "passed" : exitCode === exitCodeOf("violated") ? "failed" : "inconclusive"]();
     return [`${mark} ${pc.bold(`${name} ${describeMove(change)}`)}`, ...differences.map((text) => `  ${text}`)];
   });

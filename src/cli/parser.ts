@@ -39,7 +39,7 @@ export async function parseWithYargs(args: readonly string[]): Promise<Command |
     .version(readOwnVersion())
     .exitProcess(false)
     .fail((message: string | null, error: Error | undefined, usage: object) => {
-      throw error ?? new UsageError(usageWords(message ?? "Invalid command line.", flagsOf(usage)));
+      throw error ?? new UsageError(usageWords(message ?? "Invalid command line.", flagsOf(usage), args));
     });
   await parser.parseAsync();
   return command;

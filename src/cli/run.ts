@@ -181,10 +181,10 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
   const describe = (simulation: Simulation): string => {
     const { purpose, now } = simulation;
     if (purpose !== "run") return describeSimulation(simulation);
-    return `${formatSeconds(now)}${now > duration ? " of a longer run" : ofDuration}`;
+    return `${formatSeconds(now)}${now > duration ? ", beyond its end, to see whether late work still arrives" : ofDuration}`;
   };
   let showProgress = (simulation: Simulation): void =>
-    line.update(() => `${name} seed ${seed}: ${describe(simulation)}`);
+    line.update(() => `${name} seed ${seed}: ${describe(simulation)}`, simulation.purpose);
   const unwatch = watchSimulations({ onProgress: (simulation) => showProgress(simulation) });
   try {
     const keptMax = args.verify ? Infinity : REPORT_MAX;

@@ -23,6 +23,7 @@ import type { Coverage } from "../suite/coverage/coverage.ts";
 export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSettings): SuiteSession {
   const { report, reports, bare, isUpdate, requiresAccepted, isQuick, workers = availableParallelism() } = settings;
   const line = new StatusLine();
+  const isEveryRowWanted = line.isTerminal || settings.reporters.includes("verbose");
   const interruption = onSignals();
   const { signal } = interruption;
   const pool = openSuiteWorkers(
@@ -41,7 +42,11 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
   const endHeartbeat = line.keepAlive(
     () =>
       `${search ?? (running.length === 0 ? describePlanning(planning) : describeProgress(running, workers))}  ${Math.round((Date.now() - startedAtMs) / 1_000)} s`,
+    // The counts of the search change within one of its phases.
+    () => search?.replace(/\d+/g, "") ?? namePhase(running),
   );
+  /** The failures that a log has announced; `""` for its first row, if that passed. */
+  const announced = new Set<string>();
   return {
     workers,
     signal,
@@ -67,8 +72,14 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
     },
     onRowNews({ loaded, accepted }, name, row) {
       // Beside accepted results, only a row that fails is worth a line.
-      if (accepted === undefined || row.state === "failed")
+      const isNews = accepted === undefined || row.state === "failed";
+      // The table will have every row, so a log gets only the first one, and each new failure.
+      const failure = row.state === "failed" ? `${loaded.scenario.name} ${row.reason ?? name}` : "";
+      const isWanted = isEveryRowWanted || announced.size === 0 || (failure !== "" && !announced.has(failure));
+      if (isNews && isWanted) {
+        announced.add(failure);
         line.say(formatRowNews(nameTest(loaded.scenario.name, name), row));
+      }
       if (estimate !== undefined) return;
       estimate = describeEstimate(table);
       if (estimate !== undefined) line.say(estimate);
@@ -100,6 +111,11 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
       return concludeSuite(test, suite, { ...settings, signalExitCode, startedAt, wallMs });
     },
   };
+}
+
+function namePhase(rows: readonly RowRun[]): string {
+  if (rows.length === 0) return "planning";
+  return rows.every(({ isDone }) => isDone) ? "explaining" : "running";
 }
 
 function describePlanning(simulation: Simulation | undefined): string {

@@ -111,8 +111,12 @@ const CLASHES: Readonly<Record<string, string>> = {
  *
  * @param message  Message of the parser.
  * @param flags  Options of the verb.
+ * @param args  The command line without program and script.
  */
-export function usageWords(message: string, flags: readonly string[]): string {
+export function usageWords(message: string, flags: readonly string[], args: readonly string[] = []): string {
+  const command = args.find((arg) => !arg.startsWith("-"));
+  if (message.startsWith("Did you mean ") && command !== undefined)
+    return verbForFile(command) ?? `Unknown command "${command}". ${message}`;
   // Positional arguments are files, nearly everywhere of scenarios.
   if (message.startsWith("Not enough non-option arguments")) return NAME_FILES;
   const unknown = /^Unknown arguments?: (.+)$/.exec(message)?.[1];

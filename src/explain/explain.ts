@@ -23,14 +23,14 @@ import type { ErrorOutcome, RunResult } from "../results/result.ts";
 import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
 import { listNeededFaults } from "../results/findings.ts";
 import type { Verdict, Violation } from "../results/verdict.ts";
-import { CONTEXT_HEADING } from "../text/words.ts";
+import { CONTEXT_HEADING, shortenUuids } from "../text/words.ts";
 import type { LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeBody, describeCall } from "./step-text.ts";
 import { findDamage, findFirstViolated, isMember, type ObservedDamage } from "./damage.ts";
 import { RelevanceRatings, lowerOf, RELEVANCE } from "./relevance.ts";
 import { cutExcerpts, noteMissingMap } from "./excerpts.ts";
 import { addInterruption, isAimedAt, listHits, isDuring, type FaultHit } from "./faults.ts";
-import { LETTERS, ExplanationWording, shortenUuids } from "./wording.ts";
+import { LETTERS, ExplanationWording } from "./wording.ts";
 import { diagnoseEarlyRead } from "./patterns/early-read.ts";
 import { findErrorNote, diagnoseFailure, diagnosePool } from "./patterns/failure.ts";
 import { diagnoseHalfDone } from "./patterns/half-done.ts";
@@ -96,7 +96,7 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
       ? `expected ${violation.expected}, observed ${violation.observed}`
       : violation.message;
   const faultSentences = hits.slice(-FAULT_SENTENCES_MAX).map((hit) => wording.describeHit(hit));
-  const others = context.slice(-CONTEXT_HITS_MAX).map(({ sentence }) => `${sentence}.`);
+  const others = [...new Set(context.map(({ sentence }) => `${sentence}.`))].slice(-CONTEXT_HITS_MAX);
   const aside = others.length === 0 ? [] : [`${CONTEXT_HEADING}: ${others.join(" ")}`];
   const sentences = [...new Set(diagnosis.describe(wording, faultSentences))];
   const { error } = evidence.damage;

@@ -33,7 +33,7 @@ export function listHits(run: { result: RunResult; log: RequestLog; origins: Ori
     const request = log.requests[origin?.task ?? -1];
     const record = log.faultStarts.get(fault.id) ?? -1;
     const line = result.story.find((one) => one.record === record)?.text ?? `The fault ${fault.id} starts`;
-    const sentence = line.replace(/(, (right before|right after|when) |\. |\.$).*/s, "");
+    const sentence = line.replace(/(, (right before|right after|when) |; clients |\. |\.$).*/s, "");
     const isBefore = (fault.spec as { readonly at?: { readonly before?: string } }).at?.before !== undefined;
     const same = log.calls.filter(
       (step) =>

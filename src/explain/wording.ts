@@ -1,4 +1,5 @@
 import { truncate, truncateWords } from "../trace/decoder.ts";
+import { shortenUuids } from "../text/words.ts";
 import { maskIds } from "../trace/calls/call.ts";
 import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
 import { formatLine, type CodeLocation, type CodeLocator } from "./code-locations.ts";
@@ -100,9 +101,4 @@ export class ExplanationWording implements Wording {
 
 function quote(text: string): string {
   return `\`${truncateWords(shortenUuids(text).replaceAll("`", "'"), CALL_MAX)}\``;
-}
-
-/** Eight digits tell UUIDs apart. The rule's line and the list of requests have them whole. */
-export function shortenUuids(text: string): string {
-  return text.replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi, "$1…");
 }

@@ -36,6 +36,8 @@ export type {
   LeaseTerms,
 } from "../trace/tasks/lease.ts";
 export { foldSteps, type FollowedTasks, type TaskStep, walkBack } from "../trace/tasks/steps.ts";
+export { formatLimit } from "../lab/pack/story-log.ts";
+export { formatToken } from "../text/tokens.ts";
 export { formatMilliseconds } from "../text/units.ts";
 export type { LongRun } from "../lab/checkers/other-runs.ts";
 export { DOUBLED_RATE_MIN } from "../service/recovery/doubled-work.ts";

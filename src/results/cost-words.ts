@@ -1,44 +1,54 @@
 // What the faults of a run have cost, in sentences for a reader who does not know the names of the metrics.
 import {
   findOverlap,
+  hasClientGivenUp,
   listCostlyWork,
   nameWork,
   type Measurement,
   type Metrics,
   type WorkMeasurement,
 } from "./metrics.ts";
-import { formatSeconds } from "../text/units.ts";
-import { listWords, plural } from "../text/words.ts";
+import { groupBy } from "../data/maps.ts";
+import { formatRounded, listWords, plural } from "../text/words.ts";
 
 /** The downtime of further kinds of work is only counted. */
 const DOWN_WORK_MAX = 3;
 
-export interface CostSentence {
-  readonly metric: string;
-  readonly text: string;
+/** One sentence for each cost above 0. Lost and repeated work has sentences of its own. */
+export function describeCosts(metrics: Metrics): string[] {
+  const { downtime, unserved, wait, recovery, "extra-delay": delay } = metrics;
+  const tell = (measured: Measurement | undefined, describe: (own: Measurement) => string): string[] =>
+    measured === undefined || measured.value === 0 ? [] : [describe(measured)];
+  const down = downtime === undefined ? [] : describeDowntime(downtime);
+  const isOnlyWait = isWaitedOut(metrics);
+  return [
+    ...tell(findOverlap(metrics), (own) => `${describeOverlap(own).replace(/^(two|both) /, capitalize)}.`),
+    ...(isOnlyWait ? [`${down.join(" ")} Clients waited that long, and no request failed.`] : down),
+    ...tell(unserved, describeUnserved),
+    ...(isOnlyWait ? [] : tell(wait, describeWait)),
+    ...tell(recovery, (own) => `After a fault had ended, ${nameSubject(own)} needed ${formatTime(own)} to recover.`),
+    ...tell(delay, (own) => `Accepted work took ${formatTime(own)} longer than usual: ${own.of ?? ""}.`),
+  ];
 }
 
-/** One sentence for each cost above 0. Lost and repeated work has sentences of its own. */
-export function describeCosts(metrics: Metrics): CostSentence[] {
-  const { downtime, unserved, wait, recovery, "extra-delay": delay } = metrics;
-  const tell = (metric: string, measured: Measurement | undefined, text: (own: Measurement) => string) =>
-    measured === undefined || measured.value === 0 ? [] : [{ metric, text: text(measured) }];
-  return [
-    ...tell("overlap", findOverlap(metrics), (own) => `${describeOverlap(own).replace(/^(two|both) /, capitalize)}.`),
-    ...(downtime === undefined ? [] : describeDowntime(downtime).map((text) => ({ metric: "downtime", text }))),
-    ...tell("unserved", unserved, describeUnserved),
-    ...tell(
-      "wait",
-      wait,
-      (own) => `A client waited ${formatTime(own)} longer than usual for ${own.of ?? "an answer"}.`,
-    ),
-    ...tell(
-      "recovery",
-      recovery,
-      (own) => `After a fault had ended, ${own.of ?? "the work"} needed ${formatTime(own)} to recover.`,
-    ),
-    ...tell("extra-delay", delay, (own) => `Accepted work took ${formatTime(own)} longer than usual: ${own.of ?? ""}.`),
-  ];
+/** True if the downtime and the longest wait are one fact. */
+function isWaitedOut({ downtime, unserved, wait }: Metrics): boolean {
+  if (downtime === undefined || wait === undefined || wait.value === 0 || unserved?.value !== 0) return false;
+  return listCostlyWork(downtime).every(([, part]) => formatTime(part) === formatTime(wait)) && downtime.value > 0;
+}
+
+function describeWait(wait: Measurement): string {
+  const waited = `A client waited ${formatTime(wait)} longer than usual for ${nameSubject(wait)}`;
+  return hasClientGivenUp(wait) ? `${waited}, and then gave up.` : `${waited}.`;
+}
+
+/** The operations of most workloads are named by a bare verb, which is no subject of a sentence. */
+function nameInSentence(work: string): string {
+  return work === "read" || work === "write" ? `${work}s` : work;
+}
+
+function nameSubject({ of: work = "the work" }: Measurement): string {
+  return nameInSentence(work);
 }
 
 /** A clause, such as "two replicas led at once for 5 s: both sent …". A cluster may have no leader, so its nodes are not said to lead. */
@@ -59,32 +69,38 @@ function describeDowntime(downtime: Measurement): string[] {
   // A result of version 0.10 has only the overall value.
   if (downtime.byWork === undefined && downtime.value > 0) down.push([downtime.of ?? "Work", downtime]);
   if (down.length === 0) return [`No work was down.${describeBlindSpot(downtime)}`];
-  const sentences = down.slice(0, DOWN_WORK_MAX).map(([work, part]) => {
-    const rhythm = part.isRare ? ` It usually succeeds every ${formatSeconds(part.gap ?? 0)}.` : "";
-    return `${nameWork(work, part)} was down for ${formatTime(part)}.${rhythm}`;
+  const alike = groupBy(down.slice(0, DOWN_WORK_MAX), ([, part]) => describeOutage(part));
+  const sentences = [...alike].map(([outage, own]) => {
+    const subject = listWords(own.map(([work, part]) => nameInSentence(nameWork(work, part))));
+    const isPlural = own.length > 1 || subject === "reads" || subject === "writes";
+    return `${subject.replace(/^(reads|writes)\b/, capitalize)} ${isPlural ? "were" : "was"} ${outage}`;
   });
-  const others = down.length - sentences.length;
-  return others === 0
+  const others = down.length - DOWN_WORK_MAX;
+  return others <= 0
     ? sentences
     : [...sentences, `${plural(others, "more kind of work was", "more kinds of work were")} down.`];
+}
+
+function describeOutage(part: WorkMeasurement): string {
+  const rhythm = part.isRare ? ` It usually succeeds every ${formatRounded(part.gap ?? 0)}.` : "";
+  return `down for ${formatTime(part)}.${rhythm}`;
 }
 
 function describeBlindSpot({ byWork = {} }: Measurement): string {
   const rare = Object.entries(byWork).find(([, { isRare }]) => isRare);
   if (rare === undefined) return "";
   const [work, { gap = 0 }] = rare;
-  return ` But ${work} comes only every ${formatSeconds(gap)}, and the faults were shorter.`;
+  return ` But ${work} comes only every ${formatRounded(gap)}, and the faults were shorter.`;
 }
 
 function describeUnserved(unserved: Measurement): string {
   const [first, ...others] = listCostlyWork(unserved);
   const count = plural(unserved.value, "request");
-  if (first === undefined) return `${count} got no good answer.`;
-  return others.length === 0
-    ? `${count} of ${first[0]} got no good answer.`
-    : `${count} got no good answer, ${first[1].value} of them of ${first[0]}.`;
+  if (first === undefined) return `${count} failed.`;
+  const [work, { value }] = first;
+  return `${count} failed (${others.length === 0 ? work : `${work}: ${value}`}).`;
 }
 
 function formatTime({ value, isOpen }: WorkMeasurement): string {
-  return `${isOpen === true ? "at least " : ""}${formatSeconds(value)}`;
+  return `${isOpen === true ? "at least " : ""}${formatRounded(value)}`;
 }

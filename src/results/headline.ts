@@ -8,11 +8,13 @@ import { listOwnVerdicts } from "./findings.ts";
 import { findRootError, fitLine } from "../trace/log-lines.ts";
 import type { ErrorOutcome, RunResult } from "./result.ts";
 import { maskSecrets } from "../text/secrets/masks.ts";
+import { shortenUuids } from "../text/words.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 
 const HEADLINE_MAX = 90;
 /** The root of an error is the most useful part of its headline, which may therefore be longer. */
 const ROOT_MAX = 120;
+const REQUEST_MAX = 60;
 
 /** The verdict that was violated first, among those that the run is about. */
 export function findEarliestViolated(result: Parameters<typeof listOwnVerdicts>[0]): Verdict | undefined {
@@ -56,6 +58,8 @@ export function describeViolation(
   if (violation === undefined || isBare) return headline ?? `Rule failed: ${truncateWords(verdict.title, 70)}`;
   if (violation.comparison !== undefined) return maskSecrets(violation.comparison.headline);
   if (violation.anomaly !== undefined) return maskSecrets(violation.anomaly.headline);
+  const wrongAnswer = checker === "clients-succeed" ? describeWrongAnswer(violation) : undefined;
+  if (wrongAnswer !== undefined) return wrongAnswer;
   const [node = ""] = violation.nodes;
   const program = nodes.find(({ id }) => id === node)?.program ?? node;
   const own =
@@ -66,6 +70,16 @@ export function describeViolation(
     firstClauses(violation.message);
   const lengthMax = checker === "no-failed-exit" ? HEADLINE_MAX + ROOT_MAX : HEADLINE_MAX;
   return truncateWords(maskSecrets(own.replace(/\s+/g, " ").replace(/\.$/, "")), lengthMax);
+}
+
+/** A long request and its answer are shortened apart, so that neither pushes out the other, or what was expected. */
+function describeWrongAnswer({ headline, message, expected }: Violation): string | undefined {
+  const ending = `; expected ${expected}`;
+  if (headline !== undefined || message.length <= HEADLINE_MAX || !message.endsWith(`${ending}.`)) return undefined;
+  const text = shortenUuids(maskSecrets(message.slice(0, -ending.length - 1).replace(/\s+/g, " ")));
+  const [, request, answer] = /^(.*?) (got .*)$/.exec(text) ?? [];
+  if (request === undefined || answer === undefined) return undefined;
+  return `${truncateWords(request, REQUEST_MAX)} ${truncateWords(answer, HEADLINE_MAX)}${truncateWords(maskSecrets(ending), HEADLINE_MAX)}`;
 }
 
 function findAssertion({ message, record }: Violation, errors: readonly ErrorOutcome[]): string | undefined {

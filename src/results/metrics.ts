@@ -49,7 +49,7 @@ export function findIncidentCount(metric: string): (typeof INCIDENT_COUNTS)[keyo
 const UNRESERVED: readonly string[] = ["wait", "extra-delay", "overlap"];
 
 export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
-  unserved: "Unserved requests",
+  unserved: "Failed requests",
   downtime: "Downtime",
   recovery: "Time to recover after a fault",
   wait: "Longest extra wait of a client",
@@ -59,6 +59,25 @@ export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
   delay: "Longest delay of a unit of work",
   "extra-delay": "Longest extra delay of a unit of work",
 };
+
+/** What tables and messages call the metrics of an outage, and what a legend says about each. */
+export const OUTAGE_WORDS: Readonly<Partial<Record<string, { readonly label: string; readonly meaning: string }>>> = {
+  unserved: { label: "failed requests", meaning: "requests that were due, and got no good answer" },
+  downtime: { label: "downtime", meaning: "how long the work stood still" },
+  recovery: { label: "recovery", meaning: "the part of the downtime after the fault had ended" },
+  wait: { label: "longest extra wait", meaning: "how much longer than usual a client waited for one answer" },
+  overlap: { label: "time with two leaders", meaning: "how long two nodes did what only one may do" },
+  lost: { label: "lost work", meaning: "accepted jobs or requests whose effect never came" },
+  repeated: { label: "repeated work", meaning: "jobs or requests whose effect came more than once" },
+  delay: { label: "longest delay", meaning: "the time from accepting a job or request to its effect" },
+  "extra-delay": { label: "longest extra delay", meaning: "how much later than usual accepted work took effect" },
+};
+
+/** A metric in everyday words, for the middle of a sentence. */
+export function labelMetric(metric: string, added?: ReadonlyMap<string, MetricDefinition>): string {
+  const title = findIncidentCount(metric) === undefined ? added?.get(metric)?.title : undefined;
+  return title?.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase()) ?? OUTAGE_WORDS[metric]?.label ?? metric;
+}
 
 /** The units of the metrics of an outage, and of these added ones. */
 export function listMetricUnits(added: ReadonlyMap<string, MetricDefinition> = new Map()): Map<string, MetricUnit> {
@@ -91,6 +110,8 @@ export interface WorkMeasurement {
   readonly isRare?: true;
   /** True for a call that users feel only through other work: one that serves a request, or waits for a job. */
   readonly isInternal?: true;
+  /** For `wait`: true if the client's own time limit has ended it, so that the service might have taken any time. */
+  readonly hasGivenUp?: true;
 }
 
 /** The value of one metric in one run. */
@@ -126,6 +147,11 @@ export function listCostlyWork({ byWork = {} }: Pick<Measurement, "byWork">): [w
   return Object.entries(byWork)
     .filter(([, { value }]) => value > 0)
     .sort(([, a], [, b]) => b.value - a.value);
+}
+
+/** True if the longest wait of a run has ended at the time limit of its client. */
+export function hasClientGivenUp(wait: Measurement): boolean {
+  return listCostlyWork(wait)[0]?.[1].hasGivenUp === true;
 }
 
 /**

@@ -1,15 +1,22 @@
 // Groups the rows that have got worse by their cause, and puts each cause into words.
 //
 // A lock that is never released raises `handover` in fourteen rows. Those rows are one cause, which the worst of them stands for.
-import { findIncidentCount, METRIC_UNITS, nameWork, OUTAGE_TITLES, type MetricDefinition } from "../results/metrics.ts";
+import {
+  findIncidentCount,
+  labelMetric,
+  METRIC_UNITS,
+  nameWork,
+  OUTAGE_TITLES,
+  type MetricDefinition,
+} from "../results/metrics.ts";
 import type { GrownCost, Regression } from "../results/regression.ts";
 import { plural } from "../text/words.ts";
 import { describeMove, findShownValues, weighMove } from "./compare.ts";
 import { formatAmount } from "./incidents/row-words.ts";
-import { nameTest, type Move, type RowResult, type TimingOutcome } from "./suite.ts";
+import { labelRow, listShownDifferences, nameTest, type Move, type RowResult, type TimingOutcome } from "./suite.ts";
 import { readMove } from "./worst-timing.ts";
 
-/** A message lists this many grown costs. `suite.json` has all. */
+/** A message lists this many grown costs, or one more in place of the line that would count it. `suite.json` has all. */
 const COSTS_MAX = 5;
 
 type Definitions = ReadonlyMap<string, MetricDefinition>;
@@ -49,20 +56,21 @@ function sharesCause({ worseFailures, regressions: [largest] = [], culprit }: Ro
   return worst.regressions?.some(({ metric, work }) => metric === largest?.metric && work === largest.work) === true;
 }
 
-/** `handover 3 s → 20 s (+567%) in the distributed lock` */
+/** `time of a lock's handover 3 s → 20 s (+567%) in the distributed lock` */
 export function describeWithComponent(move: Move, definitions: Definitions): string {
   const component = definitions.get(move.metric)?.component;
   const count = component === undefined ? findIncidentCount(move.metric) : undefined;
   if (count !== undefined) return `${describeMove(move)}: ${count.title.toLowerCase()}`;
-  return `${describeMove(move)}${component === undefined ? "" : ` in the ${component}`}`;
+  const labelled = { ...move, label: labelMetric(move.metric, definitions) };
+  return `${describeMove(labelled)}${component === undefined ? "" : ` in the ${component}`}`;
 }
 
 /** What has changed in a row that got worse. */
 export function describeCause(row: RowResult, { definitions, describeFaultless }: CauseContext): string[] {
-  const { regressions = [], differences, worseFailures, reason } = row;
+  const { regressions = [], worseFailures, reason } = row;
   const shown = chooseMoves(regressions);
   const texts = regressions.map(describeMove);
-  const lines = differences.flatMap((text) => {
+  const lines = listShownDifferences(row).flatMap((text) => {
     const move = regressions[texts.indexOf(text)];
     if (move === undefined) return text;
     return shown.includes(move) ? describeWithComponent(move, definitions) : [];
@@ -72,14 +80,15 @@ export function describeCause(row: RowResult, { definitions, describeFaultless }
     describeFaultless(row) ?? [],
     worseFailures === undefined ? [] : (reason ?? []),
     lines,
-    hidden === 0 ? [] : `and ${hidden} more ${hidden === 1 ? "cost" : "costs"}`,
+    hidden === 0 ? [] : `and ${hidden} more costs`,
     describeUnits(row),
     row.culprit ?? [],
   ].flat();
 }
 
 /** One outage raises several metrics of every route. The worst work of each metric comes before a second kind of work. */
-function chooseMoves(moves: readonly Move[]): Move[] {
+function chooseMoves(moves: readonly Move[]): readonly Move[] {
+  if (moves.length <= COSTS_MAX + 1) return moves;
   const rank = (move: Move): number => {
     if (move === moves[0]) return 0;
     if (moves.find(({ metric }) => metric === move.metric) !== move) return 3;
@@ -118,12 +127,12 @@ export function describeRegression(row: RowResult, sources: RegressionSources): 
     const isHeadline = index === 0 && failure === undefined;
     return component === undefined || isHeadline
       ? []
-      : `In the ${component}, ${metric} rose from ${before} to ${after}.`;
+      : `In the ${component}, the ${labelMetric(metric, definitions)} rose from ${before} to ${after}.`;
   });
   const units = describeUnits(row);
   const work = ofWork?.work === undefined ? [] : `It affects ${nameWork(ofWork.work, ofWork.after)}.`;
   return {
-    test: nameTest(scenario, row.name),
+    test: nameTest(scenario, labelRow(row)),
     incident: row.title,
     headline: failure === undefined ? describeGrowth(costs[0] as GrownCost, definitions) : describeNewFailure(row),
     details: [

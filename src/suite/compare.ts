@@ -1,5 +1,5 @@
 // Compares the cost of a row with its accepted cost: its failures, the metrics of each kind of work, and those of the components.
-import { METRIC_UNITS, nameWork } from "../results/metrics.ts";
+import { labelMetric, METRIC_UNITS, nameWork, type MetricDefinition } from "../results/metrics.ts";
 import { listWords } from "../text/words.ts";
 import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
@@ -15,6 +15,8 @@ const GAP_TOLERANCE = 0.05;
 export interface Comparison {
   readonly change: Extract<Change, "worse" | "incomparable" | "better" | "same">;
   readonly differences: readonly string[];
+  /** Those of the differences that are for the better. */
+  readonly gains: readonly string[];
   /** The costs that are beyond their margins, from the largest growth. */
   readonly regressions: readonly Move[];
   /** The costs that exceed their limits at too few timings to be worse. */
@@ -32,6 +34,8 @@ export interface CompareOptions {
   readonly isDoubtful?: boolean;
   /** Further metrics that the accepted results have measured in another way. */
   readonly redefined?: readonly string[];
+  /** Of the metrics that packs and rules have added, for their titles. */
+  readonly definitions?: ReadonlyMap<string, MetricDefinition> | undefined;
 }
 
 /** An accepted range, and the one that has taken its place. */
@@ -56,9 +60,12 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const work = pairWork(accepted, now, margins);
   const pairs = [...work.pairs, ...pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 })];
   const compared = pairs.filter(({ metric }) => !redefined.includes(metric));
-  const regressions = listMoves(compared, (pair, after) => judgeRange(after, findAllowed(pair), pair) === "worse");
-  const rare = listMoves(compared, (pair, after) => judgeRange(after, findAllowed(pair), pair) === "rare");
-  const gains = listMoves(compared, (pair, after) => isGain(pair, after, options));
+  const list = (hasMoved: (pair: Pair, after: Range) => boolean): Move[] =>
+    listMoves(compared, hasMoved).map((move) => ({ ...move, label: labelMetric(move.metric, options.definitions) }));
+  const regressions = list((pair, after) => judgeRange(after, findAllowed(pair), pair) === "worse");
+  const rare = list((pair, after) => judgeRange(after, findAllowed(pair), pair) === "rare");
+  const lowered = list((pair, after) => isGain(pair, after, options));
+  const gains = [...resolved, ...lowered.map(describeMove)];
   // Work that has stopped for good has no downtime to measure.
   const lacking = now.fails.length > 0 ? [] : compared.filter(({ after }) => after === undefined);
   const missing = [
@@ -72,14 +79,13 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
     ...conditions,
     ...regressions.map(describeMove),
     ...missing,
-    ...resolved,
-    ...gains.map(describeMove),
+    ...gains,
   ];
   const decide = (): Comparison["change"] => {
     if (fresh.length > 0) return "worse";
     if (regressions.length + spread.length > 0) return conditions.length === 0 ? "worse" : "incomparable";
     if (missing.length > 0) return "incomparable";
-    return resolved.length > 0 || (gains.length > 0 && conditions.length === 0) ? "better" : "same";
+    return resolved.length > 0 || (lowered.length > 0 && conditions.length === 0) ? "better" : "same";
   };
   const notices = [
     ...conditions.map((text) => `${text.replace(/^t/, "T")}.`),
@@ -94,7 +100,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   ];
   const worseFailures = [...fresh, ...spread.map(({ id }) => id)];
   const uncompared = Object.keys(now.metrics).filter((metric) => redefined.includes(metric));
-  return { change: decide(), differences, regressions, rare, uncompared, worseFailures, notices };
+  return { change: decide(), differences, gains, regressions, rare, uncompared, worseFailures, notices };
 }
 
 /** A component may be removed on purpose, so the loss of its metric is only listed, unless a margin names the metric. */
@@ -246,10 +252,10 @@ function listSpreadFailures(accepted: Cost, now: Cost): { readonly id: string; r
 
 /** `downtime 3 s → 20 s (+567%) for POST /usage to billing` */
 export function describeMove(move: Move): string {
-  const { metric, work, before, after } = move;
+  const { metric, label = labelMetric(metric), work, before, after } = move;
   const subject = work === undefined ? "" : ` for ${nameWork(work, after)}`;
   if (before.isOpen === true || after.isOpen === true)
-    return `${metric} ${formatTypical(before)} → ${formatTypical(after)}${subject}`;
+    return `${label} ${formatTypical(before)} → ${formatTypical(after)}${subject}`;
   const { from, to, isTypical } = findShownValues(move);
   // A multiple of a value near zero says nothing.
   const share =
@@ -257,8 +263,8 @@ export function describeMove(move: Move): string {
       ? ""
       : ` (${to > from ? "+" : "−"}${Math.round((100 * Math.abs(to - from)) / from)}%)`;
   const amounts = `${formatAmount(from, after.unit)} → ${formatAmount(to, after.unit)}`;
-  const unit = after.unit === "requests" ? " requests" : "";
-  return `${metric} ${amounts}${unit}${share}${isTypical ? " at a typical timing" : ""}${subject}`;
+  const ending = after.hasGivenUp === true && !isTypical ? ", and then the client gave up" : "";
+  return `${label} ${amounts}${share}${isTypical ? " at a typical timing" : ""}${subject}${ending}`;
 }
 
 /** The highest values, as in the table. If only the cheaper timings have moved, the typical ones. */

@@ -8,7 +8,7 @@ import type { Margins, Settings } from "./suite.ts";
 type Entry = Readonly<Record<string, unknown>>;
 
 const BUSY_RATE = 10;
-const AMOUNT = /^[+-]?[\d.]+[a-zµ%/]{0,5}$/i;
+export const AMOUNT = /^[+-]?[\d.]+[a-zµ%/]{0,5}$/i;
 /** The keys of a workload or a step that decide for how long a client is held up. */
 const PATIENCE_KEYS = ["timeout", "retries", "within"];
 /** What version 0.10.0 wrote for a flap of any shape. */

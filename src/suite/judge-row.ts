@@ -4,7 +4,7 @@ import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { groupBy } from "../data/maps.ts";
 import { plural } from "../text/words.ts";
-import { compareCosts, describeMove, type Comparison } from "./compare.ts";
+import { compareCosts, describeMove, type CompareOptions, type Comparison } from "./compare.ts";
 import { followsRevision2, isAddedSince, REVISION, type Revision } from "./revisions.ts";
 import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
@@ -35,6 +35,7 @@ export interface RowContext {
   readonly requiresAccepted?: boolean | undefined;
   /** Default: those of this release. */
   readonly revisions?: readonly Revision[];
+  readonly definitions?: CompareOptions["definitions"];
 }
 
 type Verdict = Pick<RowResult, "verdict" | "reason">;
@@ -62,7 +63,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
 
   const comparison = compareRow({ row, outcomes, judged, failures, cost }, context);
   const { change, differences = [], regressions = [], worseFailures = [], notices = [] } = comparison;
-  const { rare: [rare] = [], uncompared = [] } = comparison;
+  const { rare: [rare] = [], gains = [], uncompared = [] } = comparison;
   const isUnaccepted = requiresAccepted && old === undefined && isDecided(judged);
   const acceptable = worstExitCode([
     failures.fresh.length > 0 || (isStrict && failures.all.length > 0) ? FAILED : 0,
@@ -107,6 +108,7 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
     cost: endsEarly && refusals.length === 0 ? measureCost(row, outcomes.filter(isDecided)) : cost,
     change,
     differences,
+    ...(gains.length > 0 && { gains }),
     ...(regressions.length > 0 && { regressions }),
     ...(worseFailures.length > 0 && { worseFailures }),
     ...(notices.length > 0 && { notices }),
@@ -187,7 +189,7 @@ interface JudgedTimings {
 
 function compareRow(
   { row, outcomes, judged, failures, cost }: JudgedTimings,
-  { accepted, margins, onBase }: RowContext,
+  { accepted, margins, onBase, definitions }: RowContext,
 ): Partial<Omit<Comparison, "change">> & { readonly change?: Change } {
   const old = accepted?.get(row.name);
   if (old === undefined) return accepted !== undefined && isDecided(judged) ? { change: "new" } : {};
@@ -208,10 +210,10 @@ function compareRow(
   const wasHidden =
     (old.revision === undefined || wasDelay) &&
     outcomes.some(({ workCounts }) => workCounts?.some((count) => count.hasLaterCall));
-  const comparison = compareCosts(old, now, margins, { isDoubtful, redefined: wasHidden ? ["lost"] : [] });
+  const comparison = compareCosts(old, now, margins, { isDoubtful, definitions, redefined: wasHidden ? ["lost"] : [] });
   if (onBase === undefined || comparison.change in CHANGE_EXIT_CODES) return comparison;
   const { fails, failedTimings } = now;
-  const withBase = compareCosts({ ...onBase, fails, failedTimings }, now, margins, { isDoubtful: true });
+  const withBase = compareCosts({ ...onBase, fails, failedTimings }, now, margins, { isDoubtful: true, definitions });
   const notices = [`Another version of Faultline accepted these results, so their costs were compared with the base.`];
   return { ...(withBase.change === "worse" ? withBase : comparison), uncompared: [], notices };
 }

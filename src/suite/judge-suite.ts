@@ -70,7 +70,8 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     rows,
     causes: listCauses(parts.rows),
     doubts,
-    notes: [...notes, ...describeOutgrown(parts.rows.map(({ result }) => result))],
+    // A fault that is too short weakens only a pass.
+    notes: [...notes, ...(mayPass ? describeOutgrown(rows) : [])],
     notices: update === undefined ? [...new Set(notices)] : [],
     checked,
     exitCode: worstExitCode([

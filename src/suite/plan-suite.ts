@@ -25,6 +25,7 @@ import { formatLength, type Incident } from "./incidents/incident.ts";
 import { applyRenames, findRenames } from "./renames.ts";
 import { followsRevision2, waitsWholeTurn } from "./revisions.ts";
 import type { Accepted, Cost, Margins, PlannedRow } from "./suite.ts";
+import { describeWrittenFaults } from "./written-title.ts";
 import type { KeptConditions } from "./incidents/timings.ts";
 import { describeLease } from "./incidents/list/lengths.ts";
 
@@ -75,9 +76,8 @@ function planWrittenRow(loaded: LoadedScenario, { isUpdate }: { readonly isUpdat
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const conditions = { load: describeLoad(loaded.scenario), faults: describeFaults(faults) };
   const kept = keepConditions(isUpdate ? undefined : readAccepted(findAcceptedPath(loaded))?.get(WRITTEN_ROW));
-  return [
-    { name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...listSettings(loaded), ...conditions, ...kept },
-  ];
+  const title = describeWrittenFaults(loaded);
+  return [{ name: WRITTEN_ROW, title, target: "", timings, ...listSettings(loaded), ...conditions, ...kept }];
 }
 
 async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly isUpdate: boolean }): Promise<SuitePlan> {

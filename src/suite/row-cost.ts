@@ -87,7 +87,10 @@ function toRange(samples: readonly Sample[]): Range {
   const place = server !== undefined && otherServers.length === 0 && { server };
   const ended = samples.filter((sample) => !isEndless(sample));
   const values = (ended.length === 0 ? samples : ended).map(({ value }) => value);
-  return { ...createRange(values, unit), ...(ended.length === 0 && { isOpen: true }), ...place };
+  const highest = Math.max(...values);
+  const hasGivenUp = samples.some((sample) => sample.hasGivenUp === true && sample.value === highest);
+  const ends = { ...(ended.length === 0 && { isOpen: true as const }), ...(hasGivenUp && { hasGivenUp }) };
+  return { ...createRange(values, unit), ...ends, ...place };
 }
 
 /** The ranges that a comparison reads: those of each kind of work, and those that belong to none. */

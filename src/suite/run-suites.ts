@@ -5,6 +5,7 @@ import { checkPattern, chooseTests, NO_TESTS, type ChosenTests, type TestChoice 
 import { runRows, type RowRun } from "./run-rows.ts";
 import { parseShard, type Split } from "./shard.ts";
 import { SuiteRun, type SuiteOptions } from "./suite-run.ts";
+import { labelRow } from "./suite.ts";
 import { describeRow } from "./suite-table.ts";
 import type { PlannedTest, ReadyTest, SuiteTest } from "./tests.ts";
 import type { SuiteIncident } from "../report/suite/suite-model.ts";
@@ -99,7 +100,7 @@ function playRows(suites: readonly SuiteRun[], session: SuiteSession, bail: numb
     const suite = owners.get(run) as SuiteRun;
     const row = describeRow(run.judge(), { scenario: suite.loaded.scenario.name, path: "", flags: {} });
     if (row.state === "failed") failed.add(run);
-    if (states.get(run) !== row.state) session.onRowNews(suite, run.planned.name, row);
+    if (states.get(run) !== row.state) session.onRowNews(suite, labelRow(run.planned), row);
     states.set(run, row.state);
     return bail === 0 || failed.size < bail;
   };

@@ -68,6 +68,7 @@ export class SuiteRun {
       accepted,
       margins: { ...margins, neverSeen: listNeverSeen(accepted) },
       survey,
+      definitions: loaded.scenario.catalog.names.metrics,
       isStrict: loaded.scenario.strict === true,
     };
     this.all = this.isBroken ? [] : [...rows, ...gone].map((row) => new RowRun(row, settings));

@@ -3,18 +3,28 @@ import { exitCodeOf } from "../lab/run/outcome.ts";
 import type { IncidentTable, RowChange, SuiteIncident, RunLink } from "../report/suite/suite-model.ts";
 import { runLine } from "../results/replay-line.ts";
 import {
+  adviseOnChecks,
+  adviseOnIds,
   adviseOnUnused,
-  adviseOnWork,
   arrangeRows,
   countWords,
   describeCost,
   describeOutcome,
+  describeUnmeasured,
   formatAmount,
   KNOWN_WORDS,
   listMeasuredWork,
 } from "./incidents/row-words.ts";
-import { isUnfinished, nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
-import { findIncidentCount, omitUsualDelay, type Measurement } from "../results/metrics.ts";
+import {
+  isUnfinished,
+  labelRow,
+  listShownDifferences,
+  nameTest,
+  type Change,
+  type RowResult,
+  type SuiteResult,
+} from "./suite.ts";
+import { findIncidentCount, labelMetric, omitUsualDelay, type Measurement } from "../results/metrics.ts";
 import { findShownValues, weighMove } from "./compare.ts";
 import { createRange } from "./ranges.ts";
 import { nameSite } from "./incidents/call-sweep.ts";
@@ -55,16 +65,23 @@ export function buildSuiteTable(
   const counted = suite.rows.map(({ worst, workCounts }) => ({ ...worst, workCounts }));
   const isPartial = suite.rows.some(({ isSample }) => isSample);
   const words = search === undefined ? listSummaryWords(suite) : suite.rows.map(describeOnlyTiming).sort();
+  const measured = [...listMeasuredWork(counted), ...describeBreaks(suite.rows)];
+  // A reader with accepted results has seen this advice before, and one with a failure has more urgent work.
+  const advice = adviseOnIds(counted);
+  const isAdviceDue = hasPassed && suite.rows.every(({ change }) => change === undefined);
   return {
     rows,
+    measured: [...measured, ...(isAdviceDue ? [] : advice)],
     summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}${describeUncompared(suite.rows)}`,
     notices: suite.notices,
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
       ...notes,
-      ...listMeasuredWork(counted),
-      ...describeBreaks(suite.rows),
-      ...adviseOnWork(counted),
+      ...describeUnmeasured(counted),
+      ...measured,
+      ...(hasPassed ? describeMissedBreaks(suite.rows) : []),
+      ...adviseOnChecks(counted),
+      ...advice,
       ...adviseOnUnused(suite.rows),
       ...suite.notes,
     ],
@@ -74,11 +91,13 @@ export function buildSuiteTable(
 function describeBreaks(rows: readonly RowResult[]): string[] {
   const all = rows.flatMap(({ worst }) => worst?.breaks ?? []);
   const sites = new Set(all.flatMap(({ done }) => done.map(nameSite)));
-  const missed = all.flatMap((breaks) => breaks.missed);
-  const rest = missed.length === 0 ? "" : ` Not broken in every way: ${missed.join("; ")}.`;
-  return all.length === 0
-    ? []
-    : [`${plural(sites.size, "call site")} ${sites.size === 1 ? "was" : "were"} broken.${rest}`];
+  return all.length === 0 ? [] : [`${plural(sites.size, "call site")} ${sites.size === 1 ? "was" : "were"} broken.`];
+}
+
+/** A row that fails leaves its other breaks out, so only a pass has to admit them. */
+function describeMissedBreaks(rows: readonly RowResult[]): string[] {
+  const missed = rows.flatMap(({ worst }) => worst?.breaks?.missed ?? []);
+  return missed.length === 0 ? [] : [`Not broken in every way: ${missed.join("; ")}.`];
 }
 
 function describeUncompared(rows: readonly RowResult[]): string {
@@ -91,11 +110,12 @@ function listExpensiveRows(rows: readonly RowResult[]): Map<RowResult, string> {
   const costs = rows.flatMap((row) =>
     (Object.entries(omitUsualDelay(row.highest ?? row.worst?.metrics ?? {})) as [string, Measurement][])
       .filter(([metric]) => findIncidentCount(metric) === undefined)
-      .flatMap(([metric, { value, unit }]) => {
+      .flatMap(([metric, { value, unit, measuredBy }]) => {
         const after = createRange([value], unit);
         // A long delay matters more than a short downtime, so all times weigh the same.
         const weight = weighMove({ metric: unit === "us" ? "" : metric, before: createRange([0], unit), after });
-        return after.most > 0 ? { row, weight, text: `${row.name} (${metric} ${formatAmount(value, unit)})` } : [];
+        const label = measuredBy === undefined ? labelMetric(metric) : metric;
+        return after.most > 0 ? { row, weight, text: `${labelRow(row)} (${label} ${formatAmount(value, unit)})` } : [];
       }),
   );
   const expensive = new Map<RowResult, string>();
@@ -160,27 +180,30 @@ function findState(row: RowResult): SuiteIncident["state"] {
 function describeVerdict(row: RowResult): string {
   const { verdict, change, exitCode, failed, failedAt, ran, timings } = row;
   const { verdictText } = describeOutcome(row);
-  if (failedAt !== undefined) return `${verdictText} at timing ${failedAt}`;
-  if (verdict === "failed")
-    return `${exitCode === 0 ? "known failure," : verdictText} ${failed} of ${Math.min(ran, timings)}`;
+  if (verdict === "failed") {
+    const words = exitCode === 0 ? KNOWN_WORDS.verdictText : verdictText;
+    const tried = Math.min(ran, timings);
+    // A row that has ended early does not know its share.
+    return failedAt !== undefined || tried === 1 ? words : `${words} at ${failed} of ${tried} timings`;
+  }
   if (change !== undefined && change !== "same" && change !== "new") return CHANGE_WORDS[change];
   if (row.isSample === true && ran === timings) return `${verdictText} in ${ran} timings`;
-  return ran > 0 && ran < timings ? `${verdictText}, ${timings - ran} to go` : verdictText;
+  return ran > 0 && ran < timings ? `${verdictText}, ${plural(timings - ran, "timing")} to go` : verdictText;
 }
 
-function describeChange(
-  { name, change, differences, verdict, reason, known, warnings = [] }: RowResult,
-  scenario: string,
-): RowChange | undefined {
+function describeChange(row: RowResult, scenario: string): RowChange | undefined {
+  const { change, verdict, reason, known, warnings = [] } = row;
+  const name = labelRow(row);
   if (change === undefined || change === "same")
     return warnings.length === 0
       ? undefined
       : { title: `${nameTest(scenario, name)} has a warning`, details: warnings };
   const isSaid = change === "gone" || change === "new" || (verdict === "failed" && known.length === 0);
-  const details = [...(isSaid && reason !== undefined ? [reason] : []), ...differences, ...warnings];
+  const details = [...(isSaid && reason !== undefined ? [reason] : []), ...listShownDifferences(row), ...warnings];
   return {
     title: `${nameTest(scenario, name)} ${change === "gone" && verdict === "not-exercised" ? "is no longer exercised" : describeMove(change)}`,
     details,
+    ...(change === "better" && warnings.length === 0 && { isGain: true }),
   };
 }
 
@@ -194,12 +217,12 @@ function describeCause(
   if (cause.rows[0] !== name) return { isRepeat: true };
   const others = cause.rows.slice(1).map((other) => {
     const row = rows.find((own) => own.name === other) as RowResult;
-    return `${other}: ${row.worseFailures === undefined ? (row.differences[0] ?? "") : describeVerdict(row)}`;
+    return `${labelRow(row)}: ${row.worseFailures === undefined ? (row.differences[0] ?? "") : describeVerdict(row)}`;
   });
   const message = { details: [...cause.details, ...warnings], cause: { rank, others, blame: cause.blame } };
   if (move === undefined || worseFailures !== undefined) return message;
   const { from, to } = findShownValues(move);
-  return { ...message, growth: { metric: move.metric, acceptedShare: from / to } };
+  return { ...message, growth: { metric: move.label ?? move.metric, acceptedShare: from / to } };
 }
 
 /** `got worse` */

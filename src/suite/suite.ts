@@ -14,6 +14,7 @@
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
 //
 // This file has the data of those steps. All of it is plain, and has no wall time.
+import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
@@ -38,6 +39,8 @@ export interface Range {
   readonly isOpen?: true;
   /** For work with several servers: the only one that it did not reach. */
   readonly server?: string;
+  /** For `wait`: true if the client's own time limit has ended the longest one. The accepted results do not store it. */
+  readonly hasGivenUp?: true;
 }
 
 /** What a row has cost one kind of work. */
@@ -52,6 +55,8 @@ export interface WorkCost {
 /** A cost that has left its accepted range. */
 export interface Move {
   readonly metric: string;
+  /** That metric in everyday words. Absent before version 0.12. */
+  readonly label?: string;
   /** Absent for the metric of a component, and for a sum over all work. */
   readonly work?: string;
   /** The name of that work in the accepted results, if it was renamed. */
@@ -159,8 +164,10 @@ export interface RowResult extends PlannedRow {
   readonly cost?: Cost | undefined;
   /** Against the accepted results; absent without those. */
   readonly change?: Change | undefined;
-  /** Such as `unserved 19 → 69 requests (+263%)`. */
+  /** Such as `failed requests 19 → 69 (+263%)`. */
   readonly differences: readonly string[];
+  /** Those of the differences that are for the better. */
+  readonly gains?: readonly string[];
   /** The costs behind the change `worse`, from the largest growth. */
   readonly regressions?: readonly Move[];
   /** The ids of the failures behind the change `worse`: the new ones, and the known ones that have spread. */
@@ -232,6 +239,20 @@ export interface Margins {
 /** True if `--bail` or a signal has left out timings of the row. */
 export function isUnfinished({ ran, timings, failedAt }: RowResult): boolean {
   return ran < timings && failedAt === undefined;
+}
+
+/** The differences that a message lists. That of a regression has no gains, which would read as further costs. */
+export function listShownDifferences({
+  change,
+  differences,
+  gains = [],
+}: Pick<RowResult, "change" | "differences" | "gains">): readonly string[] {
+  return change === "worse" ? differences.filter((text) => !gains.includes(text)) : differences;
+}
+
+/** What a message calls a row. The name of the row of written faults is only its key in the accepted results. */
+export function labelRow({ name, title }: Pick<PlannedRow, "name" | "title">): string {
+  return name === WRITTEN_ROW ? title : name;
 }
 
 /** `shop › redis is down` */

@@ -22,9 +22,21 @@ export function shorten(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 }
 
+/** Eight digits tell UUIDs apart. The rule's line and the list of requests have them whole. */
+export function shortenUuids(text: string): string {
+  return text.replace(/([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi, "$1…");
+}
+
 /** Writes microseconds as seconds without trailing zeros: `10 s`, `10.25 s`. */
 export function shortSeconds(micros: number): string {
   return formatSeconds(micros).replace(/\.?0+ s$/, " s");
+}
+
+/** Writes microseconds as exactly as a cost matters: `0.004 s`, `0.36 s`, `37.4 s`. */
+export function formatRounded(micros: number): string {
+  let decimals = micros < 1_000_000 ? 2 : 1;
+  if (micros < 10_000) decimals = 3;
+  return `${Number((micros / 1_000_000).toFixed(decimals))} s`;
 }
 
 /** Ends a text with a full stop, unless it already ends with a punctuation mark. */

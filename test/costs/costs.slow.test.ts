@@ -58,7 +58,7 @@ describe("downtime", () => {
     const { byWork } = result.metrics!["downtime"]!;
     expect(seconds(byWork!["POST /rows to store"])).toBeCloseTo(8, 0);
     expect(formatCostLines(result, { isVerbose: false }).join("\n")).toMatch(
-      /POST \/report to side was down for 12\.\d+ s\. It usually succeeds every 12\.\d+ s\..*\n.*POST \/rows to store was down for [78]/,
+      /POST \/report to side was down for 12(\.\d)? s\. It usually succeeds every 12(\.\d)? s\..*\n.*POST \/rows to store was down for [78]/,
     );
   });
 
@@ -74,7 +74,7 @@ describe("downtime", () => {
   it("is not measured without regular work, and the result says why", async () => {
     const result = await run({ nodes: [STORE], faults: [{ kind: "kill", node: "store", at: "2s", for: "2s" }] });
     expect(result.metrics?.["downtime"]).toBeUndefined();
-    expect(formatCostLines(result, { isVerbose: false })[1]).toMatch(/downtime was not measured: no workload sends/);
+    expect(formatCostLines(result, { isVerbose: false })[0]).toMatch(/downtime was not measured: no workload sends/);
   });
 });
 

@@ -1,12 +1,8 @@
 // The rows that the README, the guide to CI and the reference show. Only those rows run here; the worker tutorial runs its whole table in a release.
-import { execSync } from "node:child_process";
-import { symlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { readText } from "../read-text.mjs";
 import { createFolder } from "../suite/folder.ts";
-import { applyDiff } from "./apply-diff.ts";
-import { installCopy } from "./installed-copy.ts";
 import { missingLine, snippetsOf } from "./snippets.ts";
 
 const findBlock = (page: string, part: string): string =>
@@ -16,38 +12,12 @@ function expectShown({ text }: { readonly text: string }, shown: string): void {
   expect(missingLine(text, shown), text).toBeUndefined();
 }
 
-it("the README's table and changed row are those of the tutorial's worker", { timeout: 300_000 }, () => {
-  const { path, run } = createFolder({
-    "package.json": '{ "type": "module" }',
-    "worker.js": readText("examples/rates/worker.js"),
-    "compose.yaml": readText("examples/rates/compose.yaml"),
-  });
-  installCopy(path);
-  for (const name of ["ioredis", "redlock"])
-    symlinkSync(resolve("node_modules", name), join(path, "node_modules", name));
-  const edit = (part: string): void => {
-    const [comment, ...lines] = findBlock("docs/start/test-a-worker.md", part).trimEnd().split("\n");
-    applyDiff(join(path, comment!.split(" ")[1]!), lines);
-  };
-
-  expect(run("init").code).toBe(0);
-  edit("+  - name: bank");
-  expectShown(
-    run("run -t bank.is.unreachable|redis.restarts --no-report"),
-    findBlock("README.md", "failed at timing 1"),
-  );
-
-  edit("+  setTimeout(refresh");
-  edit("+const options");
-  expect(run("run -t worker.is.killed$ --update --no-report").code).toBe(0);
-  execSync("git init -qb main && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm main", {
-    cwd: path,
-  });
-  edit("300_000");
-  const worse = run("run -t worker.is.killed$ --base main --no-report");
-  expectShown(worse, findBlock("docs/reference/regressions.md", "got worse"));
-  expectShown(worse, findBlock("README.md", "got worse"));
-  expect(worse.code).toBe(1);
+it.each([
+  ["README.md", "never succeeded again", "table"],
+  ["README.md", "got worse", "regression"],
+  ["docs/reference/regressions.md", "got worse", "regression"],
+])("%s shows lines of a golden screen: %s", (page, part, screen) => {
+  expectShown({ text: readText(`test/golden/screens/${screen}.txt`) }, findBlock(page, part));
 });
 
 it("the README's requests give a service with a port its rows", () => {
@@ -60,7 +30,7 @@ ${findBlock("README.md", "kind: http")}`,
   });
   expect(run("run shop.yaml --no-report")).toMatchObject({
     code: 0,
-    text: expect.stringMatching(/unserved[^]*api is killed .* survived/),
+    text: expect.stringMatching(/failed requests[^]*api is killed .* survived/),
   });
 });
 

@@ -36,7 +36,7 @@ describe("the command line", () => {
 
   it.each([
     ["no command", [], "Missing command"],
-    ["an unknown command", ["rnu", "x.yaml"], "Did you mean run?"],
+    ["an unknown command", ["rnu", "x.yaml"], 'Unknown command "rnu". Did you mean run?'],
     ["an unknown option", ["run", "x.yaml", "--sed", "7"], "sed"],
     ["no scenario", ["run"], "Missing file; expected scenario files or folders"],
     ["a seed that is not there", ["run", "x.yaml", "--seed"], "Not enough arguments following: seed"],
@@ -99,7 +99,7 @@ describe("the command line", () => {
     expect(faultline(folder.path, ["rnu"])).toEqual({
       code: 2,
       stdout: "",
-      stderr: "Did you mean run?\nTry: faultline --help\n",
+      stderr: 'Unknown command "rnu". Did you mean run?\nTry: faultline --help\n',
     });
   });
 
@@ -119,7 +119,7 @@ describe("the command line", () => {
     expect(stdout).toBe("");
     expect(existsSync("reports/split-3-2-1")).toBe(false);
     expect(stderr).toMatch(
-      /^scenarios\/examples\/split-3-2\.yaml:1:1 SCENARIO_NOT_FOUND: .*\n {2}.*Did you mean "scenarios\/examples\/split-2-3\.yaml"\?/,
+      /^scenarios\/examples\/split-3-2\.yaml SCENARIO_NOT_FOUND: .*\n {2}.*Did you mean "scenarios\/examples\/split-2-3\.yaml"\?/,
     );
   });
 

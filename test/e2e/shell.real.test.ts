@@ -65,6 +65,12 @@ describe.runIf(IS_SUPPORTED)("faultline shell", () => {
     expect(stdout).toBe("24\n");
   });
 
+  it("says that a module's own variables are out of reach", () => {
+    const { code, stderr } = shell("three.yaml", "--on", "js", "--at", "1s", "-c", "leaseUntil");
+    expect(stderr).toMatch(/leaseUntil is not defined\nOnly globals and the exports of modules are visible/);
+    expect(code).toBe(1);
+  });
+
   it("evaluates lines in the process of a Node.js program", () => {
     const lines = [
       'const own = require("./counter.cjs")',

@@ -84,3 +84,15 @@ it("quotes nothing of the run on a bare page", () => {
   );
   expect(describeViolation(verdict, { nodes }, { isBare: true })).not.toContain("4242");
 });
+
+it("keeps the answer and what was expected, however long a request and its answer are", () => {
+  const request = "POST /hub/api/users/u7bbd63fc-0280-4e8a-b19b-7bc511e904c0";
+  const observed = `403 {"message": "Missing credentials. ${"It needs more scopes. ".repeat(9)}"}`;
+  const verdict = violated("clients-succeed", `${request} got ${observed}; expected 201.`, {
+    expected: "201",
+    observed,
+  });
+  expect(describeViolation(verdict, { nodes })).toMatch(
+    /^POST \/hub\/api\/users\/u7bbd63fc… got 403 {"message": "Missing credentials\. It needs .*…; expected 201$/,
+  );
+});

@@ -19,7 +19,9 @@ duration: 20s`,
   expect(run("run payer.yaml -u --no-report").code).toBe(0);
   edit("payer.mjs", 'key": order', 'key": crypto.randomUUID()');
   const { stdout } = run("run payer.yaml");
-  expect(stdout).toMatch(/repeated 0 → 1 for pay POST \/charges\n.*such as "[\da-f-]{36}"[^]*again at payer.mjs:4/);
+  expect(stdout).toMatch(
+    /repeated work 0 → 1 for pay POST \/charges\n.*such as "[\da-f-]{36}"[^]*again at payer.mjs:4/,
+  );
   expect(read(/report (\S+timeline.html)/.exec(stdout)![1]!)).toMatch(
     /pill failed[^]*Repeated work rose from 0 to 1[^]*payer.mjs:4/,
   );
@@ -35,7 +37,7 @@ duration: 30s`,
   expect(run("run pos.yaml -u --no-report").stdout).toMatch(/Most expensive: pos is deployed/);
   edit("pos.yaml", "syncInterval: 1s", "syncInterval: 8s");
   expect(run("run pos.yaml --no-report").stdout).toMatch(
-    /^✗ .* got worse\n {2}The run without faults has changed too: receipt-delay[^]*1 more row got worse/,
+    /^✗ .* got worse\n {2}The run without faults has changed too: delay of the slowest receipt[^]*1 more row got worse/,
   );
 });
 

@@ -32,9 +32,9 @@ describe("a suite", () => {
       ends(1, /^✗ shop › vat is unreachable got worse\n {2}downtime \S+ s → 3\d[^]*1 worse, 1 unchanged/),
     );
     expect(read("summary.md")).toMatch(
-      /^## Faultline: 1 worse, 1 unchanged\n\n- ❌ .*unserved \S+ → 3\d requests.*--seed incident/,
+      /^## Faultline: 1 worse, 1 unchanged\n\n- ❌ .*failed requests \d+ → 3\d\b.*--seed incident/,
     );
-    const [, unserved] = /unserved \S+ → (\d+) requests/.exec(read("summary.md")) ?? [];
+    const [, unserved] = /failed requests \d+ → (\d+)/.exec(read("summary.md")) ?? [];
     expect(read("summary.md")).toMatch(new RegExp(`^\\| vat is unreachable .* \\| ${unserved} \\|`, "m"));
     expect(await junitProblems(read("junit.xml"))).toEqual([]);
     expect(read("junit.xml")).toMatch(/name="shop › vat is unreachable".*\n *<failure type="worse"/);
@@ -140,7 +140,7 @@ duration: 12s`,
     const { run, edit } = createFolder({ "failover.yaml": text });
     expect(run("run . -u --no-report").code).toBe(0);
     edit("failover.yaml", "300ms", "2s");
-    expect(run("run . --no-report")).toMatchObject(ends(1, /written faults got worse\n {2}downtime/));
+    expect(run("run . --no-report")).toMatchObject(ends(1, /leader is isolated for 6 s got worse\n {2}downtime/));
     edit("failover.yaml", "faults:", "# faults:");
     expect(run("run . --no-report")).toMatchObject(ends(3, /written faults is gone/));
   });
@@ -148,7 +148,7 @@ duration: 12s`,
   it("keeps its rows after Ctrl-C, and accepts none", async () => {
     const { path, env, edit, read } = createFolder(SHOP);
     edit("shop.yaml", "timings: 3", "timings: 1000");
-    const child = spawn(process.execPath, [CLI, "run", "shop.yaml", "-u"], { cwd: path, env });
+    const child = spawn(process.execPath, [CLI, "run", "shop.yaml", "-u", "--reporter", "verbose"], { cwd: path, env });
     child.stderr.on("data", (text) => String(text).includes("api is killed") && child.kill("SIGINT"));
     expect(await once(child, "exit")).toEqual([130, null]);
     expect(JSON.parse(read("reports/suite-shop/suite.json")).rows).toMatchObject([

@@ -19,7 +19,10 @@ it("ends a row at its first failure, writes one timeline for it, and still compa
   folder.edit("poller.yaml", "timings: 1", "timings: 3");
   const { code, stdout } = folder.run("run poller.yaml --workers 2");
   expect(code).toBe(1);
-  expect(stdout).toMatch(/connections to licence are reset +failed at timing 1 /);
+  expect(stdout).toMatch(/connections to licence are reset +failed {2}.*incident.connections-to-licence-are-reset.1\n/);
+  expect(JSON.parse(folder.read("reports/suite-poller/suite.json")).rows).toContainEqual(
+    expect.objectContaining({ name: "connections to licence are reset", failedAt: 1, ran: 1 }),
+  );
   expect(stdout).toMatch(
     /1 more row failed in the same way.*\n.*--seed incident.connections-to-licence-go-silent.1 --open/,
   );

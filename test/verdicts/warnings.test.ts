@@ -43,7 +43,9 @@ describe("a warning", () => {
     const { code, stdout } = await faultlineInProcess(folder, ["run", "odd.json", "--no-report"]);
     expect(code).toBe(0);
     expect(stdout).toContain("! warning cautious: n1 looked odd");
-    expect(stdout).toContain("cautious did not check the disks, because there are none");
+    expect(stdout).toContain("--reporter verbose lists what could not be checked");
+    const verbose = await faultlineInProcess(folder, ["run", "odd.json", "--no-report", "--reporter", "verbose"]);
+    expect(verbose.stdout).toContain("cautious did not check the disks, because there are none");
     expect(stdout).toContain("! Passed with 1 warning");
     expect(stdout).not.toContain("Every rule passed");
   });

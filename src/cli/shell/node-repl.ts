@@ -10,6 +10,9 @@ import type { Terminal } from "./terminal.ts";
 /** Limit on the wait for a promise. */
 const AWAIT_MAX: Micros = 600_000_000;
 
+const ONLY_EXPORTS =
+  'Only globals and the exports of modules are visible, as in (await import("./FILE")).NAME. For a module\'s other variables, export them, or set a breakpoint and run Faultline under node --inspect-brk.';
+
 /** The value of a line is in a list, so that a promise is shown and not awaited. */
 type CompiledLine = (variables: object) => Promise<[unknown] | undefined>;
 
@@ -46,7 +49,7 @@ export class NodeRepl {
     node.wake(() => {
       evaluate().then(
         (text) => end(text, false),
-        (error: unknown) => end(`Uncaught ${error instanceof Error ? String(error) : inspect(error)}`, true),
+        (error: unknown) => end(describeError(error), true),
       );
     }, -1);
     await moment.passUntil(() => {
@@ -69,6 +72,12 @@ export class NodeRepl {
       code = "";
     }
   }
+}
+
+/** A line runs as a module of its own, which a user may take for the scope of the program. */
+function describeError(error: unknown): string {
+  const text = `Uncaught ${error instanceof Error ? String(error) : inspect(error)}`;
+  return /^Uncaught ReferenceError: \S+ is not defined$/.test(text) ? `${text}\n${ONLY_EXPORTS}` : text;
 }
 
 /** As in Node's REPL, a line in braces is an object if it can be one. */

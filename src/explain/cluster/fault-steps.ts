@@ -78,7 +78,7 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
   const line =
     suspects.holders.size > 0 ? undefined : run.result.story.find(({ record }) => record === period.from.record);
   const trigger = shorten(
-    /, right (?:before|after) .*?(?=\.$|\. [A-Za-z])/.exec(line?.text ?? "")?.[0] ?? "",
+    /, right (?:before|after) .*?(?=\.$|; clients |\. [A-Za-z])/.exec(line?.text ?? "")?.[0] ?? "",
     TRIGGER_MAX,
   );
   return {

@@ -44,6 +44,11 @@ interface Moment {
   readonly id: RecordId;
 }
 
+/** The time that a reaction may take, counted from the start of its fault. */
+export function formatLimit(limit: Micros): string {
+  return `(allowed: ${formatSeconds(limit)})`;
+}
+
 /** Collects the lines that the console prints about a run, each with the fault that caused it. */
 export class StoryLog {
   /** The faults that have started so far, in the order of their starts. */
@@ -127,10 +132,10 @@ export class StoryLog {
     return told < this.#alikeMax;
   }
 
-  /** `limit 1.000 s` for a state (`fence=fenced`) that a scenario expects in time; `""` for none. */
+  /** `(allowed: 1.000 s)` for a state (`fence=fenced`) that a scenario expects in time; `""` for none. */
   limitOf(state: string): string {
     const limit = this.#limits.get(state);
-    return limit === undefined ? "" : `limit ${formatSeconds(limit)}`;
+    return limit === undefined ? "" : formatLimit(limit);
   }
 
   /**

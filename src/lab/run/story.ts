@@ -15,6 +15,7 @@ import type { Fields } from "../../data/plain.ts";
 import type { FaultRecord, Micros, PointRecord, StateRecord, TraceRecord, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Narrator } from "../pack/pack.ts";
+import type { ClientConfig } from "../pack/workload.ts";
 import { StoryLog, type StoryFault } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { describeJointSides } from "./story-sides.ts";
@@ -35,6 +36,8 @@ interface StoryOptions {
   readonly finals: readonly string[];
   readonly kinds: FaultKinds;
   readonly nodes?: NarratedNodes;
+  /** The nodes that the clients of workloads talk to. */
+  readonly asked?: readonly string[];
 }
 
 /** Writes the story of a run from its records alone: faults, processes that end, and the lines of the packs. */
@@ -54,12 +57,14 @@ export class Story implements TraceListener {
   readonly #finals: readonly string[];
   readonly #kinds: FaultKinds;
   readonly #nodes: NarratedNodes;
+  readonly #asked: ReadonlySet<string>;
   /** The last end of each node's process that it caused itself. */
   readonly #ownEnds = new Map<string, RecordId>();
   /** The spares that have never joined. */
   readonly #spares = new Set<string>();
 
-  constructor(log: StoryLog, narrators: readonly Narrator[], { finals, kinds, nodes = [] }: StoryOptions) {
+  constructor(log: StoryLog, narrators: readonly Narrator[], { finals, kinds, nodes = [], asked = [] }: StoryOptions) {
+    this.#asked = new Set(asked);
     this.#nodes = nodes;
     this.#finals = finals;
     this.#kinds = kinds;
@@ -93,7 +98,14 @@ export class Story implements TraceListener {
     const active = this.#log.faults.flatMap((other) => (other.stoppedAt < 0 ? other.fault : []));
     const sides = fault.kind === "partition" ? describeJointSides(active) : "";
     const text = withTrigger(beginning(fault, this.#kinds, this.#nodes), record.fields);
-    this.#log.add(record, text + sides + more.join(""), { since: -1 });
+    this.#log.add(record, this.#withClients(text, fault) + sides + more.join(""), { since: -1 });
+  }
+
+  /** A reader expects that an isolated node is out of everybody's reach. */
+  #withClients(sentence: string, { kind, spec, groups: [isolated = []] }: RecordedFault): string {
+    const isAsked = isolated.length > 0 && isolated.every((node) => this.#asked.has(node));
+    if (kind !== "partition" || spec["shape"] !== "isolate" || !isAsked) return sentence;
+    return sentence.replace(/\.$/, `; clients still reach ${isolated.length === 1 ? "it" : "them"}.`);
   }
 
   #end(record: FaultRecord): void {
@@ -157,7 +169,14 @@ export async function createStory(
   const log = new StoryLog({ limits: limitsOf(expect) });
   const narrators = catalog.packs.flatMap(({ story }) => (story === undefined ? [] : [story({ log, nodes })]));
   const ofScript = script === undefined ? [] : [new ScriptStory()];
-  return new Story(log, [...(await Promise.all(narrators)), ...ofScript], { finals, kinds: catalog.faultKinds, nodes });
+  const options = { finals, kinds: catalog.faultKinds, nodes, asked: nodes.flatMap(listAskedNodes) };
+  return new Story(log, [...(await Promise.all(narrators)), ...ofScript], options);
+}
+
+function listAskedNodes({ role, config }: RunResult["nodes"][number]): readonly string[] {
+  const { nodes = [], target } = Object(config) as Partial<ClientConfig>;
+  if (role !== "client") return [];
+  return target !== undefined && nodes.includes(target) ? [target] : nodes;
 }
 
 /** Time limits of states after the start of a fault, from the expectations of a scenario. */

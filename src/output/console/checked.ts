@@ -52,6 +52,8 @@ export interface Checked {
   readonly text: string;
   /** True if nothing has looked at the data, so that the text ends with advice. */
   readonly isGeneric: boolean;
+  /** True if the rules are too many to name. */
+  readonly isCounted: boolean;
 }
 
 /** @param rules  From {@link listCheckedRules} or {@link listSearchedRules}. */
@@ -64,10 +66,13 @@ export function describeChecked(rules: readonly string[], expectationCount = 0):
       : others.map((rule) => (rule === "finally" ? "the final checks" : rule))),
     ...(expectationCount > 0 ? [plural(expectationCount, "expectation")] : []),
   ];
-  if (specific.length > 0) return { text: `Checked: ${listWords([...subjects, ...specific])}.`, isGeneric: false };
+  const isCounted = others.length > NAMED_MAX;
+  if (specific.length > 0)
+    return { text: `Checked: ${listWords([...subjects, ...specific])}.`, isGeneric: false, isCounted };
   const checked = subjects.size === 0 ? "Nothing was checked" : `Checked only ${listWords([...subjects])}`;
   return {
     text: `${checked}. Add rules about your data or progress under \`finally\` or \`checks\`.`,
     isGeneric: true,
+    isCounted,
   };
 }

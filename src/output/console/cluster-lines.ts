@@ -25,7 +25,11 @@ export function listClusterParts(explanation: ClusterExplanation): Part[] {
   const others = context.map(({ time, text }) => `   ${formatSeconds(time).padStart(width)}  ${text}`);
   const background = others.length === 0 ? [] : [`${CONTEXT_HEADING}:`, ...others].map((line) => pc.dim(line));
   const places = code.map(({ file, line, role }) => `${file}:${line}  ${pc.dim(role)}`);
-  const output = printed.map(({ time, node, text }) => `${formatSeconds(time)}  ${node}  ${text}`);
+  const isQuoted = ({ node, text }: (typeof printed)[number]): boolean =>
+    steps.some((step) => step.text.startsWith(`${node} `) && step.text.includes(`"${text}"`));
+  const output = printed
+    .filter((line) => !isQuoted(line))
+    .map(({ time, node, text }) => `${formatSeconds(time)}  ${node}  ${text}`);
   return [
     { paragraph: "picture", rank: "picture", lines: indent(drawClusterInText(explanation)) },
     { paragraph: "steps", lines: indent([...sentences, ...(omitted === undefined ? [] : [pc.dim(omitted)])]) },

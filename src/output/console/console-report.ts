@@ -2,7 +2,7 @@ import { PROBE_NODE } from "../../trace/script-records.ts";
 import { programFrames } from "../../lab/run/stack-frames.ts";
 import type { Verification } from "../../runner/verify.ts";
 import { describeChecks, describeOutcomes } from "../../report/words.ts";
-import { formatCount, plural } from "../../text/words.ts";
+import { formatCount, plural, shortSeconds } from "../../text/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { describeChecked, listCheckedRules } from "./checked.ts";
@@ -57,12 +57,12 @@ export function consoleReport(given: ConsoleReport): string {
   const parts: Part[] = [
     { paragraph: "scenario", lines: [...head(result), ...(isBrief ? [] : formatAbout(result)), ...listDamage(result)] },
     listGaps(result),
-    isBrief ? listBriefStory(result) : { paragraph: "story", lines: story(result) },
+    isBrief ? listBriefStory(result) : { paragraph: "story", lines: [...formatStoryHead(result), ...story(result)] },
     ...(isBrief ? [] : tables),
-    ...(hasFailed && failure.length === 0 ? [{ paragraph: "evidence", lines: formatOutcome(result) }] : failure),
+    ...(hasFailed && failure.length === 0 ? [{ paragraph: "evidence", lines: formatOutcome(report) }] : failure),
     ...(isBrief ? [listUnmet(result)] : []),
     listNotes(result, isBrief ? formatRuleDoubts(result) : []),
-    { paragraph: "foot", lines: [...(hasFailed ? [] : formatOutcome(result)), ...foot(report, isBrief)] },
+    { paragraph: "foot", lines: [...(hasFailed ? [] : formatOutcome(report)), ...foot(report, isBrief)] },
   ];
   return `${joinParts(parts, isBrief ? FAILURE_LINES_MAX : Infinity).join("\n")}\n\n`;
 }
@@ -74,7 +74,8 @@ function head(result: RunResult): string[] {
   const devices = [PROBE_NODE, ...findRunCatalog(result).devices.map(({ id }) => id)];
   const clients = result.nodes.filter((node) => node.role === "client" && !devices.includes(node.id)).length;
   const nodes = [...counts].map(([program, count]) => `${String(count)} × ${program}`).join(", ");
-  const parts = [nodes, ...(clients === 0 ? [] : [plural(clients, "client")]), formatSeconds(result.endTime)];
+  const length = `${shortSeconds(result.endTime)}${result.live === undefined ? " simulated" : ""}`;
+  const parts = [nodes, ...(clients === 0 ? [] : [plural(clients, "client")]), length];
   return [
     `${pc.bold(result.scenarioName)}  ${result.live === undefined ? "" : "live, "}seed ${result.seed}  ${pc.dim(parts.join(", "))}`,
     ...drawn(result),
@@ -93,6 +94,10 @@ function drawn({ scenario }: RunResult): string[] {
   return [pc.dim(`  drawn: ${values.map(([place, value]) => `${place} ${JSON.stringify(value)}`).join(", ")}`)];
 }
 
+function formatStoryHead({ story: lines }: RunResult): string[] {
+  return lines.some(({ since }) => since >= 0) ? [pc.dim(`${"time".padStart(9)}   since fault`)] : [];
+}
+
 function story(result: RunResult): string[] {
   return result.story.map((line) => {
     const since = line.since < 0 ? "" : `+${formatSeconds(line.since)}`;
@@ -104,6 +109,7 @@ function story(result: RunResult): string[] {
 function listBriefStory(result: RunResult): Part {
   const time = findFailureMoment(result)?.time ?? result.expects.find(({ held }) => !held)?.at ?? result.endTime;
   const earlier = result.story.filter((line) => line.time < time).length;
+  if (isRetold(result, earlier)) return { paragraph: "story", lines: [] };
   const lines = story(result).slice(0, findTitle(result) === undefined ? undefined : earlier);
   const shorten = (count: number): string[] => {
     const kept = count - 1;
@@ -114,6 +120,16 @@ function listBriefStory(result: RunResult): Part {
     return start > 0 ? [rest, ...shown] : [...shown, rest];
   };
   return { paragraph: "story", rank: "story", lines, shorten };
+}
+
+/** True if the explanation of a cluster has an entry for each of the first lines of the story. */
+function isRetold({ clusterExplanation, story: lines, faults }: RunResult, count: number): boolean {
+  if (clusterExplanation === undefined) return false;
+  const { steps, context = [], printed } = clusterExplanation;
+  const starts = [...steps, ...context, ...printed].map(({ time }) => time);
+  // The step of a fault also has its length.
+  const ends = faults.flatMap(({ startedAt, stoppedAt }) => (starts.includes(startedAt) ? stoppedAt : []));
+  return lines.slice(0, count).every(({ time }) => starts.includes(time) || ends.includes(time));
 }
 
 /** A row with errors is no verdict, since the rules may tolerate them. */
@@ -172,7 +188,8 @@ function rules({ result, isVerbose = false }: ConsoleReport): string[] {
     unchecked: verdict.unchecked ?? [],
     learned: verdict.learned ?? [],
   }));
-  const lines = formatRuleLines(rows, { isVerbose });
+  // The verdict says what has passed, and what was checked.
+  const lines = formatRuleLines(rows, { isVerbose, hasSummary: result.outcome !== "holds" });
   if (unchecked.length === 0) return lines;
   const names = unchecked.map(({ checker }) => checker).join(", ");
   return [...lines, `  ${pc.dim("–")} ${plural(unchecked.length, "rule")} not checked in a live run  ${pc.dim(names)}`];
@@ -192,7 +209,11 @@ function toRuleRow({ checker: name, verdict, judged, reason = "", tolerated = []
     case "inconclusive":
       return { name, state: "undecided", detail: `inconclusive: ${reason}` };
     case "not-exercised":
-      return { name, state: "idle", detail: reason === "" ? "nothing to check" : `nothing to check: ${reason}` };
+      return {
+        name,
+        state: "idle",
+        detail: ["", "nothing to check"].includes(reason) ? "nothing to check" : `nothing to check: ${reason}`,
+      };
   }
 }
 
@@ -284,7 +305,7 @@ function hasWarnings(result: RunResult): boolean {
 }
 
 /** The verdict of a run that no failed rule has decided. A pass says what was checked. */
-function formatOutcome(result: RunResult): string[] {
+function formatOutcome({ result, isVerbose = false }: ConsoleReport): string[] {
   const { outcome } = result;
   const format = (mark: string, text: string): string =>
     `${mark} ${pc.bold(text)}  ${pc.dim(`exit ${result.exitCode}`)}`;
@@ -294,22 +315,30 @@ function formatOutcome(result: RunResult): string[] {
   }
   if (isEmptyPass(result))
     return [format(pc.dim("–"), "Nothing was checked: no rule applied to this run, and it has no expectations")];
-  return [
-    format(hasWarnings(result) ? pc.yellow("!") : pc.green("✓"), describePass(result)),
-    `  ${describeChecked(listCheckedRules(result), result.expects.length).text}`,
+  const verdict = format(hasWarnings(result) ? pc.yellow("!") : pc.green("✓"), describePass(result));
+  const checked = listCheckedRules(result);
+  const { text, isCounted } = describeChecked(checked, result.expects.length);
+  const hasGaps = result.verdicts.some(({ unchecked = [] }) => unchecked.length > 0);
+  const listed = [
+    ...(isCounted ? [`the ${plural(checked.length, "rule")}`] : []),
+    ...(hasGaps ? ["what could not be checked"] : []),
   ];
+  const hint =
+    isVerbose || listed.length === 0 ? "" : `  ${pc.dim(`--reporter verbose lists ${listed.join(", and ")}`)}`;
+  return [verdict + hint, ...(isCounted ? [] : [`  ${text}`])];
 }
 
 function foot(
-  { result, verification, reportPath, wallMs = result.timing.wallMs }: ConsoleReport,
+  { result, verification, reportPath, isVerbose = false, wallMs = result.timing.wallMs }: ConsoleReport,
   isBrief: boolean,
 ): string[] {
   const { counts } = result;
   const operations =
     counts.operations === 0 ? "" : `, ${plural(counts.operations, "operation")} (${describeOutcomes(counts)})`;
   const traffic = `  ${plural(counts.records, "record")}, ${plural(counts.sent, "message")} (${formatCount(counts.dropped)} dropped)${operations}`;
-  const identity = `  ${describeIdentity(result, verification)}  ${pc.dim(`${(wallMs / 1_000).toFixed(2)} s`)}`;
-  const lines = isBrief ? [`${identity}  ${pc.dim("run --reporter verbose prints more")}`] : [traffic, identity];
+  const identity = `  ${describeIdentity(result, verification)}  ${pc.dim(`took ${(wallMs / 1_000).toFixed(2)} s`)}`;
+  const hint = isBrief ? `  ${pc.dim("run --reporter verbose prints more")}` : "";
+  const lines = [...(isVerbose ? [traffic] : []), identity + hint];
   if (reportPath !== undefined) lines.push(`  report ${reportPath}`);
   if (result.source !== undefined) lines.push(`  ${formatRepeatLine(result)}`);
   const shell = formatShellLine(result, reportPath?.replace(/[\\/]timeline\.html$/, ""));

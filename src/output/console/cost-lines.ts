@@ -10,13 +10,10 @@ import { pc } from "./output.ts";
 export function formatCostLines(result: RunResult, { isVerbose }: { readonly isVerbose: boolean }): string[] {
   const sentences = describeCosts(selectOutageMetrics(result.metrics ?? {}));
   const lines = [
-    ...sentences.map(({ metric, text }) => `${text}  ${pc.dim(metric)}`),
+    ...sentences,
     ...Object.entries(result.unmeasured ?? {}).map(([metric, reason]) => `${metric} was not measured: ${reason}.`),
   ];
-  return [
-    ...(lines.length === 0 ? [] : ["  Cost of the faults:", ...lines.map((line) => `    ${line}`)]),
-    ...(isVerbose ? formatAllMetrics(result) : []),
-  ];
+  return [...lines.map((line) => `  ${line}`), ...(isVerbose ? formatAllMetrics(result) : [])];
 }
 
 function formatAllMetrics(result: RunResult): string[] {

@@ -8,6 +8,7 @@ import { pc } from "./output.ts";
 
 const STEP_WIDTH = 64;
 const ANSWER_WIDTH = 34;
+const NAME_MAX = 56;
 /** The table of steps is never cut below this, with its requests and its last line. */
 const TABLE_LINES_MIN = 9;
 
@@ -18,7 +19,7 @@ export function formatExplanation(explanation: Explanation): string[] {
 
 /** All that follows the title. */
 export function listExplanationParts(explanation: Explanation): Part[] {
-  const { lede, columns, rows, contrast, remedy } = explanation;
+  const { columns, rows, contrast, remedy } = explanation;
   const steps = rows.filter((row) => row.number !== undefined || row.wait !== undefined);
   const shorten = (count: number): string[] => {
     const kept = steps.toSorted((a, b) => weighStep(a) - weighStep(b)).slice(columns.length + 1 - count);
@@ -36,10 +37,20 @@ export function listExplanationParts(explanation: Explanation): Part[] {
       : [`  remedy   ${stripMarks(remedy)} ${pc.dim("(a common fix, not tested on your code)")}`]),
   ];
   return [
-    { paragraph: "head", lines: lede.map((sentence) => `  ${stripMarks(sentence)}`) },
+    { paragraph: "head", lines: introduceLetters(explanation).map((sentence) => `  ${stripMarks(sentence)}`) },
     { paragraph: "steps", rank: "steps", linesMin: TABLE_LINES_MIN, lines: formatSteps(explanation, steps), shorten },
     ...advice.map((line): Part => ({ paragraph: "evidence", rank: "advice", lines: [line] })),
   ];
+}
+
+/** The sentences precede the table that has the tasks, so the first mention of each letter says what it stands for. */
+function introduceLetters({ lede, columns }: Explanation): string[] {
+  const strangers = columns.filter(({ letter }) => {
+    const first = lede.find((sentence) => sentence.includes(`{${letter}}`));
+    return first !== undefined && !first.startsWith(`{${letter}} is \``);
+  });
+  const clauses = strangers.map(({ letter, name, node }) => `${letter} is ${truncate(name, NAME_MAX)} on ${node}`);
+  return clauses.length === 0 ? [...lede] : [`${clauses.join("; ")}.`, ...lede];
 }
 
 /** Of a table that is too long, the heaviest steps stay, and of equal ones the last. */
@@ -52,7 +63,11 @@ function formatSteps({ columns, rows, omitted }: Explanation, shown: readonly Ro
   const margin = " ".repeat(Math.max(0, ...times.map(({ length }) => length)));
   const prefix = (column: number): string => `${"  ".repeat(Math.max(0, column))}${columns[column]?.letter ?? " "} `;
   const steps = shown.map((row) =>
-    truncate(`${prefix(row.column)}${row.type === "fault" ? "fault: " : ""}${row.text}`, STEP_WIDTH),
+    // A fault is no step of a task, and would read "A fault".
+    truncate(
+      `${row.type === "fault" ? `${prefix(row.column).replace(/\S/, " ")}fault: ` : prefix(row.column)}${row.text}`,
+      STEP_WIDTH,
+    ),
   );
   const answers = shown.map((row) => truncate(formatAnswer(row), ANSWER_WIDTH));
   const [stepWidth, answerWidth] = [steps, answers].map((all) => Math.max(0, ...all.map(({ length }) => length))) as [

@@ -65,7 +65,7 @@ export function exploreReport(report: ReportedSweep): string {
     ...plan.scenarios.flatMap((scenario, i) => {
       const tally = tallies[i];
       if (tally === undefined || scenario.list?.recording?.obstacle !== undefined) return [];
-      const incidents = formatIncidents(findIncidentTable(report, i));
+      const incidents = formatIncidents(findIncidentTable(report, i), { listsMeasured: report.isVerbose });
       if (tally.runs === 0) return tally.incidents === undefined ? [] : [incidents];
       const head = [
         formatHead(scenario, tally),

@@ -89,9 +89,14 @@ function listStatementParts({ result, isVerbose = false }: ShownRun, violation: 
   // An error says itself what was expected and observed.
   const isError = findError(result, violation) !== undefined || isCrash;
   const isOfService = findServiceExplanation(result) !== undefined;
-  const isRepeated = isOfService && !isVerbose && message.includes(violation.observed);
+  const isInStep = cluster?.steps.some(({ text }) => text.includes(violation.observed)) === true;
+  const isInMessage =
+    message.includes(violation.observed) && (isOfService || message.includes(`; expected ${violation.expected}`));
+  const isRepeated = !isVerbose && (isInStep || isInMessage);
   // The steps of a cluster have the operations of an anomaly, but not the edges of its cycle.
   const areInSteps = cluster !== undefined && anomaly !== undefined;
+  // The picture of steps that have the rule's message says more than its values do.
+  const isDrawn = cluster !== undefined && isQuoted;
   return [
     { paragraph: "head", rank: "message", linesMin: 1, ...keepFirst(statement) },
     areInSteps && anomaly.cycle === undefined
@@ -99,7 +104,7 @@ function listStatementParts({ result, isVerbose = false }: ShownRun, violation: 
       : { paragraph: "head", rank: "values", ...keepFirst(operations) },
     {
       paragraph: "head",
-      rank: areInSteps || isOfService ? "details" : "values",
+      rank: areInSteps || isOfService || isDrawn ? "details" : "values",
       lines: isError || isRepeated ? [] : formatValues(violation),
     },
   ];

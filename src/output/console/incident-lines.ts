@@ -1,9 +1,20 @@
-// The lines of a table of incidents.
-import { listMetricColumns, type IncidentTable, type SuiteIncident } from "../../report/suite/suite-model.ts";
-import { truncate } from "../../trace/decoder.ts";
+// The lines of a table of incidents. It says each thing once: the work that all rows affect, a failure that many share, a remedy.
+import { groupBy } from "../../data/maps.ts";
+import {
+  listMetricColumns,
+  WORK_COLUMN,
+  type IncidentTable,
+  type SuiteIncident,
+} from "../../report/suite/suite-model.ts";
+import { findIncidentCount, OUTAGE_WORDS } from "../../results/metrics.ts";
+import { GAVE_UP } from "../../suite/incidents/row-words.ts";
+import { shortenUuids } from "../../text/words.ts";
 import { pc } from "./output.ts";
 
-const REASON_MAX = 200;
+/** A longer title continues in the next line, so that it does not push the figures of all rows to the right. */
+const TITLE_WIDTH_MAX = 64;
+/** A column in which this many rows have the same work, and none has another, becomes one sentence. */
+const SHARED_WORK_MIN = 3;
 
 export const MARKS: Readonly<Record<SuiteIncident["state"], () => string>> = {
   passed: () => pc.green("✓"),
@@ -14,16 +25,57 @@ export const MARKS: Readonly<Record<SuiteIncident["state"], () => string>> = {
   untested: () => pc.dim("–"),
 };
 
-export function formatIncidents({ rows, notes }: Omit<IncidentTable, "summary">): string[] {
-  const remarks = notes.flatMap((note) =>
-    note.split("\n").map((line, i) => (i === 0 ? `  ${line}` : pc.dim(`    ${line}`))),
-  );
+export function formatIncidents(
+  { rows, notes, measured = [] }: Omit<IncidentTable, "summary">,
+  { listsMeasured = false } = {},
+): string[] {
+  const remarks = notes
+    .filter((note) => listsMeasured || !measured.includes(note))
+    .flatMap((note) => note.split("\n").map((line, i) => (i === 0 ? `  ${line}` : pc.dim(`    ${line}`))));
   if (rows.length === 0) return remarks;
-  const columns = listMetricColumns(rows);
+  const work = findSharedWork(rows);
+  const columns = listMetricColumns(rows).filter((column) => work === undefined || column !== WORK_COLUMN);
   const example = rows.find(({ run }) => run?.command.includes(` ${run.seed}`))?.run;
-  const head = ["incident", "verdict", ...columns, example === undefined ? "" : "seed"];
+  const command = example?.command.replace(/(?<= --seeds? )\S+/, "SEED");
+  return [
+    ...formatLegend(rows, columns),
+    ...(work === undefined ? [] : [pc.dim(`  The affected work is ${work}.`)]),
+    "",
+    ...formatRows(rows, { columns, hasSeeds: example !== undefined }),
+    ...(command === undefined && remarks.length === 0 ? [] : [""]),
+    ...(command === undefined ? [] : [pc.dim(`  To repeat a row and write its timeline: ${command}`)]),
+    ...remarks,
+  ];
+}
+
+function findSharedWork(rows: readonly SuiteIncident[]): string | undefined {
+  const names = rows.flatMap(({ metrics }) => metrics[WORK_COLUMN] ?? []);
+  return names.length >= SHARED_WORK_MIN && new Set(names).size === 1 ? names[0] : undefined;
+}
+
+function formatLegend(rows: readonly SuiteIncident[], columns: readonly string[]): string[] {
+  const cells = rows.flatMap(({ metrics }) => Object.values(metrics));
+  const entries = columns.flatMap((column): [string, string][] => {
+    const ofOutage = Object.values(OUTAGE_WORDS).find((words) => words?.label === column)?.meaning;
+    const meaning = ofOutage ?? findIncidentCount(column)?.title.toLowerCase();
+    return meaning === undefined ? [] : [[column, meaning]];
+  });
+  if (cells.some((text) => text.startsWith("≥")))
+    entries.push(["≥", "it had not ended when Faultline stopped waiting"]);
+  if (cells.some((text) => text.endsWith(GAVE_UP)))
+    entries.push([GAVE_UP, "the client's own time limit ended the wait"]);
+  if (rows.some(({ state }) => state === "warned")) entries.push(["!", "a warning, which does not fail the build"]);
+  const width = Math.max(0, ...entries.map(([name]) => name.length));
+  return entries.map(([name, meaning]) => pc.dim(`  ${name.padEnd(width)}  ${meaning}`));
+}
+
+function formatRows(
+  rows: readonly SuiteIncident[],
+  { columns, hasSeeds }: { readonly columns: readonly string[]; readonly hasSeeds: boolean },
+): string[] {
+  const head = ["incident", "verdict", ...columns, hasSeeds ? "seed" : ""];
   const listCells = ({ title, verdictText, metrics, run }: SuiteIncident): string[] => [
-    title,
+    wrapTitle(title)[0] ?? "",
     verdictText,
     ...columns.map((name) => metrics[name] ?? ""),
     run === undefined ? "" : pc.dim(run.seed),
@@ -34,22 +86,52 @@ export function formatIncidents({ rows, notes }: Omit<IncidentTable, "summary">)
       .map((cell, i) => cell.padEnd(widths[i] ?? 0))
       .join("  ")
       .trimEnd();
-  const lines = rows.flatMap((row) => {
-    const line = `  ${MARKS[row.state]()} ${align(listCells(row))}`;
-    // One bug often fails several rows.
-    const advice = (row.advice ?? []).filter((text) => rows.find((other) => other.advice?.includes(text)) === row);
-    // A failure is told in full further down, but a warning only here.
-    const reason =
-      row.reason === undefined
-        ? []
-        : [pc.dim(`      ${row.state === "warned" ? row.reason : truncate(row.reason, REASON_MAX)}`)];
-    return [line, ...reason, ...advice.map((text) => `      ${text}`)];
-  });
-  const command =
-    example === undefined
-      ? []
-      : [pc.dim(`    timeline of a row: ${example.command.replace(/(?<= --seeds? )\S+/, "SEED")}`)];
-  return [pc.dim(`    ${align(head)}`), ...lines, ...command, ...remarks];
+  const said = new Set<string>();
+  const isNew = (text: string): boolean => said.size < said.add(text).size;
+  const failuresFirst = rows.toSorted((a, b) => Number(b.state === "failed") - Number(a.state === "failed"));
+  const findAdvised = (text: string): SuiteIncident | undefined =>
+    failuresFirst.find(({ advice }) => advice?.includes(text));
+  const formatRow = (row: SuiteIncident, reason?: string): string[] => [
+    `  ${MARKS[row.state]()} ${align(listCells(row))}`,
+    ...wrapTitle(row.title)
+      .slice(1)
+      .map((line) => `    ${line}`),
+    ...(reason === undefined ? [] : [pc.dim(`      ${omitSaid(shortenUuids(reason), isNew)}`)]),
+    ...(row.advice ?? []).filter((text) => findAdvised(text) === row).map((text) => `      ${text}`),
+  ];
+  const groups = groupFailures(rows);
+  const single = rows.filter((row) => !groups.some((group) => group.includes(row)));
+  return [
+    pc.dim(`    ${align(head)}`),
+    ...single.flatMap((row) => formatRow(row, row.reason)),
+    ...groups.flatMap((group, i) => [
+      ...(single.length + i === 0 ? [] : [""]),
+      `  The next ${group.length} rows fail in the same way: ${shortenUuids(group[0]?.reason ?? "")}`,
+      ...group.flatMap((row) => formatRow(row)),
+    ]),
+  ];
+}
+
+/** One bug often fails several rows. */
+function groupFailures(rows: readonly SuiteIncident[]): SuiteIncident[][] {
+  const failures = rows.filter(
+    ({ state, reason }) => (state === "failed" || state === "known") && reason !== undefined,
+  );
+  return [...groupBy(failures, ({ reason }) => reason).values()].filter(({ length }) => length > 1);
+}
+
+/** The first sentence of a reason is about its own row. The others explain it, and are often the same in the next row. */
+function omitSaid(reason: string, isNew: (sentence: string) => boolean): string {
+  const [first = "", ...others] = reason.split(/(?<=\.) (?=[A-Z])/);
+  return [first, ...others.filter(isNew)].join(" ");
+}
+
+function wrapTitle(title: string): string[] {
+  const end = title.length <= TITLE_WIDTH_MAX ? -1 : title.lastIndexOf(" ", TITLE_WIDTH_MAX);
+  if (end <= 0) return [title];
+  // An amount keeps its unit.
+  const [, first = title.slice(0, end)] = /^(.*) [\d.]+$/.exec(title.slice(0, end)) ?? [];
+  return [first, ...wrapTitle(title.slice(first.length + 1))];
 }
 
 /** A row on its own, while others still run. */
@@ -61,7 +143,7 @@ export function formatRowNews(
     change?.details[0] ??
     reason ??
     Object.entries(metrics)
-      .map((cell) => cell.join(" "))
+      .map((cell) => cell.join(cell[0] === WORK_COLUMN ? ": " : " "))
       .join(", ");
-  return `${MARKS[state]()} ${name}  ${verdictText}  ${pc.dim(truncate(details, REASON_MAX))}`.trimEnd();
+  return `${MARKS[state]()} ${name}  ${verdictText}  ${pc.dim(shortenUuids(details))}`.trimEnd();
 }

@@ -9,16 +9,19 @@ import { describeSimulation } from "./simulation-lines.ts";
 
 /** Between two updates, real ms: often enough to look alive, on a terminal; rarely enough not to fill a log, elsewhere. */
 const TERMINAL_MS = 100;
-const LOG_MS = 5_000;
+const LOG_MS = 30_000;
+/** A log names a new phase after this much silence, so that a quick command prints no progress at all. */
+const LOG_PHASE_MS = 5_000;
 const HEARTBEAT_MS = 500;
 /** The first runs of a search also make its baselines and have its long incidents, so they say little about the others. */
 const ESTIMATE_RUNS_MIN = 10;
 
-/** A progress line on stderr. It is updated in place on a terminal, and repeated every few seconds elsewhere. */
+/** A progress line on stderr. It is updated in place on a terminal. A log gets it for each new phase, and otherwise seldom. */
 export class StatusLine {
   readonly #stream: NodeJS.WriteStream;
   readonly isTerminal: boolean;
   #shownAt = Date.now();
+  #shownPhase: string | undefined;
 
   constructor(stream: NodeJS.WriteStream = process.stderr) {
     this.#stream = stream;
@@ -26,16 +29,18 @@ export class StatusLine {
   }
 
   /** Shows a text, unless the last one is new enough. */
-  update(text: () => string): void {
+  update(text: () => string, phase = ""): void {
     const now = Date.now();
-    if (now - this.#shownAt < (this.isTerminal ? TERMINAL_MS : LOG_MS)) return;
+    const logMs = phase === this.#shownPhase ? LOG_MS : LOG_PHASE_MS;
+    if (now - this.#shownAt < (this.isTerminal ? TERMINAL_MS : logMs)) return;
     this.#shownAt = now;
+    this.#shownPhase = phase;
     this.#write(this.isTerminal ? text().slice(0, this.#stream.columns - 1) : `${text()}\n`);
   }
 
   /** Updates the line while other processes work. @returns the function that ends this, and takes the line away. */
-  keepAlive(text: () => string): () => void {
-    const timer = setInterval(() => this.update(text), HEARTBEAT_MS).unref();
+  keepAlive(text: () => string, findPhase = (): string => ""): () => void {
+    const timer = setInterval(() => this.update(text, findPhase()), HEARTBEAT_MS).unref();
     return () => {
       clearInterval(timer);
       this.clear();
@@ -45,7 +50,7 @@ export class StatusLine {
   /** As {@link update}, but a terminal shows it at once. */
   replace(text: string): void {
     if (this.isTerminal) this.#shownAt = -Infinity;
-    this.update(() => text);
+    this.update(() => text, text);
   }
 
   /** A line of its own among the updates. */
@@ -75,7 +80,7 @@ export function announceFailure(result: RunResult, line: StatusLine): ((simulati
   if (rules.length === 0 || isHopelessStart(result)) return undefined;
   const verdict = `${result.scenarioName} seed ${result.seed}: ${listWords(rules)} failed; looking for the cause`;
   line.replace(verdict);
-  return (simulation) => line.update(() => `${verdict}, ${describeSimulation(simulation)}`);
+  return (simulation) => line.update(() => `${verdict}, ${describeSimulation(simulation)}`, "looking for the cause");
 }
 
 /** Values of a progress line. */

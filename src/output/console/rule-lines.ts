@@ -24,7 +24,13 @@ const MARKS: Readonly<Record<RuleRow["state"], () => string>> = {
   idle: () => pc.dim("–"),
 };
 
-export function formatRuleLines(rows: readonly RuleRow[], { isVerbose }: { readonly isVerbose: boolean }): string[] {
+interface RuleLineOptions {
+  readonly isVerbose: boolean;
+  /** Counts the rules that have no line of their own. Default true. */
+  readonly hasSummary?: boolean;
+}
+
+export function formatRuleLines(rows: readonly RuleRow[], { isVerbose, hasSummary = true }: RuleLineOptions): string[] {
   const listed = isVerbose ? rows : rows.filter(({ state }) => state === "violated" || state === "undecided");
   const width = Math.max(0, ...listed.map(({ name }) => name.length));
   const lines = listed.map(
@@ -34,16 +40,8 @@ export function formatRuleLines(rows: readonly RuleRow[], { isVerbose }: { reado
   const warnings = rows.flatMap(({ name, warnings = [] }) =>
     warnings.map((warning) => formatWarningLine(name, warning)),
   );
-  const learned = rows.flatMap(({ name, learned: facts = [] }) =>
-    facts.map((fact) => `  ${MARKS.idle()} ${pc.dim(`${name} learned that ${fact}`)}`),
-  );
-  return [
-    ...lines,
-    ...(isVerbose ? [] : summarize(rows)),
-    ...learned,
-    ...formatUnchecked(rows, isVerbose),
-    ...warnings,
-  ];
+  if (isVerbose) return [...lines, ...formatScope(rows), ...warnings];
+  return [...lines, ...(hasSummary ? summarize(rows) : []), ...warnings];
 }
 
 /** @param label  The name of its rule, or its kind. */
@@ -51,12 +49,12 @@ export function formatWarningLine(label: string, text: string): string {
   return `  ${pc.yellow("! warning")} ${label}: ${text}`;
 }
 
-function formatUnchecked(rows: readonly RuleRow[], isVerbose: boolean): string[] {
-  const parts = rows.flatMap(({ name, unchecked = [] }) => unchecked.map((part) => `${name} did not check ${part}`));
-  const shown = isVerbose || parts.length <= NAMED_MAX ? parts : parts.slice(0, NAMED_MAX - 1);
-  const more = parts.length - shown.length;
-  const rest = more === 0 ? [] : [`${more} more parts were not checked; --reporter verbose lists them`];
-  return [...shown, ...rest].map((line) => `  ${MARKS.idle()} ${pc.dim(line)}`);
+/** What the rules have learned, and what they have left out. Whatever a user must act on is a warning instead. */
+function formatScope(rows: readonly RuleRow[]): string[] {
+  return [
+    ...rows.flatMap(({ name, learned = [] }) => learned.map((fact) => `${name} learned that ${fact}`)),
+    ...rows.flatMap(({ name, unchecked = [] }) => unchecked.map((part) => `${name} did not check ${part}`)),
+  ].map((line) => `  ${MARKS.idle()} ${pc.dim(line)}`);
 }
 
 /** `✓ 42 rules passed, and 6 had nothing to check`, with the names where they are few. */

@@ -1,5 +1,5 @@
 // The simulations of a command in words: the one that is under way, and the list of `--reporter verbose`.
-import { watchSimulations, type EndedSimulation, type Simulation } from "../../lab/run/simulations.ts";
+import { watchSimulations, type EndedSimulation, type Purpose, type Simulation } from "../../lab/run/simulations.ts";
 import { groupBy } from "../../data/maps.ts";
 import { formatCount, plural, shortSeconds } from "../../text/words.ts";
 import type { ReporterChoice } from "../names.ts";
@@ -8,9 +8,24 @@ import { stderr } from "./output.ts";
 /** A longer list has one line for each purpose. */
 const LISTED_MAX = 40;
 
-/** Such as `baseline at 12 s`. */
+/** What a simulation is for, where its name does not say so. */
+const AIMS: Readonly<Partial<Record<Purpose, string>>> = {
+  discovery: "to see which faults fit",
+  "failover probe": "to time a failover",
+  baseline: "to learn the usual work",
+  "shared control": "to confirm the usual work",
+  control: "to compare with a run without faults",
+  "long run": "to see whether late work still arrives",
+  "trace of tasks": "to find the lines of code",
+  "trial without a fault": "to see which faults the failure needs",
+  comparison: "to try another order of requests",
+  diagnosis: "to find an endless loop",
+};
+
+/** Such as `baseline at 12 s, to learn the usual work`. */
 export function describeSimulation({ purpose, now, isContinued }: Simulation): string {
-  return `${purpose}${isContinued === true ? ", continued," : ""} at ${shortSeconds(now)}`;
+  const aim = AIMS[isContinued === true ? "long run" : purpose];
+  return `${purpose}${isContinued === true ? ", continued," : ""} at ${shortSeconds(now)}${aim === undefined ? "" : `, ${aim}`}`;
 }
 
 export function formatSimulations(all: readonly EndedSimulation[]): string {

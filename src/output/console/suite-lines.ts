@@ -1,6 +1,12 @@
 // Formats a suite for the console: what has changed, or else its table and its failures.
 import { exitCodeOf } from "../../lab/run/outcome.ts";
-import { formatCause, listChangedRows, type SuiteIncident } from "../../report/suite/suite-model.ts";
+import {
+  formatOtherRows,
+  listChangedRows,
+  type ChangedRow,
+  type SuiteIncident,
+} from "../../report/suite/suite-model.ts";
+import { formatBlame } from "../../results/regression.ts";
 import { isUnfinished, nameTest, type SuiteResult } from "../../suite/suite.ts";
 import type { EndedSuite } from "../../suite/tests.ts";
 import { groupBy } from "../../data/maps.ts";
@@ -9,13 +15,19 @@ import { plural } from "../../text/words.ts";
 import { describeChecked } from "./checked.ts";
 import { formatProblems } from "./console-report.ts";
 import { formatIncidents, MARKS } from "./incident-lines.ts";
+import { joinParts, keepFirst, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
 
+/** The message about a changed row, with its commands. */
+const MESSAGE_LINES_MAX = 15;
 const STORY_LINES_MAX = 20;
 
 export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): string {
   const { result, table } = suite;
-  const changed = listChangedRows(table.rows);
+  const all = listChangedRows(table.rows);
+  // Beside a regression, the last line only counts the rows that got better.
+  const hasRegression = all.some(({ state }) => state === "failed");
+  const changed = all.filter(({ change }) => isVerbose || !hasRegression || change.isGain !== true);
   const open = table.rows.filter(
     ({ state, change }) => change === undefined && (state === "failed" || state === "inconclusive"),
   );
@@ -24,25 +36,24 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
   const told = [...changed, ...open]
     .toSorted((a, b) => Number(a.sameFailure !== undefined) - Number(b.sameFailure !== undefined))
     .filter((row, i, all) => all.findIndex(({ reason }) => reason === row.reason) === i);
-  const formatRun = (row: SuiteIncident): string[] => (told.includes(row) ? formatStory(row, suite) : []);
+  const formatRun = (row: SuiteIncident, followsCommands: boolean): string[] => {
+    const story = told.includes(row) ? formatStory(row, suite) : [];
+    if (story.length === 0) return [];
+    return followsCommands ? ["", ...story] : [...story, ""];
+  };
   const sections = [
     formatNotices(result),
-    ...changed.map((row) => [
-      `${MARKS[row.state]()} ${pc.bold(row.change.title)}`,
-      ...[...row.change.details, ...formatCause(row.change), ...(row.advice ?? [])].map((line) => `  ${line}`),
-      ...formatCommands(row, suite),
-      ...formatRun(row),
-    ]),
+    ...changed.map((row) => [...formatMessage(row, suite, isVerbose), ...formatRun(row, true)]),
     [
-      ...(rows.length === 0 ? [] : [formatHead(result), ...formatLegend(suite)]),
-      ...formatIncidents({ rows, notes: table.notes }),
+      ...(rows.length === 0 ? [] : formatHead(result)),
+      ...formatIncidents({ ...table, rows }, { listsMeasured: isVerbose || result.update !== undefined }),
     ],
     ...open
       .filter((row) => row.state === "failed" && told.includes(row))
       .map((row) => [
         `${MARKS.failed()} ${pc.bold(`${nameTest(result.scenario, row.title)}: ${row.reason ?? ""}`)}`,
+        ...formatRun(row, false),
         ...formatCommands(row, suite),
-        ...formatRun(row),
       ]),
     formatAcceptedFailures(result),
     formatFoot(suite),
@@ -62,34 +73,49 @@ function formatNotices({ notices = [] }: SuiteResult): string[] {
   return notices.map((text) => `${MARKS.warned()} ${text}`);
 }
 
-function formatHead({ scenario, rows }: SuiteResult): string {
-  if (rows.every(({ ran }) => ran < 2)) return pc.bold(scenario);
-  return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran, timings }) => Math.min(ran, timings))), "timing")}${rows.some(({ failedAt }) => failedAt) ? ", or ends at its first new failure" : ""}`)}`;
-}
-
-/** A table without accepted results is probably the first that its reader sees. */
-function formatLegend({ result, table }: EndedSuite): string[] {
-  if (result.accepted !== undefined) return [];
-  const cells = table.rows.flatMap(({ metrics }) => Object.entries(metrics));
-  const hasDowntime = cells.some(([metric]) => metric === "downtime");
-  const lines = [
-    "A timing is one run of an incident. Each timing starts the fault at a different moment.",
-    hasDowntime ? "downtime is how long the work stood still, and recovery is the part of that after the fault." : [],
-    cells.some(([, text]) => text.startsWith("≥"))
-      ? "≥ marks an outage that had not ended when Faultline stopped waiting."
-      : [],
+function formatMessage(row: ChangedRow, suite: EndedSuite, isVerbose: boolean): string[] {
+  const { title, details, cause } = row.change;
+  const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+  const blame = indent(cause?.blame === undefined ? [] : formatBlame(cause.blame));
+  const others = indent(formatOtherRows(cause?.others ?? []));
+  const parts: Omit<Part, "paragraph">[] = [
+    { lines: [`${MARKS[row.state]()} ${pc.bold(title)}`] },
+    { rank: "values", linesMin: 3, ...keepFirst(indent(details)) },
+    { rank: "code", linesMin: 4, lines: blame, shorten: (count) => keepEnds(blame, count) },
+    { rank: "details", linesMin: 1, ...keepFirst(others) },
+    { rank: "advice", linesMin: 1, ...keepFirst(indent(row.advice ?? [])) },
+    { lines: formatCommands(row, suite) },
   ];
-  return lines.flat().map((line) => pc.dim(`  ${line}`));
+  const message = parts.map((part) => ({ ...part, paragraph: "message" }));
+  return joinParts(message, isVerbose ? Infinity : MESSAGE_LINES_MAX);
 }
 
-function formatCommands({ title, run, state, sameFailure }: SuiteIncident, { table }: EndedSuite): string[] {
+/** The last line of a blame says how certain it is. */
+function keepEnds(lines: readonly string[], count: number): string[] {
+  return [...(keepFirst(lines.slice(0, -1)).shorten?.(count - 1) ?? []), ...lines.slice(-1)];
+}
+
+function formatHead({ scenario, rows }: SuiteResult): string[] {
+  if (rows.every(({ ran }) => ran < 2)) return [pc.bold(scenario)];
+  const count = Math.max(...rows.map(({ ran, timings }) => Math.min(ran, timings)));
+  return [
+    `${pc.bold(scenario)}  ${pc.dim(`each incident ran at up to ${plural(count, "timing")}, and its row shows the worst`)}`,
+    pc.dim("  A timing is one run of an incident. Each timing starts the fault at a different moment."),
+  ];
+}
+
+function formatCommands({ title, run, state, reason, sameFailure }: SuiteIncident, { table }: EndedSuite): string[] {
   if (run === undefined || state !== "failed") return [];
   if (sameFailure !== undefined) {
     const place = sameFailure.report === undefined ? "." : `: ${sameFailure.report}`;
     return [`  replay ${run.command} --open`, `  The same failure is explained for "${sameFailure.title}"${place}`];
   }
-  // The message of a cause already lists the other rows that got worse.
-  const alike = table.rows.filter((row) => row.sameFailure?.title === title && row.change?.isRepeat !== true);
+  // The table has grouped the rows with the same words, and the message of a cause lists the other rows that got worse.
+  const alike = table.rows.filter(
+    (row) =>
+      row.sameFailure?.title === title &&
+      (row.change === undefined ? row.reason !== reason : row.change.isRepeat !== true),
+  );
   const example = alike[0]?.run?.command;
   const others = `${plural(alike.length, "more row")} failed in the same way. Open the timeline of such a row by its seed:`;
   return [
@@ -99,13 +125,15 @@ function formatCommands({ title, run, state, sameFailure }: SuiteIncident, { tab
   ];
 }
 
-function formatStory({ run }: SuiteIncident, { explained }: EndedSuite): string[] {
+function formatStory({ run }: SuiteIncident, { explained, table }: EndedSuite): string[] {
   const result = explained.find(({ seed, exitCode }) => seed === run?.seed && exitCode !== 0);
   if (result === undefined) return [];
-  return [
-    "",
-    ...formatProblems({ result }, { hasTitle: true, linesMax: STORY_LINES_MAX }).map((line) => `  ${line}`.trimEnd()),
-  ];
+  // The table has the notes about the scenario.
+  const notes = result.notes?.filter((note) => !table.notes.includes(note));
+  return formatProblems(
+    { result: { ...result, ...(notes && { notes }) } },
+    { hasTitle: true, linesMax: STORY_LINES_MAX },
+  );
 }
 
 function formatAcceptedFailures({ update, rows }: SuiteResult): string[] {
@@ -124,8 +152,9 @@ function formatFoot({ result, table, page }: EndedSuite): string[] {
   const failure = exitCode === exitCodeOf("violated") ? "failed" : "inconclusive";
   const mark = MARKS[exitCode === 0 ? (hasWarning ? "warned" : "passed") : failure]();
   const { text, isGeneric } = describeChecked(checked);
+  const compared = result.accepted === undefined ? "" : `  compared with ${result.accepted}`;
   return [
-    `${mark} ${pc.bold(`${scenario}: ${table.summary}`)}${exitCode === 0 ? "" : `  ${pc.dim(`exit ${exitCode}`)}`}`,
+    `${mark} ${pc.bold(`${scenario}: ${table.summary}`)}${exitCode === 0 ? "" : `  ${pc.dim(`exit ${exitCode}${compared}`)}`}`,
     ...[
       ...doubts,
       ...(exitCode === 0 && isGeneric ? [pc.dim(text)] : []),

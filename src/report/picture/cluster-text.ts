@@ -77,6 +77,7 @@ export function drawClusterInText(explanation: ClusterExplanation): string[] {
   const width = Math.max(...rows.map(({ name }) => name.length));
   const meanings = [
     ...[...legend].map(([letter, words]) => `${letter} ${[...words].join(" or ")}`),
+    "digits are the steps below",
     "time is not to scale",
   ];
   return [...rows, { name: "", line: meanings.join("   ") }].map(({ name, line }) =>

@@ -8,7 +8,7 @@ import { SPAN_TYPES, type LineColumns, type RequestColumns, type RequestTable } 
 import type { SpanColumns, SpanDetails } from "./request-table.ts";
 import type { Secrets } from "../../text/secrets/secrets.ts";
 import { isPrinted, type Span } from "./spans.ts";
-import { shortenUuids } from "../../explain/wording.ts";
+import { shortenUuids } from "../../text/words.ts";
 import { describeCall, describeDetails, describePoint } from "../../explain/step-text.ts";
 
 /** Characters of headers and bodies in a page. Beyond them, only requests that failed or are in the finding keep theirs. */

@@ -110,6 +110,8 @@ export interface IncidentTable {
   readonly summary: string;
   /** Sentences. Further lines of one are YAML to add to the scenario. */
   readonly notes: readonly string[];
+  /** Those of the notes that only say what was measured. The console has them with `--update` and `--reporter verbose`. */
+  readonly measured?: readonly string[];
   /** Sentences about what the comparison with the accepted results has left out, or what has changed in its settings. */
   readonly notices?: readonly string[] | undefined;
 }
@@ -141,12 +143,14 @@ export interface SuiteIncident {
 export interface RowChange {
   /** `shop › redis is down got worse` */
   readonly title: string;
-  /** Such as `unserved 19 → 69 requests (+263%)`. */
+  /** Such as `failed requests 19 → 69 (+263%)`. */
   readonly details: readonly string[];
   /** Set for the worst row of a cause: the place of that cause from the worst, and a line for each of its other rows. */
   readonly cause?: { readonly rank: number; readonly others: readonly string[]; readonly blame?: Blame | undefined };
   /** The cost that has grown most, with its accepted value as a share of its present one. */
   readonly growth?: { readonly metric: string; readonly acceptedShare: number };
+  /** True if the row got better. */
+  readonly isGain?: true;
   /** Set for the other rows of a cause, which get no message of their own. */
   readonly isRepeat?: true;
 }
@@ -161,7 +165,7 @@ export interface OutageChart {
 }
 
 /** The column that names the work behind the metrics of a row. */
-export const WORK_COLUMN = "work hit most";
+export const WORK_COLUMN = "affected";
 
 export function listMetricColumns(rows: readonly SuiteIncident[]): string[] {
   const fullestFirst = rows.map(({ metrics }) => Object.keys(metrics)).sort((a, b) => b.length - a.length);

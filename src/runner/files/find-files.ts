@@ -134,8 +134,21 @@ function emptyFolder(path: string): Problem {
   };
 }
 
+function isFolder(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+/** Without those in its folders, since it may be the root of a large project. */
+function listScenariosIn(folder: string): string[] {
+  const names = isFolder(folder) ? readdirSync(folder).toSorted(byCodeUnit) : [];
+  return names
+    .map((name) => join(folder, name))
+    .filter((file) => isCalledAsScenario(file) && !isFolder(file) && mayHoldScenario(file));
+}
+
+/** It has no line, since there is no file. */
 function notFound(path: string): Problem {
-  const known = statSync("scenarios", { throwIfNoEntry: false })?.isDirectory() === true ? walk("scenarios") : [];
+  const known = [...listScenariosIn(dirname(path)), ...(isFolder("scenarios") ? walk("scenarios") : [])];
   const stem = (file: string): string => (file.split("/").at(-1) ?? file).replace(/\.\w+$/, "");
   const byName = nearest(stem(path), known.map(stem));
   const near = known.find((file) => stem(file) === byName) ?? nearest(path, known);
@@ -143,8 +156,6 @@ function notFound(path: string): Problem {
     code: "SCENARIO_NOT_FOUND",
     path: [],
     file: path,
-    line: 1,
-    col: 1,
     message: "File or folder not found.",
     expected: "a scenario file or a folder of them",
     got: `"${path}"`,

@@ -27,6 +27,8 @@ export interface StepHistory {
 
 export interface Wait extends Span {
   readonly isOpen: boolean;
+  /** True if the client's own time limit has ended it. */
+  readonly hasGivenUp?: boolean;
 }
 
 /** Plain data. */
@@ -113,7 +115,7 @@ export class StepLog {
   }
 
   end(operation: BegunOperation, attempt: Attempt): void {
-    const { begunAt, time } = attempt;
+    const { begunAt, time, hasGivenUp = false } = attempt;
     const step = this.#findStep(attempt.step);
     this.#open.delete(operation);
     step.attempts++;
@@ -121,7 +123,7 @@ export class StepLog {
       this.#guesses.set(operation.name, step);
       if (operation.guess.backlog.drop(operation)) step.backlog.begin(operation);
     }
-    if (this.#hasFaults) addWait(step.waits, { from: begunAt, to: time, isOpen: false });
+    if (this.#hasFaults) addWait(step.waits, { from: begunAt, to: time, isOpen: false, hasGivenUp });
     else if (begunAt >= this.#firstSuccessAt) step.waitMax = Math.max(step.waitMax, time - begunAt);
 
     if (!isFailure(attempt)) return this.#noteAnswer(step, attempt);

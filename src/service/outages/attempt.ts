@@ -6,6 +6,14 @@ import type { Reply } from "../../lab/checkers/facts.ts";
 export interface Attempt extends CallEvent, Required<Omit<Reply, "isRead">> {
   readonly client: string;
   readonly begunAt: Micros;
+  /** True if the client's own time limit has ended it. */
+  readonly hasGivenUp?: boolean;
+}
+
+/** @param value  Of the record of its end. All our clients report their time limit in these words. */
+export function isTimeout(value: unknown): boolean {
+  const { error } = Object(value) as { readonly error?: unknown };
+  return typeof error === "string" && error.includes("timeout after ");
 }
 
 /** Equal for the attempts of one step that end alike, also in other runs. */

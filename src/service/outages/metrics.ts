@@ -6,6 +6,7 @@ import type { Measurement, Metrics, WorkMeasurement } from "../../results/metric
 import { byCodeUnit } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import { forgiveDelay } from "../downtime/backlog.ts";
+import type { Wait } from "../downtime/step-log.ts";
 import type { Span } from "../regular/tally.ts";
 import { nameReply } from "./attempt.ts";
 import type { Load } from "./load.ts";
@@ -91,7 +92,9 @@ export function measureWaits(steps: readonly StepSeries[]): Metrics {
   const parts = steps.map(({ label, waits }): [string, WorkMeasurement] => {
     const [longest] = waits.toSorted((a, b) => b.to - b.from - (a.to - a.from));
     const value = longest === undefined ? 0 : Math.max(0, longest.to - forgiveDelay(longest.from, longest.to));
-    return [label, { value: roundToMs(value), ...(value > 0 && longest?.isOpen && { isOpen: true }) }];
+    if (value === 0) return [label, { value }];
+    const { isOpen, hasGivenUp } = longest as Wait;
+    return [label, { value: roundToMs(value), ...(isOpen && { isOpen }), ...(hasGivenUp === true && { hasGivenUp }) }];
   });
   return parts.length === 0 ? {} : { wait: measureByWork(METRIC_UNITS.wait, parts) };
 }

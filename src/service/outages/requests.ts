@@ -7,7 +7,7 @@ import type { CompleteRecord, StateRecord, TraceRecord } from "../../trace/recor
 import { faultLog, type StartedFault } from "../../lab/checkers/faults/fault-log.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import type { BegunOperation } from "../downtime/step-log.ts";
-import type { Attempt } from "./attempt.ts";
+import { isTimeout, type Attempt } from "./attempt.ts";
 import { Load } from "./load.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 
@@ -75,7 +75,8 @@ export class RequestLog implements TraceListener {
     if (begun === undefined) return;
     const { load } = client;
     const { grade, text, step = begun.name } = load.facts.readReply(outcome, value);
-    client.last = { client: node, step, grade, text, begunAt: begun.begunAt, time, record: id };
+    const hasGivenUp = grade === "unanswered" && isTimeout(value);
+    client.last = { client: node, step, grade, text, begunAt: begun.begunAt, time, record: id, hasGivenUp };
     if (!client.isLoading) return load.steps.drop(begun);
     this.counts.attempts++;
     if (outcome !== "ok") this.counts.failed++;

@@ -142,7 +142,7 @@ function describeEnd(
   const state = backAt === undefined ? waited : `${came} only at ${formatSeconds(backAt)}`;
   switch (end.type) {
     case "restart":
-      return `${came} only after a restart of the service, ${describeMoment(until, endTime)}`;
+      return `${came} only after a restart of the service, which Faultline tried ${describeMoment(until, endTime)}`;
     case "none":
       return `${waited}. A restart did not help`;
     case "long-stop":

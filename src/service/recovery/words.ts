@@ -28,11 +28,11 @@ export function formatRate(rate: number): string {
   return `${Number((rate * 60_000_000).toPrecision(2))} times a minute`;
 }
 
-/** Says where a finding about regular work comes from, and how to exempt its call. */
+/** The rate of regular work is only learned from a run without faults, so its user may exempt it. */
 export function describeExemption({ type, operation, latest }: RegularWork, run: RunFacts): string {
-  const source = "Its usual rate was learned from a run without faults.";
+  const source = "If this work is meant to stop, the failure is a false alarm.";
   return type === "message"
-    ? `${source} To accept this, list the rule in skipChecks.`
+    ? `${source} To accept it, list the rule in skipChecks.`
     : `${source} ${suggestExemption(run, latest.peer, operation)}.`;
 }
 

@@ -25,10 +25,17 @@ export interface FaultNarration extends RecordedFault {
   readonly shift: (key: string) => string;
   /** The signal that asks its nodes to stop: `SIGTERM`, or `SIGTERM or SIGINT` if they differ. */
   readonly stopSignal: string;
+  /** @internal The nodes of the run, if they are known. */
+  readonly all?: NarratedNodes;
 }
 
 /** The nodes of a run, as far as the words of a fault depend on them. */
-export type NarratedNodes = readonly { readonly id: string; readonly stopSignal?: string }[];
+export type NarratedNodes = readonly {
+  readonly id: string;
+  readonly role?: "node" | "client";
+  readonly group?: string;
+  readonly stopSignal?: string;
+}[];
 
 export function createNarration(fault: RecordedFault, all: NarratedNodes = []): FaultNarration {
   const nodes = [...new Set(fault.groups.flat())];
@@ -44,6 +51,7 @@ export function createNarration(fault: RecordedFault, all: NarratedNodes = []): 
     field: (key) => textOf(fault.spec[key], "?"),
     shift: (key) => amount(fault.spec[key]),
     stopSignal: [...signals].join(" or ") || "SIGTERM",
+    all,
   };
 }
 

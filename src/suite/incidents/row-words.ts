@@ -3,8 +3,14 @@ import { formatRoughly } from "../../service/recovery/words.ts";
 import { WORK_COLUMN, type SuiteIncident } from "../../report/suite/suite-model.ts";
 import { groupBy } from "../../data/maps.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { omitUsualDelay, type Measurement, type MetricUnit } from "../../results/metrics.ts";
-import { formatCount, listWords, plural } from "../../text/words.ts";
+import {
+  hasClientGivenUp,
+  labelMetric,
+  omitUsualDelay,
+  type Measurement,
+  type MetricUnit,
+} from "../../results/metrics.ts";
+import { formatCount, formatRounded, listWords, plural } from "../../text/words.ts";
 import { adviseOnCounts, WORK_METRICS } from "../../results/work-counts.ts";
 import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../runner/failures/incident-outcome.ts";
 
@@ -21,6 +27,9 @@ export const VERDICT_WORDS: Readonly<Record<IncidentVerdict, Pick<SuiteIncident,
 };
 
 export const KNOWN_WORDS = { state: "known", verdictText: "known failure" } as const;
+
+/** Follows a wait that the time limit of its client has ended. */
+export const GAVE_UP = "gave up";
 
 const NOT_COUNTED = "not counted";
 /** The last column names the work of the first of these metrics that is above 0. */
@@ -43,16 +52,22 @@ export function describeOutcome({
   return { state: "warned", verdictText: `${metrics.join(" and ")} work`, reason: seen };
 }
 
-/** How to make the counts of a table fail, and how to get those that it lacks. */
-export function adviseOnWork(rows: readonly Pick<IncidentOutcome, "metrics" | "workCounts">[]): string[] {
+/** How to make the counts of a table fail. */
+export function adviseOnChecks(rows: readonly Pick<IncidentOutcome, "workCounts">[]): string[] {
   const advice = adviseOnCounts(rows.flatMap(({ workCounts = [] }) => workCounts));
-  const notes = advice === undefined ? [] : [advice.join("\n")];
+  return advice === undefined ? [] : [advice.join("\n")];
+}
+
+/** How to get the counts that a table lacks. A timing that fails may not count its work, so it does not show that ids are missing. */
+export function adviseOnIds(
+  rows: readonly Partial<Pick<IncidentOutcome, "verdict" | "metrics" | "workCounts">>[],
+): string[] {
   const missing = WORK_METRICS.filter((name) => rows.every(({ metrics }) => metrics?.[name] === undefined));
-  if (missing.length === 0 || rows.every(({ workCounts }) => workCounts === undefined)) return notes;
+  const hasCounted = rows.some(({ verdict, workCounts }) => verdict !== "failed" && workCounts !== undefined);
+  if (missing.length === 0 || !hasCounted) return [];
   const checks = listWords(missing.map((name) => (name === "lost" ? "leads-to" : "at-most-once")));
   const subject = missing.join(" and ").replace(/^./, (letter) => letter.toUpperCase());
   return [
-    ...notes,
     `${subject} work: ${NOT_COUNTED}. Give each job or request an id, such as "{uuid}" in a workload, and pass it on to the call that does the work. Or add ${checks} to checks.`,
   ];
 }
@@ -66,21 +81,25 @@ export function listMeasuredWork(rows: readonly Pick<IncidentOutcome, "metrics" 
       ? []
       : [`${subject}: ${names.slice(0, NAMES_MAX).join("; ")}${more > 0 ? `; and ${more} more` : ""}.`];
   };
-  const hasRun = rows.some(({ metrics, breaks }) => metrics !== undefined && breaks === undefined);
-  const downtime = describe("downtime", "Downtime is measured for");
-  const isUnmeasured = hasRun && rows.every(({ metrics }) => metrics?.["downtime"] === undefined);
   return [
-    ...(isUnmeasured
-      ? ["Downtime was not measured: no workload sends requests at a rate, and no call is regular."]
-      : downtime),
+    ...describe("downtime", "Downtime is measured for"),
     ...describe("lost", "Lost work is counted for"),
     ...describe("repeated", "Repeated work is counted for"),
   ];
 }
 
+export function describeUnmeasured(rows: readonly Pick<IncidentOutcome, "metrics" | "breaks">[]): string[] {
+  const hasRun = rows.some(({ metrics, breaks }) => metrics !== undefined && breaks === undefined);
+  return hasRun && rows.every(({ metrics }) => metrics?.["downtime"] === undefined)
+    ? ["Downtime was not measured: no workload sends requests at a rate, and no call is regular."]
+    : [];
+}
+
 /** An empty cell beside counted rows would look like a zero. */
 function markUncounted(rows: readonly SuiteIncident[]): SuiteIncident[] {
-  const columns = WORK_METRICS.filter((name) => rows.some(({ metrics }) => name in metrics));
+  const columns = WORK_METRICS.map((name) => labelMetric(name)).filter((name) =>
+    rows.some(({ metrics }) => name in metrics),
+  );
   return rows.map((row) => {
     const lacking = Object.keys(row.metrics).length === 0 ? [] : columns.filter((name) => !(name in row.metrics));
     return { ...row, metrics: { ...row.metrics, ...Object.fromEntries(lacking.map((name) => [name, NOT_COUNTED])) } };
@@ -88,9 +107,8 @@ function markUncounted(rows: readonly SuiteIncident[]): SuiteIncident[] {
 }
 
 export function formatAmount(value: number, unit: MetricUnit): string {
-  if (unit !== "us") return value < 10 ? String(value) : formatCount(Math.round(value));
-  if (value >= 600_000_000) return formatRoughly(value);
-  return `${Number((value / 1_000_000).toFixed(value < 1_000_000 ? 2 : 1))} s`;
+  if (unit === "us") return value >= 600_000_000 ? formatRoughly(value) : formatRounded(value);
+  return value < 10 && unit === "count" ? String(value) : formatCount(Math.round(value));
 }
 
 /** The cells of a row, by the titles of their columns. */
@@ -102,11 +120,13 @@ export function describeCost({
   abnormalFor,
 }: IncidentCost): SuiteIncident["metrics"] {
   const cells: Record<string, string> = {};
-  for (const [name, { value, unit, isOpen }] of Object.entries(omitUsualDelay(metrics ?? {})) as [
-    string,
-    Measurement,
-  ][])
-    cells[name] = `${isOpen === true ? "≥ " : ""}${formatAmount(value, unit)}`;
+  for (const [name, measured] of Object.entries(omitUsualDelay(metrics ?? {})) as [string, Measurement][]) {
+    const { value, unit, isOpen, measuredBy } = measured;
+    const amount = `${isOpen === true ? "≥ " : ""}${formatAmount(value, unit)}`;
+    cells[measuredBy === undefined ? labelMetric(name) : name] = hasClientGivenUp(measured)
+      ? `${amount}, ${GAVE_UP}`
+      : amount;
+  }
   const work = WORK_ORDER.map((name) => metrics?.[name]?.of).find((name) => name !== undefined);
   if (work !== undefined) cells[WORK_COLUMN] = truncate(work, WORK_LENGTH_MAX);
   if (metrics !== undefined) return cells;

@@ -22,7 +22,7 @@ function tell(
   });
   return story.finish((options.end ?? 60) * SECOND).story.map((line) => {
     const since = line.since < 0 ? "" : ` +${String(line.since / SECOND)}`;
-    return `${String(line.time / SECOND)}${since} ${line.text}${line.limit === "" ? "" : ` (${line.limit})`}`;
+    return `${String(line.time / SECOND)}${since} ${line.text}${line.limit === "" ? "" : ` ${line.limit}`}`;
   });
 }
 
@@ -82,9 +82,9 @@ describe("the story of a run", () => {
     );
     expect(lines).toEqual([
       "10 The network splits: n1 n2 on one side, n3 n4 n5 on the other. n1 leads term 1.",
-      "10.225 +0.225 n1 stops taking writes: a majority has not answered for one lease. (limit 0.225 s)",
+      "10.225 +0.225 n1 stops taking writes: a majority has not answered for one lease. (allowed: 0.225 s)",
       "10.25 +0.25 n1's split-brain detector fires: it leads without a quorum.",
-      "10.26 +0.26 n1 fences itself and steps down to follower. (limit 1.000 s)",
+      "10.26 +0.26 n1 fences itself and steps down to follower. (allowed: 1.000 s)",
       "11.362 +1.362 n3 is elected leader of term 2 by n3, n4 and n5.",
       "11.49 +1.49 n3 acknowledges its first write.",
       "40 The network heals. n1 follows n3 after 0.031 s and is healthy after 2.100 s. n2 follows n3 after 0.040 s.",
@@ -147,7 +147,7 @@ describe("the story of a run", () => {
     expect(lines).toContain(
       "10.5 +0.5 n1's split-brain detector fires: it can no longer count on its lock, but is still leader.",
     );
-    expect(lines).toContain("11 +1 n2 becomes leader, with fencing token 4294967298.");
+    expect(lines).toContain("11 +1 n2 becomes leader, with fencing token 2.");
     expect(lines.join()).not.toMatch(/term|quorum/);
   });
 
@@ -249,7 +249,7 @@ describe("the story of a run", () => {
       at(20).fault("stop", "cut", { touched: 3 });
     });
     expect(lines).toEqual([
-      "10 n5 loses its network. n1 leads term 1.",
+      "10 n5 is isolated. n1 leads term 1.",
       "20 The network heals. n1 has led term 1 throughout.",
     ]);
   });

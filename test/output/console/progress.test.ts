@@ -25,9 +25,24 @@ it("writes the verdict to a log only if its explanation takes long", () => {
   onTime?.({ purpose: "baseline", seed: "survey", now: 1_000_000 });
   vi.advanceTimersByTime(5_000);
   onTime?.({ purpose: "baseline", seed: "survey", now: 2_000_000 });
-  expect(written).toEqual(["shop seed 7: finally failed; looking for the cause, baseline at 2 s\n"]);
+  expect(written).toEqual([
+    "shop seed 7: finally failed; looking for the cause, baseline at 2 s, to learn the usual work\n",
+  ]);
 });
 
 it("announces nothing for a run that passes", () => {
   expect(announce([HOLDS], { isTTY: true })).toEqual({ written: [], onTime: undefined });
+});
+
+it("writes a line to a log for each new phase, and otherwise every 30 s", () => {
+  vi.useFakeTimers({ toFake: ["Date"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const written: string[] = [];
+  const line = new StatusLine({ write: (text: string) => written.push(text) } as unknown as NodeJS.WriteStream);
+  for (let second = 1; second <= 100; second++) {
+    vi.advanceTimersByTime(1_000);
+    const phase = second < 80 ? "rows" : "cause";
+    line.update(() => `${phase} ${second}`, phase);
+  }
+  expect(written).toEqual(["rows 5\n", "rows 35\n", "rows 65\n", "cause 80\n"]);
 });

@@ -33,7 +33,7 @@ describe.runIf(IS_SUPPORTED && HAS_PYTHON)("a store with an operator", () => {
   });
 
   it("gets the operations of clients at a new member, and no final read at one that has left", () => {
-    const { code, stdout } = run("replace.yaml", FIXED + REPLACE);
+    const { code, stdout } = run("replace.yaml", FIXED + REPLACE, ["run", "--no-report", "--reporter", "verbose"]);
     expect(stdout).toMatch(/at each node .*n4 [1-9]/);
     expect(stdout).not.toMatch(/did not check the data of .*n5/);
     expect(stdout).not.toMatch(/^ *[!?] .*\bn1\b/m);

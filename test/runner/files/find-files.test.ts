@@ -104,3 +104,10 @@ export default defineScenario({ name: "far", about, nodes: [{ program: "ha-node"
     expect(loaded?.scenario.about).toMatch(/^\w+,true$/);
   });
 });
+
+it("suggests the scenario beside a misspelt one, and names no line of the missing file", () => {
+  const folder = folderOf({ "five-components.yaml": GOOD, "five-componentz.yaml": COMPOSE });
+  expect(() => findFiles([join(folder, "five-componentz.yml")])).toThrow(
+    /five-componentz\.yml SCENARIO_NOT_FOUND.*\n.*Did you mean ".*five-components\.yaml"\?/,
+  );
+});

@@ -86,7 +86,7 @@ describe("a table of incidents", () => {
 
   it("does not say that a row with a count has survived", async () => {
     const { row, notes } = await buildTable("forgets");
-    expect(row).toMatchObject({ verdictText: "lost work", metrics: { lost: "4", repeated: "0" } });
+    expect(row).toMatchObject({ verdictText: "lost work", metrics: { "lost work": "4", "repeated work": "0" } });
     expect(row.reason).toMatch(/^4 of \d+ accepted orders never reached pay POST \/charges$/);
     expect(notes).toContain("checks: [all, { leads-to: { from: shop POST /orders,");
   });
@@ -94,7 +94,7 @@ describe("a table of incidents", () => {
   it("shows no zero where nothing was learned", async () => {
     const { row, notes } = await buildTable("numbers");
     expect(row.verdictText).toBe("survived");
-    expect(row.metrics).not.toHaveProperty("lost");
+    expect(row.metrics).not.toHaveProperty("lost work");
     expect(notes).toMatch(/Lost and repeated work: not counted.*\{uuid\}/);
   });
 });

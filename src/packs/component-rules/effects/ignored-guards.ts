@@ -3,7 +3,8 @@
 import { groupBy } from "../../../data/maps.ts";
 import { formatSeconds } from "../../../text/units.ts";
 import type { Service } from "./service.ts";
-import { formatToken, isAnsweredAlike } from "./tokens.ts";
+import { formatToken } from "../../../text/tokens.ts";
+import { isAnsweredAlike } from "./tokens.ts";
 import { formatKind } from "./words.ts";
 
 /** A warning for each resource that answered an older token just as it had answered a newer one. */

@@ -7,7 +7,7 @@ import type { ViolationStep } from "../../../results/verdict.ts";
 import { plural } from "../../../text/words.ts";
 import { isGuessed, type LateSeries, type LateWrite, type LateWrites } from "./late-writes.ts";
 import type { Service } from "./service.ts";
-import { formatToken } from "./tokens.ts";
+import { formatToken } from "../../../text/tokens.ts";
 import {
   createCallStep,
   createStep,

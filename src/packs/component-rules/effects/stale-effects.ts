@@ -10,7 +10,8 @@ import { formatSeconds } from "../../../text/units.ts";
 import type { Action } from "./activity.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
 import type { Service } from "./service.ts";
-import { findTokens, formatToken, isAnsweredAlike, readValues } from "./tokens.ts";
+import { formatToken } from "../../../text/tokens.ts";
+import { findTokens, isAnsweredAlike, readValues } from "./tokens.ts";
 import { createCallStep, createStep, formatKind, sortSteps, type Finding } from "./words.ts";
 
 /** A write that carried a token and took effect. */

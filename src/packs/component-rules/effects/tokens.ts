@@ -76,10 +76,3 @@ export function isAnsweredAlike(one: Call, other: Call): boolean {
   };
   return readShape(one) === readShape(other);
 }
-
-/** `4294967297 (epoch 1, count 1)` for the token of a lock with `epochOf`, whose digits are hard to compare. */
-export function formatToken(token: string): string {
-  const value = /^\d+$/.test(token) ? BigInt(token) : 0n;
-  const epoch = value >> 32n;
-  return epoch === 0n ? token : `${token} (epoch ${epoch}, count ${value & 0xffff_ffffn})`;
-}

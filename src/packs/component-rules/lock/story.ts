@@ -4,6 +4,7 @@ import type { StoryLog } from "../../../lab/pack/story-log.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { RunResult } from "../../../results/result.ts";
 import { isRelease } from "./reactions.ts";
+import { formatToken } from "../../../text/tokens.ts";
 import { formatSeconds } from "../../../text/units.ts";
 
 /** The name of the lock on a page. */
@@ -80,7 +81,7 @@ export class LockStory implements Narrator {
 
   #onRefusal(record: PointRecord): void {
     const { node, fields } = record;
-    const text = `${node} refuses a write with the stale fencing token ${textOf(fields["fencing"])}; it has seen ${textOf(fields["highest"])}.`;
+    const text = `${node} refuses a write with the stale fencing token ${formatToken(textOf(fields["fencing"]))}; it has seen ${formatToken(textOf(fields["highest"]))}.`;
     if (text !== this.#lastRefusal) this.#log.addFew(`${node} refuses`, record, text, { weight: 2 });
     this.#lastRefusal = text;
   }

@@ -1,4 +1,6 @@
-import { list, type FaultNarration } from "../words.ts";
+import { list, type FaultNarration, type NarratedNodes } from "../words.ts";
+
+const NAMED_NODES_MAX = 4;
 
 /** Partition of a set of nodes, with resolved targets. */
 export interface Shape {
@@ -117,7 +119,7 @@ function side(names: readonly string[]): string {
 }
 
 /** One sentence: what a partition does. @param written  Its shape with its fields. */
-export function beginningOfShape({ groups, nodes }: FaultNarration, written: unknown): string {
+export function beginningOfShape({ groups, nodes, all = [] }: FaultNarration, written: unknown): string {
   const { shape = "split", both } = (written ?? {}) as { readonly shape?: string; readonly both?: boolean };
   const [a = [], b = []] = groups;
   const sides = groups.map(side).join(" | ");
@@ -126,7 +128,7 @@ export function beginningOfShape({ groups, nodes }: FaultNarration, written: unk
       if (groups.length > 2) return `The network splits into ${groups.length} sides: ${sides}.`;
       return `The network splits: ${side(a)} on one side, ${side(b)} on the other.`;
     case "isolate":
-      return `${list(a)} ${a.length === 1 ? "loses its" : "lose their"} network.`;
+      return `${list(a)} ${a.length === 1 ? "is" : "are"} ${describeIsolation(a, all)}.`;
     case "deaf":
       return `${list(a)} ${a.length === 1 ? "hears" : "hear"} nobody any more, but can still send.`;
     case "mute":
@@ -148,6 +150,18 @@ export function beginningOfShape({ groups, nodes }: FaultNarration, written: unk
     default:
       return `The network is cut (${shape}): ${sides}.`;
   }
+}
+
+/** An isolation cuts no link of a client, so the sentence names who is on the other side. Of many nodes, the replicas matter most. */
+function describeIsolation(isolated: readonly string[], all: NarratedNodes): string {
+  const members = all.filter(({ role }) => role === "node");
+  const others = members.filter(({ id }) => !isolated.includes(id));
+  if (others.length === 0) return "isolated";
+  const groups = members.flatMap(({ id, group }) => (isolated.includes(id) ? (group ?? []) : []));
+  const replicas = others.filter(({ group }) => group !== undefined && groups.includes(group));
+  const named = (others.length <= NAMED_NODES_MAX ? others : replicas).map(({ id }) => id);
+  if (named.length > NAMED_NODES_MAX) return "cut off from all other nodes";
+  return `cut off from ${list(named.length < others.length ? [...named, "all other nodes"] : named)}`;
 }
 
 /** `n1–n2` for both directions, `n1→n2` for one; groups come in pairs of sender and receiver. */

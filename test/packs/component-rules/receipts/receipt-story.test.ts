@@ -116,7 +116,7 @@ describe("the story of receipts", () => {
     ]);
   });
 
-  it("prints a token as the number that the messages have", () => {
+  it("names the epoch of a token once that has changed", () => {
     const token = ((2n << 32n) + 3n).toString();
     const run = new Run().create(1, "pos1", "a").attempt(2, "pos1", "a", token);
     run.at(3).point(0, "ofd1", "ofd.refuse", {
@@ -128,8 +128,8 @@ describe("the story of receipts", () => {
     });
     const { lines, figures } = run.told();
     expect(lines.slice(0, 2)).toEqual([
-      "2 pos1 holds the lock and sends 1 pending receipt (fencing token 2.3).",
-      "3 The OFD refuses a from pos2: its token 17 is smaller than 8589934595.",
+      "2 pos1 holds the lock and sends 1 pending receipt (fencing token 3 of epoch 2).",
+      "3 The OFD refuses a from pos2: its token 17 is smaller than 3 of epoch 2.",
     ]);
     expect(figures).toContain("OFD received: 0 in 1 attempts, 1 refused by token");
   });

@@ -2,7 +2,7 @@ import type { Fields } from "../../../../data/plain.ts";
 import type { Micros, PointRecord, StateRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../text/units.ts";
 import { formatCount } from "../../../../text/words.ts";
-import type { StoryLog } from "../../../../lab/pack/story-log.ts";
+import { formatLimit, type StoryLog } from "../../../../lab/pack/story-log.ts";
 
 /** The records {@link SideEvents} lives by. */
 export const SIDE_EVENT_TRIGGERS: readonly string[] = [
@@ -109,7 +109,7 @@ export class SideEvents {
     const heir = reason === "no-lease" ? this.#heirs.get(node) : undefined;
     const why = heir === undefined ? (NO_WRITES[reason] ?? reason) : `it hands leadership over to ${heir}`;
     const isLease = reason === "no-lease" && heir === undefined && this.#lease !== undefined;
-    const limit = isLease ? `limit ${formatSeconds(this.#lease)}` : this.#log.limitOf("writable=no");
+    const limit = isLease ? formatLimit(this.#lease) : this.#log.limitOf("writable=no");
     this.#add(record, `${node} writes`, `${node} stops taking writes${why === "" ? "" : `: ${why}`}.`, 2, limit);
   }
 }

@@ -6,6 +6,7 @@ import type {
   StateRecord,
   TraceRecord,
 } from "../../../../trace/record.ts";
+import { formatToken } from "../../../../text/tokens.ts";
 import { formatDuration, formatSeconds } from "../../../../text/units.ts";
 import { list } from "../../../../sim/faults/words.ts";
 import type { Chapter, Narrator } from "../../../../lab/pack/pack.ts";
@@ -208,7 +209,7 @@ export class LeaderStory implements Narrator {
     const by = votes === "" ? "" : ` by ${list(votes.split(","))}`;
     const how = facts.term < 0 && by === "" ? "becomes leader" : "is elected leader";
     const text = facts.isByLock
-      ? `${record.node} becomes leader, with fencing token ${facts.term}.`
+      ? `${record.node} becomes leader, with fencing token ${formatToken(String(facts.term))}.`
       : `${record.node} ${how}${this.#roster.ofTerm(record.node, " of term")}${by}.`;
     for (const earlier of this.#outcomes) {
       earlier.ledBy = "";

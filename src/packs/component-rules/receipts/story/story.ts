@@ -1,4 +1,5 @@
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../../trace/record.ts";
+import { formatToken } from "../../../../text/tokens.ts";
 import { formatDuration } from "../../../../text/units.ts";
 import { list } from "../../../../sim/faults/words.ts";
 import type { Chapter, Narrator } from "../../../../lab/pack/pack.ts";
@@ -170,7 +171,7 @@ export class ReceiptStory implements Narrator {
     const waiting = `${left} pending ${left === 1 ? "receipt" : "receipts"}`;
     this.#log.add(
       record,
-      `${String(by)} holds the lock and sends ${waiting} (fencing token ${formatShortToken(String(fencing))}).`,
+      `${String(by)} holds the lock and sends ${waiting} (fencing token ${formatToken(String(fencing))}).`,
       {
         weight: 1,
       },
@@ -207,7 +208,7 @@ export class ReceiptStory implements Narrator {
     this.#log.addFew(
       "stale",
       record,
-      `The OFD refuses ${String(key)} from ${String(by)}: its token ${String(fencing)} is smaller than ${String(largest)}.`,
+      `The OFD refuses ${String(key)} from ${String(by)}: its token ${formatToken(String(fencing))} is smaller than ${formatToken(String(largest))}.`,
     );
   }
 
@@ -284,11 +285,4 @@ function outcomeOf(result: string, synced: number): string {
     default:
       return " ends without all being sent";
   }
-}
-
-/** `1.8` for the eighth grant of epoch 1, whose token has ten digits. */
-function formatShortToken(token: string): string {
-  const value = BigInt(token);
-  const epoch = value >> 32n;
-  return epoch === 0n ? token : `${epoch}.${value & 0xffff_ffffn}`;
 }

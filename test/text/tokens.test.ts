@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { formatToken } from "../../src/text/tokens.ts";
+
+it.each([
+  ["7", "7"],
+  ["4294967304", "8"],
+  ["4294967311", "15"],
+  ["8589934593", "1 of epoch 2"],
+  ["1767225600000", "1767225600000"],
+  ["v-17", "v-17"],
+])("writes the token %s as %s", (token, text) => {
+  expect(formatToken(token)).toBe(text);
+});
