@@ -72,11 +72,11 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
   });
   afterAll(() => browser.close());
 
-  async function open(options: BrowserContextOptions = {}): Promise<void> {
+  async function open(options: BrowserContextOptions = {}, file = "index.html"): Promise<void> {
     page = await browser.newPage({ viewport: { width: 1440, height: 900 }, ...options });
     page.on("console", (message) => troubles.push(message.text()));
     page.on("pageerror", (error) => troubles.push(error.message));
-    await page.goto(`file://${join(folder.path, "index.html")}`);
+    await page.goto(`file://${join(folder.path, file)}`);
   }
   const listScenarios = (): Promise<string[]> => page.locator(".scn:visible > b").allInnerTexts();
 
@@ -107,6 +107,38 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
     for (const key of ["Shift+Tab", "Home", "Enter"]) await page.keyboard.press(key);
     await page.waitForURL(/timeline\.html$/);
     expect(await page.title()).toBe("the run");
+  });
+
+  it.each([1280, 1000, 390])("shows all columns and remarks of a table of incidents at %i px", async (width) => {
+    const metrics = {
+      "failed requests": "≥ 1,234",
+      downtime: "≥ 22 min",
+      recovery: "≥ 22 min",
+      "longest extra wait": "9.9 s, gave up",
+      "lost work": "not counted",
+      "repeated work": "not counted",
+      "longest extra delay": "37.3 s",
+      affected: "POST /hub/api/users/{name}/tokens",
+    };
+    const advice = [
+      "Usual remedy: Let the client reconnect without a limit, and plan the next attempt after an error too.",
+    ];
+    const rows = ["db restarts in 5.3 s", "db is down for 37.3 s, and then never answers some calls"].map((title) => ({
+      title,
+      target: "db",
+      state: "failed",
+      verdictText: "failed at 3 of 8 timings",
+      metrics,
+      advice,
+      chart: { length: 3e6, served: [3, 0, 3], failed: [0, 3, 0], faults: [] },
+      run: shown,
+    }));
+    const scenario = { ...MODEL.scenarios[1]!, incidents: { rows, summary: "2 failed", notes: [] } };
+    folder.write("table.html", renderSuite({ ...MODEL, kind: "suite", scenarios: [scenario as never] }));
+    await open({ viewport: { width, height: 720 } }, "table.html");
+    const cut = `[...document.querySelectorAll("html, .card")].filter((box) => box.scrollWidth > box.clientWidth).length`;
+    expect(await page.evaluate(cut)).toBe(0);
+    expect(await page.getByText("Usual remedy").count()).toBe(1);
   });
 
   it.each([

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { runScenario, type ScenarioInput } from "../../src/index.ts";
 import { buildPageContent, type PageContent } from "../../src/report/model/page-content.ts";
+import { glanceHtml } from "../../src/report/page/glance-html.ts";
 import { tickLabel, tickStep } from "../../src/report/page/axis.ts";
 
 const DATABASE = { nodes: [{ program: "ha-node", count: 3 }], workload: [{ kind: "kv", rate: "20/s" }] };
@@ -106,4 +107,35 @@ it("shows a clock that is wrong from the start, and leads a rejected stamp back 
   });
   expect(page.glance!.rows[0]).toMatchObject({ name: "Wrong clock", caption: "pos3: clock 1h ahead" });
   expect(readChain(page, "Hybrid logical clock")).toMatch(/^pos3's clock is off.*rejects a stamp/);
+});
+
+it("shows the demo with one outage, its lock on one line, and short tokens", async () => {
+  const page = await show("scenarios/examples/five-components.yaml");
+  expect(page.glance!.outages).toMatchObject([
+    { name: "Outage", caption: expect.stringMatching(/^Reads and writes were down/) },
+  ]);
+  const html = glanceHtml(page.glance!, page.model);
+  expect(html).toMatch(/Distributed lock<span class="holders">.*pos1 .*pos2, in turn/);
+  expect(html).not.toMatch(/several|saw a split brain/);
+  const { nodes, story, reactions, lede } = page.model;
+  expect(JSON.stringify(nodes)).toContain("held, token 8");
+  expect(JSON.stringify([nodes, story, reactions, lede]).match(/.{60}\b4294967\d{3}/g)).toBeNull();
+});
+
+it("counts the openings of a breaker, and numbers two faults of one kind", async () => {
+  const config = { callTimeout: "300ms", failureThreshold: 1, recoveryTimeout: "500ms" };
+  const page = await show({
+    ...TILL,
+    nodes: [{ program: "pos-adapter", name: "pos", config }, ...TILL.nodes.slice(1)],
+    faults: ["2s", "9s"].map((at) => ({ kind: "ofd-fails", at, for: "6s" })),
+    duration: "16s",
+  });
+  const opened = page.model.nodes
+    .flatMap(({ states }) => states.flatMap(({ bands }) => bands))
+    .filter(({ value }) => value === "open");
+  expect(opened.length).toBeGreaterThan(2);
+  const html = glanceHtml(page.glance!, page.model);
+  expect(html).toContain(`>pos opens ${opened.length} times<`);
+  expect(html).not.toContain("<span>pos</span> <span>makes no calls");
+  expect(page.glance!.rows.slice(0, 2).map(({ name }) => name)).toEqual(["Fault: ofd-fails 1", "Fault: ofd-fails 2"]);
 });

@@ -39,7 +39,7 @@ describe("the sentence under the headline of a run of receipts", () => {
       row("OFD received", "10 in 11 attempts"),
     ];
     expect(ledeOf(...arrived, row("duplicates", "0"))).toMatch(
-      /^All 10 receipts reached the OFD, none twice\. \d+ rules made/,
+      /^All 10 receipts reached the tax service \(OFD\), none twice\. \d+ rules made/,
     );
     expect(ledeOf(...arrived, row("duplicates", "1"))).toMatch(/^\d+ rules made/);
   });

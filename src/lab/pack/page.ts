@@ -29,7 +29,12 @@ export interface PackPage {
 export interface ComponentRow {
   readonly name: string;
   /** The state that is drawn, with the words for each value that is shown. Without it, the row shows wrong wall clocks. */
-  readonly state?: { readonly key: string; readonly words: Readonly<Record<string, string>> };
+  readonly state?: {
+    readonly key: string;
+    readonly words: Readonly<Record<string, string>>;
+    /** The verb with which the row counts a value that comes again and again, as in "opens 7 times". */
+    readonly repeated?: { readonly value: string; readonly verb: string };
+  };
 }
 
 export interface HeadlineFacts {

@@ -150,21 +150,32 @@ function describeDecoded(fields: Readonly<Record<string, Plain>>, mask: BodyOpti
 }
 
 /**
- * Shows the bytes of a segment as text, with a dot for each byte that is none. JSON at their end becomes a field of its own, and the text before it the headers.
+ * Shows the bytes of a segment as text, with a dot for each byte that is none. The body of an HTTP message comes first, without the sizes of
+ * its chunks, and as a field of its own if it is JSON.
  *
  * @param bytes  One character for each byte.
  */
-function describeBytes(bytes: string, mask: BodyOptions["mask"]): Record<string, Plain | undefined> {
+export function describeBytes(bytes: string, mask: BodyOptions["mask"]): Record<string, Plain | undefined> {
   const decoded = mask(Buffer.from(bytes, "latin1").toString("utf8"));
   const text = decoded.replace(/[^\P{C}\r\n\t]|\ufffd/gu, "·");
-  const start = /(?:^|\r\n\r\n)(?=[{[])/.exec(text);
-  if (start === null) return { data: text };
+  const [, headers, rest = text] = /^([^\r\n]*\bHTTP\/1\.[01]\b[^]*?)\r\n\r\n([^]+)$/.exec(text) ?? [];
+  const isChunked =
+    headers === undefined ? /^[\da-f]+\r\n[{[]/.test(rest) : /^transfer-encoding: *chunked/im.test(headers);
+  const body = isChunked ? joinChunks(rest) : rest;
   try {
-    const json = JSON.parse(text.slice(start.index + start[0].length)) as Plain;
-    return { data: undefined, json, headers: text.slice(0, start.index) || undefined };
+    if (/^[{[]/.test(body)) return { data: undefined, json: JSON.parse(body) as Plain, headers };
   } catch {
-    return { data: text };
+    // The rest of it is in a later segment.
   }
+  return headers === undefined || body === "" ? { data: text } : { data: body, headers };
+}
+
+/** A mask may have changed the length of a chunk, so its end is found by the next size. */
+function joinChunks(text: string): string {
+  return (
+    [...text.matchAll(/[\da-f]+\r\n([^]*?)(?:\r\n(?=[\da-f]+\r\n|$)|$)/giy)].map(([, chunk]) => chunk).join("") ||
+    text.replace(/^0\r\n\r\n$/, "")
+  );
 }
 
 function cutLong(_name: string, value: unknown): unknown {

@@ -31,7 +31,7 @@ export interface GlanceSources extends Disclosure {
 
 export interface WorkRow {
   readonly name: string;
-  /** `377 served`, and `12 unserved` or nothing. */
+  /** `377 served`, and `12 failed` or nothing. */
   readonly totals: readonly [served: string, unserved: string];
   /** The length of a bar, and the counts of the bars that are not empty. */
   readonly bucket: Micros;
@@ -48,8 +48,6 @@ interface Outcomes {
   readonly name: string;
   readonly served: readonly Micros[];
   readonly unserved: readonly (Interval & { readonly count: number })[];
-  /** Only the metric's own count is called `unserved`. */
-  readonly word: "unserved" | "failed";
 }
 
 export function foldWorkRows(sources: GlanceSources): WorkRow[] {
@@ -85,22 +83,22 @@ function readOperations({ model, outage }: GlanceSources): Outcomes | undefined 
   const served = operations
     .filter(({ time, outcome }) => outcome === OK && !failures.has(time))
     .map(({ time }) => time);
-  if (outage?.unserved !== undefined) return { name: "Requests", served, unserved: outage.unserved, word: "unserved" };
+  if (outage?.unserved !== undefined) return { name: "Requests", served, unserved: outage.unserved };
   const failed = operations.filter(({ outcome }) => outcome !== OK && outcome !== NEVER_RETURNED);
-  return { name: "Requests", served, unserved: failed.map(countOnce), word: "failed" };
+  return { name: "Requests", served, unserved: failed.map(countOnce) };
 }
 
 function readAttempts(name: string, work: readonly WorkSeries[]): Outcomes {
   const all = work.flatMap(({ attempts }) => attempts);
   const served = all.filter(({ outcome }) => outcome === "ok").map(({ end }) => end);
-  return { name, served, unserved: all.filter(({ outcome }) => outcome === "failed").map(countOnce), word: "failed" };
+  return { name, served, unserved: all.filter(({ outcome }) => outcome === "failed").map(countOnce) };
 }
 
 function countOnce({ time }: { readonly time: Micros }): Outcomes["unserved"][number] {
   return { from: time, to: time, count: 1 };
 }
 
-function countBars({ name, served, unserved, word }: Outcomes, model: ReportModel, givenBucket?: Micros): WorkRow {
+function countBars({ name, served, unserved }: Outcomes, model: ReportModel, givenBucket?: Micros): WorkRow {
   const length = Math.max(new RunScale(model).length, model.endTime / 10);
   const times = Float64Array.from(served).sort();
   const gaps = times
@@ -125,7 +123,7 @@ function countBars({ name, served, unserved, word }: Outcomes, model: ReportMode
   for (const time of served) spread("served", { from: time, to: Math.min(time + width, model.endTime), count: 1 });
   for (const period of unserved) spread("unserved", period);
   const lost = Math.round(unserved.reduce((sum, { count }) => sum + count, 0));
-  const totals = [`${formatCount(served.length)} served`, lost === 0 ? "" : `${formatCount(lost)} ${word}`] as const;
+  const totals = [`${formatCount(served.length)} served`, lost === 0 ? "" : `${formatCount(lost)} failed`] as const;
   return { name, totals, bucket, bars: bars.filter((bar) => bar.served + bar.unserved > 0) };
 }
 

@@ -9,7 +9,7 @@ import { groupBy } from "../../data/maps.ts";
 import {
   findOverlap,
   formatMeasurement,
-  formatMetrics,
+  labelMetric,
   listCostlyWork,
   nameWork,
   omitUsualDelay,
@@ -19,8 +19,11 @@ import {
 } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
-import { formatDuration, formatSeconds } from "../../text/units.ts";
-import { listWords, plural } from "../../text/words.ts";
+import { formatDuration } from "../../text/units.ts";
+import { formatCount, formatRounded, listWords, plural, shorten } from "../../text/words.ts";
+import { describeCosts } from "../../results/cost-words.ts";
+import { WORK_METRICS } from "../../results/work-counts.ts";
+import { numberRepeats } from "./distinct-names.ts";
 import { foldWorkRows, type GlanceSources, type WorkRow } from "./glance-work.ts";
 import type { FaultWindow, NodeLane, ReportModel } from "./model.ts";
 import { bandsOf, stepAt } from "./state-at.ts";
@@ -33,6 +36,11 @@ import type { Hold } from "../../explain/service/lock-periods.ts";
 const FAULT_ROWS_MAX = 5;
 const LOCK_ROWS_MAX = 2;
 const OUTAGE_ROWS_MAX = 2;
+const WORK_NAME_MAX = 40;
+/** Times that differ by less than this share of the run look the same in the chart. */
+const ALIKE_SHARE = 1 / 100;
+/** A state that a node enters this often is counted, in place of a label on each band. */
+const REPEATS_MIN = 3;
 
 export interface GlanceBand extends Interval {
   /** The subject of its words, such as a node. */
@@ -48,6 +56,8 @@ export interface GlanceRow {
   readonly bands: readonly GlanceBand[];
   /** Words about all bands, in place of their own. */
   readonly caption?: string;
+  /** Words such as `opens 7 times`, in place of those of a node's bands. */
+  readonly repeats?: readonly { readonly node: string; readonly words: string }[] | undefined;
   /** The first step of the story about a component. */
   readonly step?: StoryItem | undefined;
 }
@@ -69,44 +79,78 @@ export function foldGlance(sources: GlanceSources): Glance | undefined {
     .flatMap((component) => componentRow(component, model) ?? [])
     .sort((a, b) => (a.step?.number ?? model.story.length) - (b.step?.number ?? model.story.length));
   const locks = activity === undefined ? [] : lockRows(activity, reactions, isBare);
+  const rows = [
+    ...causes,
+    ...leaderRows(model),
+    ...twoLeaderRows(sources),
+    ...processRows(model),
+    ...reactions,
+    ...locks,
+  ];
   return {
-    rows: [...causes, ...leaderRows(model), ...twoLeaderRows(sources), ...processRows(model), ...reactions, ...locks],
-    work: foldWorkRows(sources),
-    outages: outageRows(sources),
+    rows: withDistinctNames(rows),
+    work: withDistinctNames(foldWorkRows(sources)),
+    outages: withDistinctNames(outageRows(sources)),
   };
 }
 
-function outageRows({ result, outage, isBare }: GlanceSources): GlanceRow[] {
-  const createRow = (intervals: readonly Interval[], caption: string): GlanceRow => ({
+function withDistinctNames<Row extends { readonly name: string }>(rows: readonly Row[]): Row[] {
+  const names = numberRepeats(rows.map(({ name }) => name));
+  return rows.map((row, i) => ({ ...row, name: names[i] }));
+}
+
+/** Kinds of work that were down together are one outage. The first row says what the run has cost, as the console does. */
+function outageRows({ result, outage, model, isBare }: GlanceSources): GlanceRow[] {
+  const createRow = (name: string, intervals: readonly Interval[], caption: string): GlanceRow => ({
     kind: "outage",
-    name: "Outage",
+    name,
     bands: toBands(intervals),
     caption,
   });
-  const metrics = selectOutageMetrics(result.metrics ?? {});
+  const metrics = omitUsualDelay(selectOutageMetrics(result.metrics ?? {}));
   const reason = result.unmeasured?.["downtime"];
   if (Object.keys(metrics).length === 0)
-    return reason === undefined ? [] : [createRow([], isBare ? "not measured" : `not measured: ${reason}`)];
-  // The line has room for the costs, and not for all that was 0.
-  const costs = Object.entries(omitUsualDelay(metrics)).filter(
-    ([name, own]) => name === "downtime" || own?.value !== 0,
-  );
-  const shown: Metrics = Object.fromEntries(costs);
-  const caption = formatMetrics(isBare ? withoutLabels(shown) : shown);
-  const worst = createRow(metrics["downtime"]?.value === 0 ? [] : (outage?.downtime ?? []), caption);
+    return reason === undefined ? [] : [createRow("Outage", [], isBare ? "not measured" : `not measured: ${reason}`)];
+  const worst = metrics["downtime"]?.value === 0 ? [] : (outage?.downtime ?? []);
 
   // The names of work in the records have no masks, so they come from the result.
   const down = listCostlyWork(metrics["downtime"] ?? {}).slice(1);
-  const others = outage?.others ?? [];
+  const others = (outage?.others ?? [])
+    .map((intervals, i) => ({ intervals, work: isBare ? undefined : down[i] }))
+    .filter(({ intervals }) => !looksAlike(intervals, worst, model.endTime));
   const alone = others.length > OUTAGE_ROWS_MAX ? OUTAGE_ROWS_MAX - 1 : others.length;
-  const rows = others.slice(0, alone).map((intervals, i) => {
-    const [work, part] = down[i] ?? [];
-    const name = isBare || part === undefined ? "" : ` (${nameWork(work ?? "", part)})`;
+  const rows = others.slice(0, alone).map(({ intervals, work }) => {
     const length = intervals.reduce((sum, { from, to }) => sum + to - from, 0);
-    return createRow(intervals, `downtime ${formatSeconds(length)}${name}`);
+    const name = work === undefined ? "Outage" : `Outage of ${shorten(nameWork(...work), WORK_NAME_MAX)}`;
+    return createRow(name, intervals, `down for ${formatRounded(length)}`);
   });
-  const rest = others.slice(alone);
-  return [worst, ...rows, ...(rest.length === 0 ? [] : [createRow(rest.flat(), `${rest.length} more kinds of work`)])];
+  const rest = others.slice(alone).map(({ intervals }) => intervals);
+  return [
+    createRow("Outage", worst, describeOutage(isBare ? withoutLabels(metrics) : metrics)),
+    ...rows,
+    ...(rest.length === 0 ? [] : [createRow("Other outages", rest.flat(), `${rest.length} more kinds of work`)]),
+  ];
+}
+
+/** Two leaders have a row of their own. */
+function describeOutage({ overlap, ...metrics }: Metrics): string {
+  const counts = WORK_METRICS.flatMap((name) => {
+    const { value = 0 } = metrics[name] ?? {};
+    return value === 0
+      ? []
+      : `${labelMetric(name).replace(/^./, (letter) => letter.toUpperCase())}: ${formatCount(value)}.`;
+  });
+  const ofService = overlap?.nodes === undefined ? { overlap } : {};
+  return [...describeCosts({ ...metrics, ...ofService }), ...counts].join(" ") || "none";
+}
+
+/** True if two rows would show the same bands. */
+function looksAlike(some: readonly Interval[], others: readonly Interval[], endTime: Micros): boolean {
+  const isNear = (a: Micros, b = Infinity): boolean => Math.abs(a - b) <= endTime * ALIKE_SHARE;
+  return (
+    some.length === others.length &&
+    some.every(({ from, to }, i) => isNear(from, others[i]?.from) && isNear(to, others[i]?.to))
+  );
 }
 
 function toBands(intervals: readonly Interval[]): GlanceBand[] {
@@ -216,7 +260,16 @@ function componentRow(
     ),
   );
   const step = story.find(({ component }) => component === name) ?? story.find(({ record }) => trips.has(record));
-  return step === undefined && trips.size === 0 ? undefined : { kind: "component", name, bands, step };
+  if (step === undefined && trips.size === 0) return undefined;
+  return { kind: "component", name, bands, step, repeats: countRepeats(bands, state) };
+}
+
+function countRepeats(bands: readonly GlanceBand[], state: ComponentRow["state"]): GlanceRow["repeats"] {
+  const { value = "", verb } = state?.repeated ?? {};
+  const entered = bands.filter(({ words }) => verb !== undefined && words === state?.words[value]);
+  return [...groupBy(entered, ({ node }) => node)].flatMap(([node, { length }]) =>
+    length < REPEATS_MIN ? [] : { node, words: `${verb ?? ""} ${formatCount(length)} times` },
+  );
 }
 
 /** The instances of a single node, such as the backends of a balancer, go by their own names. */

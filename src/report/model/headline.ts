@@ -73,7 +73,7 @@ export function createHeadline(
 /** No rule forbids failed requests during a fault, so a pass alone would hide them. */
 function describeUnserved({ metrics }: RunResult): string {
   const count = Math.round(metrics?.["unserved"]?.value ?? 0);
-  return count === 0 ? "" : `, but ${plural(count, "request")} went unserved`;
+  return count === 0 ? "" : `, but ${plural(count, "request")} failed`;
 }
 
 function violatedHeadline(result: RunResult, own: Headline): { readonly headline: string; readonly lede: string } {

@@ -3,7 +3,8 @@ import { readActivity, type Activity } from "../../explain/service/activity.ts";
 import { nameLock } from "../../explain/service/lock-periods.ts";
 import { overlaps } from "../../explain/service/work-series.ts";
 import type { Interval } from "../../trace/annotations.ts";
-import { listCostlyWork } from "../../results/metrics.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { labelMetric, listCostlyWork } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { GrownCost, Regression, RunSketch } from "../../results/regression.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -18,12 +19,17 @@ interface Run {
 }
 
 /** The grown times that the chart has room for. The recovery is the end of the downtime, and would repeat it. */
-export function listDrawnCosts({ costs }: Regression): GrownCost[] {
+export function listDrawnCosts<Cost extends GrownCost>({ costs }: { readonly costs: readonly Cost[] }): Cost[] {
   const times = costs.filter(
     (cost) => cost.unit === "us" && costs.find(({ metric }) => metric === cost.metric) === cost,
   );
   const hasDowntime = times.some(({ metric }) => metric === "downtime");
   return times.filter(({ metric }) => metric !== "recovery" || !hasDowntime).slice(0, TIMES_MAX);
+}
+
+/** A metric in the words of the console. */
+export function labelCost(result: RunResult, metric: string): string {
+  return labelMetric(metric, findRunCatalog(result).names.metrics);
 }
 
 export function formatTime(time: Micros): string {
@@ -77,10 +83,11 @@ function placeCost(
   { metric, work }: GrownCost,
   faults: readonly Interval[],
 ): RunSketch["costs"][number] {
+  const label = labelCost(result, metric);
   const whole = result.metrics?.[metric];
   const part = work === undefined ? whole : whole?.byWork?.[work];
-  if (part === undefined) return { text: `${metric} not measured`, spans: [], isPlaced: true };
-  const text = `${metric} ${part.isOpen === true ? "at least " : ""}${formatTime(part.value)}`;
+  if (part === undefined) return { text: `${label} not measured`, spans: [], isPlaced: true };
+  const text = `${label} ${part.isOpen === true ? "at least " : ""}${formatTime(part.value)}`;
   const { downtime = [], others = [] } = trace.annotations.outage ?? {};
   const spans = [downtime, ...others][listCostlyWork(whole ?? {}).findIndex(([name]) => name === work)];
   if (metric === "downtime" && spans !== undefined) return { text, spans, isPlaced: true };

@@ -4,6 +4,7 @@
 // declares further ones in `page.components`, and any other key is a state of the user's own.
 import type { ComponentRow } from "../../lab/pack/page.ts";
 import type { Fields } from "../../data/plain.ts";
+import { formatToken } from "../../text/tokens.ts";
 import { listWords, plural } from "../../text/words.ts";
 import type { Tone } from "./model.ts";
 
@@ -62,8 +63,8 @@ const BUILT_IN: Readonly<Record<string, ComponentLook>> = {
     track: "Detector",
     values: {
       healthy: ["quiet", "healthy"],
-      split_brain_detected: ["fence", "split brain, detected"],
-      resolved: ["fence", "split brain, resolved"],
+      split_brain_detected: ["fence", "fired, suspects a split brain"],
+      resolved: ["fence", "fired, no longer leads"],
     },
   },
   backend: { track: "Backend", values: { up: ["quiet", "up"], down: ["fence", "out of service"] } },
@@ -127,13 +128,17 @@ function describeDetail({ detail }: ComponentLook, fields: Fields): string {
   if (detail === undefined) return "";
   const [label, ...names] = detail;
   const value = names.map((name) => fields[name]).find((one) => one !== undefined && one !== "");
-  return value === undefined ? "" : `, ${label} ${String(value)}`;
+  return value === undefined ? "" : `, ${label} ${formatDetail(label, value)}`;
+}
+
+function formatDetail(label: string, value: Fields[string]): string {
+  return label === "token" ? formatToken(String(value)) : String(value);
 }
 
 function describeRole(value: string, fields: Fields): string {
   // An election by a lock records its fencing token as the term.
   const name = fields["election"] === undefined ? "term" : "token";
-  const term = fields["term"] === undefined ? "" : `, ${name} ${String(fields["term"])}`;
+  const term = fields["term"] === undefined ? "" : `, ${name} ${formatDetail(name, fields["term"])}`;
   if (value !== "follower") return value + (value === "pre-candidate" ? "" : term);
   const leader = fields["leader"];
   if (leader === undefined) return value + term;

@@ -44,6 +44,9 @@ export const GLANCE_STYLE = `
 .glance b.access{background:var(--lead-t);color:var(--lead-x);box-shadow:inset 0 0 0 1px var(--lead)}
 .glance b:is(.fence,.probe){background:repeating-linear-gradient(135deg,var(--guard) 0 1.4px,var(--guard-t) 1.4px 6px);color:var(--guard-x)}
 .glance b:is(.fence,.probe) span{background:var(--guard-t);box-shadow:3px 0 var(--guard-t),-3px 0 var(--guard-t)}
+.glance .bands b.turn1,.holders .turn1{background:var(--lead);color:var(--bg)}.glance .bands b.turn2,.holders .turn2{background:var(--ink);color:var(--bg);box-shadow:none}
+.holders{display:block;font-size:12px;font-weight:400;color:var(--ink2)}:where(.holders) i{display:inline-block;width:6px;height:12px;margin:0 4px -1px 0;border-radius:2px;background:var(--lead-t);box-shadow:inset 0 0 0 1px var(--lead);forced-color-adjust:none}
+.glance .count{position:absolute;top:1px;margin:0 3px;padding:0 4px;border-radius:3px;background:var(--bg);color:var(--guard-x);font-size:12px;font-style:normal;font-weight:600;line-height:18px;white-space:nowrap}
 .glance a:hover{text-decoration:underline;text-underline-offset:3px}
 .glance a{display:flex;gap:7px;margin-top:2px;font-size:14px;line-height:20px}
 .glance a.end{flex-direction:row-reverse;text-align:right}
@@ -58,6 +61,8 @@ const LINES_MAX = 3;
 /** In percent of the plot's width at 1280 px: the narrowest band, and one letter. */
 const BAND_MIN = 0.3;
 const LETTER = 0.7;
+/** The same at 390 px. */
+const PHONE_LETTER = 2.3;
 
 /** The faults, the leaders, each component with its first step in the story, the work, and the outage. */
 export function glanceHtml({ rows, work, outages }: Glance, model: ReportModel): string {
@@ -115,13 +120,34 @@ function axisHtml({ endTime, lull }: ReportModel, scale: RunScale): string {
 
 function rowHtml(row: GlanceRow, scale: RunScale): string {
   const placed = { ...row, bands: joinClose(toPercent(row.bands, scale)) };
-  const plot = row.caption === undefined ? linesHtml(placed) + stepHtml(row, scale) : captionedHtml(placed);
-  return `<div class="part ${row.kind}"><span class="name">${escapeHtml(row.name)}</span><div>${plot}</div></div>`;
+  const holders = listHoldersInTurn(row);
+  const lines = holders.length > 0 ? turnsHtml(placed, holders) : linesHtml(placed);
+  const plot = row.caption === undefined ? lines + stepHtml(row, scale) : captionedHtml(placed);
+  return `<div class="part ${row.kind}"><span class="name">${escapeHtml(row.name)}${holdersHtml(holders)}</span><div>${plot}</div></div>`;
+}
+
+/** The nodes that held a lock one after the other. On lines of their own, two short holds in a row would look like two holders at once. */
+function listHoldersInTurn({ bands }: GlanceRow): string[] {
+  const sorted = bands.toSorted((a, b) => a.from - b.from);
+  const isInTurn = sorted.every(({ tone, from }, i) => tone === "access" && from >= (sorted[i - 1]?.to ?? 0));
+  const nodes = [...new Set(bands.map(({ node }) => node))].sort();
+  return isInTurn && nodes.length > 1 ? nodes : [];
+}
+
+function turnsHtml({ bands }: GlanceRow, holders: readonly string[]): string {
+  const shade = (node: string): number => (holders.length > LINES_MAX ? 0 : holders.indexOf(node));
+  return `<div class="bands">${bands.map((band) => bandHtml(band, ` turn${shade(band.node)}`)).join("")}</div>`;
+}
+
+function holdersHtml(holders: readonly string[]): string {
+  if (holders.length === 0) return "";
+  const keys = holders.map((node, i) => `<i class="turn${i}"></i>${escapeHtml(abbreviate(node))}`);
+  return `<span class="holders">${holders.length > LINES_MAX ? `${holders.length} nodes` : keys.join(" ")}, in turn</span>`;
 }
 
 /** The caption stands where it has the most room: in a gap or on a band. If it fits nowhere, it stands below. */
 function captionedHtml({ kind, name, bands, caption = "" }: GlanceRow): string {
-  const text = shorten(caption, kind === "fault" ? 120 : 400);
+  const text = shorten(caption, kind === "fault" ? 120 : 1_000);
   const gaps = [0, ...bands.map(({ to }) => to)].map((from, i) => ({ from, to: bands[i]?.from ?? 100 }));
   const fits = ({ from, to }: Interval): boolean => to - from >= (text.length + 2) * LETTER;
   const room = [...gaps.toReversed(), ...bands].find(fits);
@@ -136,13 +162,19 @@ function captionedHtml({ kind, name, bands, caption = "" }: GlanceRow): string {
 }
 
 /** A component of a few nodes has a line for each. Otherwise only bands that overlap get further lines, as two leaders do. */
-function linesHtml({ kind, bands }: GlanceRow): string {
+function linesHtml({ kind, bands, repeats = [] }: GlanceRow): string {
+  const lineHtml = (line: readonly GlanceBand[]): string => {
+    const counted = repeats.filter(({ node }) => line.some((band) => band.node === node));
+    if (counted.length === 0) return line.map((band) => bandHtml(band)).join("");
+    const boxes = line.map((band) => bandHtml({ ...band, node: "", words: "" }));
+    return boxes.join("") + countHtml(counted.map(({ node, words }) => `${node} ${words}`).join(", "), line);
+  };
   const nodes = groupBy(bands, ({ node }) => node);
   if (kind === "component" && nodes.size > 1 && nodes.size <= LINES_MAX)
     return [...nodes]
       .map(
         ([node, own]) =>
-          `<div class="bands several"><small>${escapeHtml(abbreviate(node))}</small>${own.map(bandHtml).join("")}</div>`,
+          `<div class="bands several"><small>${escapeHtml(abbreviate(node))}</small>${lineHtml(own)}</div>`,
       )
       .join("");
   const lines: GlanceBand[][] = [[]];
@@ -150,7 +182,18 @@ function linesHtml({ kind, bands }: GlanceRow): string {
     const free = lines.findIndex((line) => (line.at(-1)?.to ?? 0) <= band.from);
     (lines[free < 0 ? Math.min(lines.length, LINES_MAX - 1) : free] ??= []).push(band);
   }
-  return lines.map((line) => `<div class="bands">${line.map(bandHtml).join("")}</div>`).join("");
+  return lines.map((line) => `<div class="bands">${lineHtml(line)}</div>`).join("");
+}
+
+/** It stands beside the bands if a phone has room for it there, and otherwise on them. */
+function countHtml(text: string, bands: readonly GlanceBand[]): string {
+  const from = Math.min(...bands.map((band) => band.from));
+  const to = Math.max(...bands.map((band) => band.to));
+  const need = (text.length + 2) * PHONE_LETTER;
+  let side = `left:${percent(Math.max(0, Math.min(from, 100 - need)))}`;
+  if (100 - to >= need) side = `left:${percent(to)}`;
+  else if (from >= need) side = `right:${percent(100 - from)}`;
+  return `<em class="count" style="${side}">${escapeHtml(text)}</em>`;
 }
 
 /** Replicas differ at the ends of their names. */
@@ -159,10 +202,11 @@ function abbreviate(name: string): string {
 }
 
 /** Text that does not fit wraps out of sight: first the words, then the node's name. */
-function bandHtml(band: GlanceBand): string {
+function bandHtml(band: GlanceBand, classes = ""): string {
   const { from, to, node, words, tone = "" } = band;
-  const text = to - from < 2 * LETTER ? "" : `<span>${escapeHtml(node)}</span> <span>${escapeHtml(words)}</span>`;
-  return `<b class="${tone}" ${place(band)}>${text}</b>`;
+  const text =
+    to - from < 2 * LETTER || node === "" ? "" : `<span>${escapeHtml(node)}</span> <span>${escapeHtml(words)}</span>`;
+  return `<b class="${tone}${classes}" ${place(band)}>${text}</b>`;
 }
 
 function stepHtml({ step }: GlanceRow, scale: RunScale): string {

@@ -32,15 +32,15 @@ export function headlineHtml(status: Status, headline: string, lede = ""): strin
 /** @param picture  The whole run, if it belongs under the headline. */
 export function topHtml(model: ReportModel, picture = ""): string {
   const { status, headline, lede } = model;
-  return `${headlineHtml(status, headline, lede)}\n${picture}\n${runAccountHtml(model)}`;
+  const about = model.about === "" ? "" : `<p class="note" id="about">${escapeHtml(model.about)}</p>`;
+  return `${headlineHtml(status, headline, lede)}${about}\n${picture}\n${runAccountHtml({ ...model, about: "" })}`;
 }
 
 /** The story of a run and its figures. Its version, digest and counts are folded. */
 export function runAccountHtml(model: ReportModel): string {
-  const about = model.about === "" ? "" : `<p class="note">${escapeHtml(model.about)}</p>`;
-  const facts = fold("About this run", factsHtml({ ...model, about: "" }));
+  const facts = fold("About this run", factsHtml(model));
   const story = storyHtml(model) + figuresHtml(model);
-  return accountHtml(model, { story, aside: about + facts, test: testHtml(model.test), isTestFirst: true });
+  return accountHtml(model, { story, aside: facts, test: testHtml(model.test), isTestFirst: true });
 }
 
 interface Account {

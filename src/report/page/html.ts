@@ -35,7 +35,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
   const steps =
     cluster === undefined ? explanation && listNumberedSteps(explanation) : listClusterSteps(cluster.explanation);
   const failed = model.findings.find(({ checker }) => checker === cluster?.explanation.rule) ?? model.findings[0];
-  const about = failed === undefined ? model.about : `Rule: ${failed.checker}`;
+  const about = failed === undefined ? "" : `Rule: ${failed.checker}`;
   const header = {
     crumbs: [`${model.scenario}, ${model.isLive ? "live run" : `seed ${model.seed}`}`],
     status: model.status,

@@ -49,6 +49,7 @@ const DOCUMENT = `
 .doc h1.long{font-size:21px;line-height:28px}.doc h1 .i{width:28px;height:1lh}
 .doc h1 code,.lede code,.steps code,.card h3 code{font:inherit;font-weight:600;color:var(--ink)}.doc h1 code,.bad code{color:inherit}
 .lede{font-size:15px;line-height:1.5;color:var(--ink2);margin-top:6px;overflow-wrap:anywhere}
+#about{margin-top:2px;color:var(--ink3)}.account .command+.aside{margin-top:12px}
 .doc h2{font-size:14px}.note{color:var(--ink2);margin-top:8px;overflow-wrap:anywhere}
 .sec{margin-top:30px}.sec>header{display:flex;flex-wrap:wrap;align-items:baseline;gap:2px 12px;margin-bottom:9px}.sec>header p{color:var(--ink3)}
 .account{display:grid;grid-template-columns:minmax(0,1fr) 400px;gap:0 48px}.account h2{margin:22px 0 9px}

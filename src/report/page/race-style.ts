@@ -77,7 +77,7 @@ export const RACE_STYLE = `
 .src .cut{display:flex;align-items:center;gap:8px;padding:2px 0 2px 4px;font:600 12px/18px var(--sans);color:var(--fault-x)}
 .src .cut:after{content:"";flex:1;min-width:16px;border-top:1.5px dashed var(--fault-l)}
 @media (max-width:1100px){.race,.explained{grid-template-columns:minmax(0,1fr);gap:14px}.race col.mid{width:96px}}
-@media (max-width:700px){.race>[role=region]>table{display:block;min-width:0}.race>div>table>:is(thead,tbody){display:block}
+@media (max-width:700px){.race>[role=region]>table{display:block;min-width:0}.race>[role=region]>table>:is(thead,tbody){display:block}
 .race>[role=region] thead tr{display:grid;grid-template-columns:minmax(0,1fr)}.race>[role=region] thead :is(td,.t,.mid){display:none}.race>[role=region] thead th{padding:3px 0}
 .race>[role=region] tbody tr{display:grid;grid-template-columns:22px 40px minmax(0,1fr)}.race>[role=region] tbody td:nth-child(n+3){grid-column:3}
 .race tbody td:nth-child(n+3):empty,.race td.mid:not([data-name]),.race .mid i{display:none}.race td[data-letter]{position:relative;padding-left:30px}

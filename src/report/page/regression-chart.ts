@@ -1,10 +1,15 @@
 // The chart of a regression: the base, or else the accepted costs, above this run on one time axis.
 import type { Interval } from "../../trace/annotations.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { Regression, RunSketch } from "../../results/regression.ts";
+import type { RunSketch } from "../../results/regression.ts";
+import type { ShownRegression } from "../model/shown-regression.ts";
 import { formatTime, listDrawnCosts } from "../model/sketch.ts";
 import { tickLabel, ticksBy, tickStep } from "./axis.ts";
 import { escapeHtml } from "./escape.ts";
+
+/** Puts the text of these strips on lines of its own, above a thinner bar. */
+const styleAbove = (strips: string): string =>
+  `${strips}{height:auto;padding-bottom:11px}${strips} i{bottom:0;height:10px}${strips} span[style]{position:relative;inset:auto!important;display:block;padding:0;white-space:normal;overflow-wrap:anywhere;color:inherit}`;
 
 export const CHART_STYLE = `
 .versus{position:relative;margin-top:14px;padding-bottom:20px;--left:124px}
@@ -21,7 +26,8 @@ export const CHART_STYLE = `
 .versus .strip.scaled i{border-style:dashed}.versus svg{width:100%;height:20px;stroke-width:2.5}
 .versus path{vector-effect:non-scaling-stroke;stroke:var(--ok)}.versus path+path{stroke:var(--bad)}
 .versus+.note{margin:2px 0 0 124px;font-size:12px}.versus+.note b{color:var(--ok)}.versus+.note .bad{color:var(--bad);margin-left:12px}.versus+.note span{margin-left:12px}
-@media (max-width:760px){.versus{--left:0px}.versus .version{display:block}.versus+.note{margin-left:0}.versus .back span:nth-of-type(even){display:none}}`;
+${styleAbove(".versus .strip.above")}@media (max-width:1200px){${styleAbove(".versus .version .strip")}}
+@media (max-width:760px){.versus{--left:0px}.versus .back span:first-of-type{transform:none}.versus .version{display:block}.versus+.note{margin-left:0}.versus .back span:nth-of-type(even){display:none}}`;
 
 /** The width of one letter, in percent of the plot at 1280 px. */
 const LETTER = 0.72;
@@ -31,7 +37,7 @@ const LEAD_SHARE = 1 / 6;
 /** From a time to percent of the plot. */
 type Scale = (time: Micros) => number;
 
-export function regressionChartHtml(regression: Regression, own: RunSketch): string {
+export function regressionChartHtml(regression: ShownRegression, own: RunSketch): string {
   const { incident, onBase, blame } = regression;
   const start = own.faults[0]?.from ?? 0;
   const to = Math.max(own.endTime, start + 1);
@@ -41,9 +47,9 @@ export function regressionChartHtml(regression: Regression, own: RunSketch): str
   const labels = ticksBy(from, to, step).map(
     (at) => `<span style="left:${Math.min(98, scale(at))}%">${tickLabel(at, step)}</span>`,
   );
-  const accepted = listDrawnCosts(regression).map(({ metric, accepted: [, most] }) =>
+  const accepted = listDrawnCosts(regression).map(({ label, accepted: [, most] }) =>
     stripHtml(
-      { text: `${metric} at most ${formatTime(most)}`, spans: [{ from: start, to: start + most }] },
+      { text: `${label} at most ${formatTime(most)}`, spans: [{ from: start, to: start + most }] },
       "scaled",
       scale,
     ),
@@ -56,7 +62,7 @@ export function regressionChartHtml(regression: Regression, own: RunSketch): str
       ? sideHtml("accepted", "", accepted.join(""))
       : sideHtml(
           blame?.base ?? "",
-          "the same timing",
+          blame?.borrowed === undefined ? "the same timing" : "with this branch's dependencies",
           sketchHtml(onBase.sketch, "", (time) => scale(time + shift)),
         ),
     sideHtml(onBase === undefined ? "now" : "this branch", "the worst timing", sketchHtml(own, "grown", scale)),
@@ -65,7 +71,7 @@ export function regressionChartHtml(regression: Regression, own: RunSketch): str
   const legend = [
     own.successes.length > 0 ? `<b>▮</b> ${escapeHtml(own.work)} succeeds` : "",
     sketches.some(({ failures }) => failures.length > 0) ? '<b class="bad">▘</b>fails' : "",
-    sides.some((html) => html.includes(' scaled"'))
+    sides.some((html) => / scaled(?: above)?"/.test(html))
       ? "<span>A dashed bar shows only a length, drawn from the start of the fault.</span>"
       : "",
   ];
@@ -97,7 +103,7 @@ function boxesHtml(spans: readonly Interval[], scale: Scale): string {
   return [...new Set(boxes)].join("");
 }
 
-/** The text stands in its bar if it fits there, and otherwise on the side with more room. */
+/** The text stands in its bar if it fits there, otherwise on the side with more room, and above the bar if neither has enough. */
 function stripHtml(
   { text, spans }: { text: string; spans: readonly Interval[] },
   classes: string,
@@ -105,9 +111,11 @@ function stripHtml(
 ): string {
   const left = scale(spans[0]?.from ?? 0);
   const right = spans.reduce((most, { to }) => Math.max(most, scale(to)), left);
-  const needed = Math.min((text.length + 2) * LETTER, Math.max(left, 100 - right));
+  const needed = (text.length + 2) * LETTER;
+  const fitsInside = scale(spans[0]?.to ?? 0) - left >= needed;
+  const isAbove = !fitsInside && Math.max(left, 100 - right) < needed;
   let place = `style="left:${right}%;right:0"`;
-  if (scale(spans[0]?.to ?? 0) - left >= needed) place = `class="inside" style="left:${left}%;right:${100 - right}%"`;
-  else if (left > 100 - right) place = `style="max-width:${left}%;right:${100 - left}%"`;
-  return `<div class="strip ${classes}">${boxesHtml(spans, scale)}<span ${place}>${escapeHtml(text)}</span></div>`;
+  if (fitsInside) place = `class="inside" style="left:${left}%;right:${100 - right}%"`;
+  else if (left > 100 - right) place = `style="right:${100 - left}%"`;
+  return `<div class="strip ${classes}${isAbove ? " above" : ""}">${boxesHtml(spans, scale)}<span ${place}>${escapeHtml(text)}</span></div>`;
 }

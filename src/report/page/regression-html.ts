@@ -1,9 +1,9 @@
 // The first screen of a row that has got worse: what has grown and by how much, its chart, and the lines that are blamed.
 import { formatNumber } from "../../results/metrics.ts";
-import { concludeBlame, type GrownCost, type Regression } from "../../results/regression.ts";
+import { concludeBlame, type Regression } from "../../results/regression.ts";
 import { plural } from "../../text/words.ts";
 import { keepUnits } from "../model/keep-units.ts";
-import type { ShownRegression } from "../model/shown-regression.ts";
+import type { ShownCost, ShownRegression } from "../model/shown-regression.ts";
 import { formatTime } from "../model/sketch.ts";
 import { escapeHtml } from "./escape.ts";
 import { titleHtml } from "./html-parts.ts";
@@ -42,18 +42,18 @@ function causeHtml({ blame, updateCommand }: Regression): string {
   return `<h2>${title[status]}</h2>${account}`;
 }
 
-function costsHtml(costs: readonly GrownCost[]): string {
+function costsHtml(costs: readonly ShownCost[]): string {
   if (costs.length === 0) return "";
   const hasSeveral = new Set(costs.flatMap(({ work }) => work ?? [])).size > 1;
-  const rows = costs.map(({ metric, work, before, after }) => {
-    const name = escapeHtml(metric) + (hasSeveral && work ? ` <span class="dim">${escapeHtml(work)}</span>` : "");
+  const rows = costs.map(({ label, work, before, after }) => {
+    const name = escapeHtml(label) + (hasSeveral && work ? ` <span class="dim">${escapeHtml(work)}</span>` : "");
     return `<tr><td>${name}</td><td>${escapeHtml(before)}</td><td class="bad">${escapeHtml(after)}</td></tr>`;
   });
   return `<table><thead><tr><th>cost</th><th>accepted</th><th>now</th></tr></thead><tbody>${rows.join("")}</tbody></table>`;
 }
 
 /** One dot for each timing, so that a reader sees whether the change is luck. */
-function spreadHtml({ costs: [cost], onBase, blame }: Regression): string {
+function spreadHtml({ costs: [cost], onBase, blame }: ShownRegression): string {
   if (cost === undefined || cost.values.length < 2) return "";
   const before = onBase?.values ?? cost.accepted;
   const most = Math.max(1, ...before, ...cost.values);
@@ -65,5 +65,5 @@ function spreadHtml({ costs: [cost], onBase, blame }: Regression): string {
   };
   const names = onBase === undefined ? ["accepted range", "now"] : [escapeHtml(blame?.base ?? ""), "this branch"];
   const axis = `<p><span>0</span><span>${cost.unit === "us" ? formatTime(most) : formatNumber(most)}</span></p>`;
-  return `<p class="note">${escapeHtml(cost.metric)} at each of ${cost.values.length} timings</p><div class="timings"><span>${names[0]}</span>${draw(before, "")}<span>${names[1]}</span>${draw(cost.values, "bad")}${axis}</div>`;
+  return `<p class="note">${escapeHtml(cost.label)} at each of ${cost.values.length} timings</p><div class="timings"><span>${names[0]}</span>${draw(before, "")}<span>${names[1]}</span>${draw(cost.values, "bad")}${axis}</div>`;
 }

@@ -110,7 +110,7 @@ kbd{display:inline-block;min-width:20px;margin-right:4px;padding:0 5px;border:1p
 
 const SMALL_SCREENS = `
 @media (max-height:800px){.lower{height:var(--list,163px)}#requests{height:var(--list,235px)}#cluster{height:var(--map,242px)}}
-@media (max-width:1380px){.roomy{display:none}}
+@media (max-width:1380px){.roomy{display:none}#events .bar{column-gap:6px}#events .check{margin-left:3px;gap:3px}#events .field{min-width:110px}}
 @media (max-width:1100px){.panes{grid-template-columns:minmax(0,1fr) min(70%,var(--side,330px))}.event{grid-template-columns:58px 104px 16px 150px minmax(0,1fr) auto}}
 @media (max-width:760px){.panes{display:flex;flex-direction:column;height:calc(100dvh - 83px)}.left,.right{display:contents}
 #tools{justify-content:space-between;gap:4px;padding:6px 8px}#tools .btn{height:40px;min-width:40px}#tools .set>:nth-child(3):has(+select){border-radius:0 6px 6px 0}#legend{display:none}

@@ -1,5 +1,6 @@
 // Places the marks of a cluster's explanation: rows for faults and conflicts, and under them a lane for each node.
 // A lane has its roles in a band, and above the band as many rows of labels as it takes to keep them apart.
+import { numberRepeats } from "../model/distinct-names.ts";
 import type {
   ClusterExplanation,
   ConflictMark,
@@ -58,6 +59,7 @@ export interface PlacedBar extends Numbered<FaultMark | ConflictMark> {
   readonly spans: readonly { readonly left: number; readonly right: number }[];
   /** The width of its number and its text, and where they stand. */
   readonly need: number;
+  readonly name: string;
   readonly side: "inside" | "right" | "left" | "below";
 }
 
@@ -88,7 +90,7 @@ export function measureText(text: string, { size = 13, isBold = false } = {}): n
   return ems * size * (isBold ? 1.12 : 1);
 }
 
-export function nameBar(mark: FaultMark | ConflictMark): string {
+function nameBar(mark: FaultMark | ConflictMark): string {
   return mark.type === "fault" ? mark.kind : mark.name;
 }
 
@@ -97,7 +99,8 @@ export function layOutCluster(explanation: ClusterExplanation, width: number): C
   const barMarks = (["fault", "conflict"] as const).flatMap((type) =>
     marks.filter((one): one is Numbered<FaultMark | ConflictMark> => one.mark.type === type),
   );
-  const names = [...explanation.lanes.map(({ node }) => node), ...barMarks.map(({ mark }) => nameBar(mark))];
+  const barNames = numberRepeats(barMarks.map(({ mark }) => nameBar(mark)));
+  const names = [...explanation.lanes.map(({ node }) => node), ...barNames];
   const widest = Math.max(...names.map((name) => measureText(name, { isBold: true })));
   const gutter = Math.round(Math.min(GUTTER_MAX, Math.max(GUTTER_MIN, widest + 14)));
   const scale = new MomentScale(explanation, {
@@ -109,8 +112,8 @@ export function layOutCluster(explanation: ClusterExplanation, width: number): C
   });
 
   let top = 0;
-  const bars = barMarks.map((one): PlacedBar => {
-    const bar = { ...one, ...placeBar(one, scale), top: top + 2 };
+  const bars = barMarks.map((one, i): PlacedBar => {
+    const bar = { ...one, ...placeBar(one, scale), name: barNames[i] as string, top: top + 2 };
     top += bar.side === "below" ? 2 * SIZE.row - 4 : SIZE.row;
     return bar;
   });

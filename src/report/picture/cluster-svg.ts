@@ -15,7 +15,6 @@ import {
   layOutCluster,
   measureExtent,
   measureText,
-  nameBar,
   SIZE,
   type ClusterLayout,
   type Numbered,
@@ -63,8 +62,9 @@ export function drawCluster(explanation: ClusterExplanation, width: number): str
   const plot = [
     `<g class="tint">${bars.map(({ mark }) => (mark.type === "fault" ? drawTint(mark, layout) : "")).join("")}</g>`,
     ...bars.map((bar) => drawBar(bar, layout)),
-    ...lanes.map((lane) => drawBands(lane, layout)),
+    // The bands cover the inside of an outline, which would otherwise cross their words.
     ...bars.map(({ mark }) => (mark.type === "fault" ? drawCut(mark, layout) : outlineConflict(mark, layout))),
+    ...lanes.map((lane) => drawBands(lane, layout)),
     ...lanes.flatMap((lane) => lane.labels.map((label) => drawLines(label, lane, layout))),
     ...lanes.flatMap(({ labels }) => labels.map(drawLabel)),
     drawAxis(explanation, layout),
@@ -72,7 +72,7 @@ export function drawCluster(explanation: ClusterExplanation, width: number): str
   const name = (words: string, y: number, style: string): string =>
     text(fitText(words, gutter - 8, true), { x: 0, y, style });
   const names = [
-    ...bars.map(({ mark, top }) => name(nameBar(mark), top + SIZE.pill / 2, mark.type === "fault" ? "soft" : "alarm")),
+    ...bars.map(({ mark, name: own, top }) => name(own, top + SIZE.pill / 2, mark.type === "fault" ? "soft" : "alarm")),
     ...lanes.map(({ lane, bandTop }) => name(lane.node, bandTop + SIZE.band / 2, "b")),
     text("not to scale", { x: 0, y: bottom + 16, style: "small" }),
   ];
@@ -177,7 +177,7 @@ function drawCut({ sides, periods }: FaultMark, { lanes, scale }: ClusterLayout)
 function outlineConflict(mark: ConflictMark, { lanes, scale }: ClusterLayout): string {
   return lanes
     .filter(({ lane }) => mark.nodes.includes(lane.node))
-    .map(({ bandTop }) => rect({ ...scale.span(mark), top: bandTop - 1, height: SIZE.band + 2 }, "double"))
+    .map(({ bandTop }) => rect({ ...scale.span(mark), top: bandTop - 2, height: SIZE.band + 4 }, "double"))
     .join("");
 }
 

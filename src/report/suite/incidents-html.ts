@@ -28,6 +28,9 @@ const STATES = {
   untested: { icon: "untested", filters: ["untested"] },
 } as const;
 
+const PLAIN_COLUMNS_MAX = 5;
+const DENSE_COLUMNS_MAX = 8;
+
 const LEGEND = `<span class="legend dim end"><i class="served"></i>served<i class="lost"></i>failed<i class="span"></i>fault</span>`;
 
 export function listChanges({ scenarios }: SuiteModel): ChangedRow[] {
@@ -88,6 +91,13 @@ export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean):
       rows.filter((row) => !failed.includes(row)),
       ({ target }) => target,
     );
+    // A remedy stands under the first row that has it.
+    const advised = new Set<string>();
+    const withNewAdvice = (row: SuiteIncident): SuiteIncident => {
+      const advice = row.advice?.filter((text) => !advised.has(text));
+      for (const text of advice ?? []) advised.add(text);
+      return { ...row, advice };
+    };
     const groups = [...(failed.length === 0 ? [] : [["Failed", failed] as const]), ...byTarget].map(
       ([target, own], _, { length }) => {
         const filter = filterAttributes(
@@ -95,14 +105,20 @@ export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean):
           [name, ...own.map((row) => row.title)],
         );
         const label = `<tr ${filter}><th colspan="${titles.length}" scope="rowgroup">${escapeHtml(target || "other")}</th></tr>`;
-        return `<tbody>${length > 1 ? label : ""}${own.map((row) => rowHtml(row, { name, columns, hasCharts, isBare })).join("")}</tbody>`;
+        return `<tbody>${length > 1 ? label : ""}${own.map((row) => rowHtml(withNewAdvice(row), { name, columns, hasCharts, isBare })).join("")}</tbody>`;
       },
     );
-    const table = `<div class="card incidents" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead>${groups.join("")}</table></div>`;
+    const table = `<div class="card incidents${chooseLayout(columns.length)}" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead>${groups.join("")}</table></div>`;
     const remarks = notes.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
     return `<h2 class="row wrap">${title} <span class="dim">${escapeHtml(summary)}</span>${hasCharts ? LEGEND : ""}</h2>${isBare ? "" : notices.map(noteHtml).join("")}${rows.length === 0 ? "" : table}${remarks}`;
   });
   return sections.join("");
+}
+
+/** More columns than those of an outage need a denser table, and those of further metrics may not fit one at all. */
+function chooseLayout(columnCount: number): string {
+  if (columnCount > DENSE_COLUMNS_MAX) return " cards";
+  return columnCount > PLAIN_COLUMNS_MAX ? " dense" : "";
 }
 
 function noteHtml(note: string): string {
@@ -126,12 +142,15 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
     (text) => text !== "",
   );
   const cells = [
-    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title).replace(/\b[\d.]+ (?:s|min|h)\b/g, '<span class="unit">$&</span>')}${row.isExpensive === true ? ' <span class="tag">expensive</span>' : ""}</span></span>`,
+    `<span class="row">${iconHtml(icon)}<span>${withWholeTimes(escapeHtml(title))}${row.isExpensive === true ? ' <span class="tag">expensive</span>' : ""}</span></span>`,
     state === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
     ...(hasCharts ? [chartHtml(chart)] : []),
     ...columns.map((column) => {
       const text = escapeHtml(metrics[column] ?? "");
-      return column === WORK_COLUMN ? `<span class="work">${text}</span>` : text;
+      const classes = column === WORK_COLUMN ? "cost work" : "cost";
+      return text === ""
+        ? ""
+        : `<span class="${classes}" data-label="${escapeHtml(column)}">${withWholeTimes(text)}</span>`;
     }),
     run === undefined
       ? ""
@@ -140,6 +159,11 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
   const filter = filterAttributes(filters, [name, title, reason]);
   const below = remarks.map((text) => `<small>${text}</small>`).join("");
   return `<tr ${filter}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>${below && `<tr class="remarks" ${filter}><td colspan="${cells.length}">${below}</td></tr>`}`;
+}
+
+/** Keeps a number and its unit on one line. */
+function withWholeTimes(html: string): string {
+  return html.replace(/(?:≥ )?\b[\d.]+ (?:s|min|h)\b/g, '<span class="unit">$&</span>');
 }
 
 function sameFailureHtml(earlier: SuiteIncident["sameFailure"]): string {

@@ -1,6 +1,13 @@
 import { TOKENS_CSS } from "../page/tokens.ts";
 import { HUNKS_STYLE } from "../page/hunks-html.ts";
 
+/** Makes each row of a table of incidents a card, in which a cost has its own label. */
+const styleAsCards = (table: string): string => `
+${table} table,${table} :is(tbody,tbody th){display:block;min-width:0}${table} thead{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}
+${table} tr{display:flex;flex-wrap:wrap;align-items:center;gap:2px 14px}${table} tr:has(>td):not(.remarks){padding:8px 0 4px 24px;border-top:1px solid var(--line)}${table} tbody>tr:only-of-type,${table} tbody:first-of-type>tr:first-child{border-top:0}
+${table} tr:not(.remarks)>td{padding:0;border:0;min-width:0;white-space:normal}${table} td:empty{display:none}${table} tr:not(.remarks)>td:first-child{flex:1 0 100%;margin-left:-24px;font-weight:600}
+${table} .cost:before{content:attr(data-label) " ";color:var(--ink3);font-size:12px}`;
+
 export const SUITE_STYLE = `${TOKENS_CSS}${HUNKS_STYLE}
 *{box-sizing:border-box}[hidden]{display:none!important}
 body{margin:0;background:var(--bg);color:var(--ink);font:13px/1.4 var(--sans);overflow-wrap:anywhere}
@@ -58,7 +65,7 @@ th{text-align:left;padding:10px 0 4px}td{padding:4px 0;border-top:1px solid var(
 h2>.dim{font-weight:400;margin-left:6px}.incidents{overflow-x:auto}.incidents table{table-layout:auto;margin:0 16px 4px;width:calc(100% - 32px);min-width:860px}
 .incidents th{font-size:11px;font-weight:500;color:var(--ink3)}.incidents :is(th+th,td+td){text-align:left;padding-left:12px;white-space:nowrap;font-variant-numeric:tabular-nums}
 .incidents thead th:first-letter{text-transform:uppercase}.incidents tbody th{font-size:12px;font-weight:600;color:var(--ink)}
-.incidents td{padding-block:3px}.incidents td:first-child{min-width:170px}.incidents .outage{width:120px}.incidents :is(thead th+th,.work){white-space:normal;overflow-wrap:normal}.incidents .work{display:block;min-width:90px;font-size:12px;overflow-wrap:anywhere}.incidents .remarks td{border:0;padding:0 0 6px 24px}.incidents small{display:block;font-size:12px;color:var(--ink3)}
+.incidents td{padding-block:3px}.incidents td:first-child{min-width:170px}.incidents .outage{width:120px}.incidents :is(thead th+th,td:nth-child(2),.cost){white-space:normal;overflow-wrap:normal}.incidents .cost{display:block}.incidents .work{display:block;min-width:90px;font-size:12px;overflow-wrap:anywhere}.incidents .remarks td{border:0;padding:0 0 6px 24px}.incidents small{display:block;font-size:12px;color:var(--ink3)}
 .incidents .cmd{position:relative;flex:none;background:none;padding:0;color:var(--ink3)}
 .tag{padding:1px 6px;border-radius:9px;background:var(--quiet);color:var(--ink2);font-size:11px;white-space:nowrap}.unit{white-space:nowrap}
 .change>.growth{flex:0 1 300px;align-self:start;grid-template-columns:auto 1fr;gap:6px 10px;color:var(--ink2)}.growth b{grid-column:1/3}
@@ -84,6 +91,10 @@ table.figures{table-layout:auto}.figures :is(th,td){text-align:left;padding:4px 
 
 @media(min-width:1101px){.aligned .cells{display:grid;grid-template-columns:repeat(20,minmax(0,1fr))}.aligned .cells .cell{height:26px;min-width:0;padding:0}.aligned small{display:none}}
 @media(max-width:1100px){.wide{display:none}.wrap{flex-wrap:wrap}.group{grid-template-columns:minmax(0,1fr)}.group>.faults{border:0}}
+.dense :is(th+th,td+td){padding-left:8px}.dense .outage{width:72px}.dense td:first-child{min-width:150px}
+${styleAsCards(".incidents.cards")}
+@media(max-width:1240px){${styleAsCards(".incidents.dense")}}
+@media(max-width:1100px){${styleAsCards(".card.incidents")}}
 @media(max-width:760px){
 main{padding:16px}h1{font-size:21px}h3{font-size:15px}.lede{font-size:14px}.plan svg{display:none}
 main .btn,main .btn.main,.field{height:40px;min-width:40px}.set,.main,.field,.wrap>.cmd,.note .cause{flex:1 0 100%}.btn.main{width:100%}

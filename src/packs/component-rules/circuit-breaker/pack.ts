@@ -38,7 +38,14 @@ export const breakers: Pack = {
     },
     explainReaction: explainBreaker,
     components: [
-      { name: BREAKER, state: { key: "breaker", words: { open: "makes no calls", "half-open": "probes" } } },
+      {
+        name: BREAKER,
+        state: {
+          key: "breaker",
+          words: { open: "makes no calls", "half-open": "probes" },
+          repeated: { value: "open", verb: "opens" },
+        },
+      },
     ],
   },
   probes: [

@@ -79,5 +79,5 @@ function allArrived({ summary }: RunResult): Headline | undefined {
   const created = value("receipts created");
   if (created === undefined) return undefined;
   if (value("receipts synced") !== created || value("duplicates") !== "0") return undefined;
-  return { opening: `All ${created} receipts reached the OFD, none twice.` };
+  return { opening: `All ${created} receipts reached the tax service (OFD), none twice.` };
 }
