@@ -26,11 +26,11 @@ export const CHART_STYLE = `
 .versus .strip.scaled i{border-style:dashed}.versus svg{width:100%;height:20px;stroke-width:2.5}
 .versus path{vector-effect:non-scaling-stroke;stroke:var(--ok)}.versus path+path{stroke:var(--bad)}
 .versus+.note{margin:2px 0 0 124px;font-size:12px}.versus+.note b{color:var(--ok)}.versus+.note .bad{color:var(--bad);margin-left:12px}.versus+.note span{margin-left:12px}
-${styleAbove(".versus .strip.above")}@media (max-width:1200px){${styleAbove(".versus .version .strip")}}
+${styleAbove(".versus .strip.above")}@media (max-width:860px){${styleAbove(".versus .version .strip")}}
 @media (max-width:760px){.versus{--left:0px}.versus .back span:first-of-type{transform:none}.versus .version{display:block}.versus+.note{margin-left:0}.versus .back span:nth-of-type(even){display:none}}`;
 
-/** The width of one letter, in percent of the plot at 1280 px. */
-const LETTER = 0.72;
+/** The width of one letter, in percent of the narrowest plot that has its texts beside the bars. */
+const LETTER = 1.05;
 /** The share of the chart that lies before the first fault. */
 const LEAD_SHARE = 1 / 6;
 
