@@ -186,7 +186,7 @@ function withLaterSteps(loaded: LoadedScenario): LoadedScenario {
 }
 
 function keepMeasures({ followsRevision2 }: KeptConditions = {}): RunExtension[] {
-  const connect: RunHooks["connect"] = ({ readView }) => (readView(outageMeter).followsRevision2 = true);
+  const connect: RunHooks["connect"] = ({ readView }) => readView(outageMeter).followRevision2();
   return followsRevision2 === true ? [() => ({ allowsLongRun: true, views: [outageMeter], connect })] : [];
 }
 
