@@ -2,6 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { REVISION } from "../../src/suite/revisions.ts";
 import type { SuiteResult } from "../../src/suite/suite.ts";
 import type { RunResult } from "../../src/results/result.ts";
 import { createFolder, POLLER, SHOP } from "./folder.ts";
@@ -73,7 +74,7 @@ describe("a job that runs each minute", () => {
       runJson(folder, "run w.yaml --no-report --seed incident.bank-is-unreachable.2").faults[0]?.startedAt;
     folder.run("run w.yaml --update --no-report");
     expect(findStart()).toBeLessThan(60e6);
-    folder.edit("w.accepted", "revision: 3", "revision: 1");
+    folder.edit("w.accepted", `revision: ${REVISION}`, "revision: 1");
     expect(findStart()).toBeGreaterThan(90e6);
     folder.run("run w.yaml --update --no-report");
     expect(findStart()).toBeLessThan(60e6);
