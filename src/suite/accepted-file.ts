@@ -12,7 +12,7 @@ import type { Accepted } from "./suite.ts";
 
 const VERSION = 2;
 const HEADER =
-  " Accepted results, written by faultline run --update. Commit this file.\n Each metric is [least, typical, most] over the timings of its row. A cost that a row does not list is 0.";
+  " Accepted results, written by faultline run --update. Commit this file.\n Each metric is [lowest, typical, highest] over the timings of its row. A cost that a row does not list is 0.";
 const CONFLICT_MARKER = /^(?:<{7}|={7}|>{7})(?: |\r?$)/;
 
 /** @returns `undefined` if there is no such file. @throws {ScenarioError} `ACCEPTED_FILE` for a damaged one. */

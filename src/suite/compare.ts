@@ -231,7 +231,10 @@ export function hasNewGap({ gap: before = 0 }: WorkCost, { gap: after = 0 }: Wor
   return before > 0 && after > 0 && Math.abs(after - before) > GAP_TOLERANCE * before;
 }
 
-/** A slower load leaves the accepted counts as they are, since a timer may drive the work. */
+/**
+ * Raises accepted values in proportion to a faster load or a larger group. It never lowers them: work that a timer
+ * drives fails as often under a slower load, and would then look worse.
+ */
 function scale(range: Range, speedUp: number): Range {
   const raise = (value: number): number => Math.round(10 * value * Math.max(1, speedUp)) / 10;
   return { ...range, least: raise(range.least), typical: raise(range.typical), most: raise(range.most) };

@@ -95,7 +95,8 @@ export class StepLog {
 
   begin(name: string, time: Micros): BegunOperation {
     const guess = this.#guesses.get(name) ?? this.#findStep(name);
-    // A step that is seldom sent is not known to have suffered in between, unless it fails again.
+    // A step fails at 10 s, other steps succeed from 12 s on, and the step is next sent at 60 s. If it then succeeds,
+    // its downtime ends at 12 s (`endsBy`). A step that is sent again by `endsBy` needs no such estimate.
     if (time <= guess.endsBy) guess.endsBy = Infinity;
     const operation = { name, guess, begunAt: time };
     guess.backlog.begin(operation);

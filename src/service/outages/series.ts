@@ -115,7 +115,8 @@ export function readWorkSeries(work: RegularWork, history: WorkHistory, circumst
   const outages = found.flatMap((outage): Outage[] => {
     const hasStopped = outage.isOpen && lastSuccessAt <= outage.from;
     if (hasStopped && isWorkBack && (outage.isSilent || isLongRun)) return [];
-    // Nobody knows when work recovered that was back as soon as the clients were.
+    // Work that needs the load cannot show a recovery while the clients rest. If it is back as soon as they resume,
+    // it may have recovered at any time during that rest, so its outage ends where the rest began.
     const endsWithRest = needsLoad && outage.to >= finalRest.to && outage.to <= finalRest.to + pauseMax;
     const loadEnd = needsLoad ? (history.loadEnd ?? Infinity) : Infinity;
     const to = Math.min(endsWithRest ? finalRest.from : outage.to, outage.isOpen ? loadEnd : Infinity);

@@ -71,7 +71,10 @@ interface Rhythm extends Pick<Survey, "window"> {
   readonly work: readonly RegularWork[];
 }
 
-/** A job of eight calls has a longer cycle than any gap between them. A scenario covers three turns, so its length bounds that cycle. */
+/**
+ * A job of eight calls has a longer cycle than any gap between them. That cycle is unknown, so the timings spread over
+ * a third of the baseline, up to `BURST_MAX`.
+ */
 function findDelay(timing: number, { work, window: [from, to] }: Rhythm): Micros {
   const phase = findPhase(timing);
   const gap = Math.max(CYCLE_MIN, findGapMax(work));

@@ -27,7 +27,7 @@ function taker(atMs: number, take: (lock: HeldLock) => void, options = { ttlMs: 
   };
 }
 
-describe("acquiring (§2.4)", () => {
+describe("acquiring", () => {
   it("leaves nothing behind at a server that gets to it when nobody waits any more", async () => {
     let got: Acquisition | undefined;
     const world = new LockWorld({
@@ -202,7 +202,7 @@ describe("acquiring (§2.4)", () => {
   });
 });
 
-describe("holding (§2.4)", () => {
+describe("holding", () => {
   it("outlives many TTLs by extending", async () => {
     let held: HeldLock | undefined;
     const world = new LockWorld({ a: taker(0, (lock) => (held = lock)) }, { network: { lossPpm: 100_000 } });
@@ -295,7 +295,7 @@ describe("holding (§2.4)", () => {
   });
 });
 
-describe("releasing (§2.4)", () => {
+describe("releasing", () => {
   it("is not held at once, ends the grant, and does not abort", async () => {
     const seen: unknown[] = [];
     const world = new LockWorld({

@@ -73,7 +73,7 @@ export function findLengths(searched: SearchedScenario, sites: readonly Site[]):
 /** A time in which the lease expires, another replica takes over, and both replicas have two turns at their work. */
 export function outlastTakeover(searched: SearchedScenario): Micros {
   const [from, to] = searched.survey.window;
-  // A scenario covers at least two turns of its regular work, so a longer timer is not the period of that work.
+  // Regular work repeats within the baseline, so the baseline's length bounds two turns of it, whatever its timers are.
   const twoTurns = Math.min(2 * findLongestTimer(searched.survey), to - from);
   return offBeat(roundUp(outlast(findLease(searched)) + Math.max(LIMITS.timerMin, twoTurns)));
 }
