@@ -10,7 +10,7 @@ import { linkServicePackages } from "../services/packages.mjs";
 import { createFolder } from "../suite/folder.ts";
 
 const seed = process.env["SERVICE_SEED"] ?? "calls";
-const services: { name: string }[] = shuffle(generate(seed).services, seedrandom(seed)).slice(0, 10);
+const services = shuffle(generate(seed).services, seedrandom(seed)).slice(0, 10);
 
 it.for(services)("the correct service $name passes them", { tags: "release", timeout: 900_000 }, (service) => {
   const files = createFiles(service) as Record<string, string>;

@@ -25,3 +25,4 @@ export const INVALID_PAIRS: readonly (readonly string[])[];
 export function createService(id: string, values: readonly string[], seriesNames: string): Service;
 export function plant(service: Service, mistakeName: string): Planted;
 export function generate(seed: string): Generated;
+export function shuffle<Item>(list: readonly Item[], random: () => number): Item[];
