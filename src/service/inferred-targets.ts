@@ -6,6 +6,7 @@ import { findHolder } from "./holders.ts";
 import { leasesView } from "./leases.ts";
 import { soloWorkersView } from "./regular/solo-worker.ts";
 import type { RunHooks } from "../lab/run/extension.ts";
+import { servingLog } from "./serving/serving-log.ts";
 
 /** Only a run that may ask for such a target pays for its view. */
 export function inferTargets(scenario: Scenario): RunHooks {
@@ -18,10 +19,15 @@ export function inferTargets(scenario: Scenario): RunHooks {
     nodes.some(({ run }) => run !== undefined) &&
     !nodes.some(({ observe = {} }) => Object.keys(observe).some((state) => /^role\b/.test(state)));
   return {
-    views: [...(needsHolder ? [leasesView] : []), ...(needsLeader ? [soloWorkersView] : [])],
+    views: [...(needsHolder ? [leasesView] : []), ...(needsLeader ? [soloWorkersView, servingLog] : [])],
     connect({ cluster, readView }) {
       cluster.findHolder = (key) => findHolder(readView(leasesView), key, cluster.kernel.now);
-      if (needsLeader) cluster.findSoloWorker = (candidates) => readView(soloWorkersView).findLeader(candidates);
+      if (!needsLeader) return;
+      cluster.findSoloWorker = (candidates) =>
+        readView(soloWorkersView).findLeader(candidates) ??
+        readView(servingLog)
+          .loads.map((load) => load.findSoleServer())
+          .find((node) => node !== undefined && candidates.includes(node));
     },
   };
 }

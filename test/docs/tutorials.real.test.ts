@@ -11,7 +11,16 @@ import { INSTALL, missingLine, pages, snippetsOf, TUTORIALS, type Snippet } from
 /** A bound on hangs; packages may come from the registry. */
 const TUTORIAL_MS = 900_000;
 /** With CI set, `--open` starts no browser. */
-const ENV = { CI: "true", npm_config_prefer_offline: "true", npm_config_audit: "false", npm_config_fund: "false" };
+const ENV = {
+  CI: "true",
+  npm_config_prefer_offline: "true",
+  npm_config_audit: "false",
+  npm_config_fund: "false",
+  GIT_AUTHOR_NAME: "reader",
+  GIT_AUTHOR_EMAIL: "reader@example.com",
+  GIT_COMMITTER_NAME: "reader",
+  GIT_COMMITTER_EMAIL: "reader@example.com",
+};
 
 const folder = testFolder();
 let tarball = "";

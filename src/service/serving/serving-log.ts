@@ -11,6 +11,10 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { CompleteRecord, InvokeRecord, Micros, PointRecord, RecordId, TraceRecord } from "../../trace/record.ts";
 import { CutLog } from "./cuts.ts";
 
+/** So many acknowledgements in a row, among so many answers, show a leader. */
+const SOLE_ACKNOWLEDGEMENTS = 5;
+const RECENT_ANSWERS = 200;
+
 /** How one request ended. */
 export interface Answer {
   readonly step: string;
@@ -42,6 +46,17 @@ export class ServedLoad {
   constructor(facts: LoadFacts) {
     this.facts = facts;
     this.leaders = new LeaderWatch(facts.nodes);
+  }
+
+  /** The node that has given all of the latest acknowledgements, while another one refused writes. */
+  findSoleServer(): string | undefined {
+    const writes = this.answers.slice(-RECENT_ANSWERS).filter(({ isWrite }) => isWrite);
+    const acknowledged = writes.filter(({ isAcknowledged }) => isAcknowledged).slice(-SOLE_ACKNOWLEDGEMENTS);
+    const [first] = acknowledged;
+    if (acknowledged.length < SOLE_ACKNOWLEDGEMENTS || first === undefined) return undefined;
+    const isOfOther = ({ asked, begunAt }: Answer): boolean => asked !== first.server && begunAt >= first.begunAt;
+    const isSole = acknowledged.every(({ server }) => server === first.server) && writes.some(isOfOther);
+    return isSole ? first.server : undefined;
   }
 
   onFirstFault(): void {

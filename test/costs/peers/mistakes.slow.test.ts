@@ -1,7 +1,7 @@
 // Each classic mistake is reported by one row at six requests a second, and its correct form survives that row.
 import { describe, expect, it } from "vitest";
-import { runWritten } from "../../../src/runner/run-scenario.ts";
-import { MISTAKES } from "./generate.mjs";
+import { runScenario, runWritten } from "../../../src/runner/run-scenario.ts";
+import { MISTAKES, writeScenario } from "./generate.mjs";
 import { openCluster } from "./score.ts";
 
 const ISOLATED = "the leader of n is isolated";
@@ -57,4 +57,15 @@ it("writes the probes into the scenario, which then repeats the timing", async (
   expect(result.nodes.map(({ id }) => id)).toContain("probe-n3");
   expect(result.digest).toBe(trial.result.digest);
   expect(result.metrics?.["failover"]?.value).toBe(measured.failover * 1e6);
+});
+
+it("aims a written fault at the node that alone acknowledges writes", async () => {
+  const { incidents: _, ...cluster } = writeScenario({
+    ...MISTAKES["no-quorum-check"],
+    MISTAKE: "no-quorum-check",
+    workload: "http",
+  });
+  const faults = [{ kind: "partition", shape: "isolate", node: "leader", at: "8s", for: "6s" }];
+  const { result } = await runScenario({ ...cluster, faults } as never, { seed: "1" });
+  expect(result.metrics?.["overlap"]?.value).toBeGreaterThan(2e6);
 });
