@@ -1,5 +1,6 @@
 // What the faults of a run have cost, in sentences for a reader who does not know the names of the metrics.
 import {
+  labelMetric,
   findOverlap,
   hasClientGivenUp,
   listCostlyWork,
@@ -103,4 +104,9 @@ function describeUnserved(unserved: Measurement): string {
 
 function formatTime({ value, isOpen }: WorkMeasurement): string {
   return `${isOpen === true ? "at least " : ""}${formatRounded(value)}`;
+}
+
+/** The headline of a run in which a metric is above its limit under `expect`. */
+export function describeExcess(metric: string): string {
+  return `Above its limit: ${labelMetric(metric)}`;
 }

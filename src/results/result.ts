@@ -46,6 +46,8 @@ export interface ExpectOutcome {
   readonly measured?: string;
   /** Not judged: the run ended before its window did, or the window never began. Absent otherwise. */
   readonly undecided?: true;
+  /** For a limit that was exceeded: its metric. */
+  readonly exceeded?: string;
 }
 
 /** An uncaught error that ended a process. */

@@ -14,6 +14,15 @@ function ledeWithLosses(value: number): string {
   return createHeadline({ ...result, metrics }, facts).lede;
 }
 
+it("names the metric whose limit was exceeded", () => {
+  const expects = [{ text: "overlap is at most 0s", held: false, at: 1, reason: "It was 6 s.", exceeded: "overlap" }];
+  const failed = { ...result, verdicts: [], outcome: "violated", exitCode: 1, expects } as const;
+  expect(createHeadline(failed, facts)).toMatchObject({
+    headline: "Above its limit: time with two leaders",
+    lede: "It was 6 s.",
+  });
+});
+
 describe("the sentences under the headline", () => {
   it("say that nothing was lost when nothing was", () => {
     expect(ledeWithLosses(0)).toContain("0.428 s before n3 began, and no acknowledged write was lost.");

@@ -89,7 +89,7 @@ function judgeLimit(
     return undecided(`The outage had not ended when the run did; ${measured}. Let the run last longer.`);
   return {
     undecided: false,
-    outcome: { text, held, at, measured, ...(!held && { reason: `I${measured.slice(1)}.` }) },
+    outcome: { text, held, at, measured, ...(!held && { reason: `I${measured.slice(1)}.`, exceeded: name }) },
   };
 }
 

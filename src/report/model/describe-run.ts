@@ -13,6 +13,7 @@ import { formatCount } from "../../text/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { THE_LIVE_WORLD } from "../words.ts";
 import { formatMeasurement, selectAddedCosts, type Measurement } from "../../results/metrics.ts";
+import { describeExcess } from "../../results/cost-words.ts";
 
 /** More broken rules than this stay out of the story; all of them are findings. */
 const STORY_VIOLATIONS_MAX = 3;
@@ -118,14 +119,18 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
   });
   const unmet = result.expects.flatMap((expect): Finding[] => {
     if (expect.held) return [];
+    const { exceeded } = expect;
     return [
       {
         checker: "expect",
-        title: "An expected step did not happen",
-        rule: "Every step under expect happens in time.",
+        title: exceeded === undefined ? "An expected step did not happen" : describeExcess(exceeded),
+        rule:
+          exceeded === undefined
+            ? "Every step under expect happens in time."
+            : "Each metric under expect stays within its limit.",
         time: expect.at,
         nodes: [],
-        message: `Not by ${formatSeconds(expect.at)}: ${expect.text}`,
+        message: `${exceeded === undefined ? `Not by ${formatSeconds(expect.at)}` : "Not met"}: ${expect.text}`,
         expected: expect.text,
         observed: expect.reason ?? "it did not happen",
         record: -1,

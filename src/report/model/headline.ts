@@ -6,6 +6,7 @@ import { formatCount, listWords, plural, sentence, shorten } from "../../text/wo
 import type { Headline, HeadlineFacts } from "../../lab/pack/page.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { formatWarning, isOnlyUnchecked, listWarnings } from "../../results/warnings.ts";
+import { describeExcess } from "../../results/cost-words.ts";
 
 /** The verdict in a few words, and why, in one or two sentences. */
 export function createHeadline(
@@ -84,6 +85,7 @@ function violatedHeadline(result: RunResult, own: Headline): { readonly headline
   const first = findEarliestViolated(result) ?? violated[0];
   if (first === undefined) {
     const expect = unmet[0];
+    if (expect?.exceeded !== undefined) return { headline: describeExcess(expect.exceeded), lede: expect.reason ?? "" };
     const headline =
       unmet.length < 2
         ? "An expected step did not happen"

@@ -8,6 +8,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { isProber } from "../../lab/checkers/facts.ts";
+import { servingLog, type ServingLog } from "../../service/serving/serving-log.ts";
 
 const BARS_MIN = 5;
 const BARS_MAX = 40;
@@ -25,10 +26,12 @@ class WorkCounts implements TraceListener {
   readonly failed: Counts = new Map();
   /** The successful calls of services, by their kind. */
   readonly calls = new Map<string, Counts>();
+  readonly serving: ServingLog;
   readonly #probers: ReadonlySet<string>;
 
   constructor(views: Views) {
     this.#probers = new Set(views.run.nodes.filter(isProber).map(({ id }) => id));
+    this.serving = views.of(servingLog);
     const services = views.run.stack?.services ?? [];
     if (services.length === 0) return;
     views.of(callsView).listen((call, phase) => {
@@ -69,7 +72,7 @@ export class ChartRecorder {
     const acted = faults.filter(({ touched, startedAt }) => touched > 0 && startedAt > 0);
     const start = Math.min(...acted.map(({ startedAt }) => startedAt));
     if (this.#counts === undefined || start >= to) return undefined;
-    const { served, failed, calls } = this.#counts;
+    const { served, failed, calls, serving } = this.#counts;
     const length = Math.min(to, (to - start) / (1 - LEAD_SHARE));
     // Bars of whole rounds draw a steady load as level. Rarer work shows as single turns.
     const gap = Math.max(
@@ -94,11 +97,13 @@ export class ChartRecorder {
     const [, worst] = /^(.+?)…? to \S+$/.exec(metrics?.["downtime"]?.of ?? "") ?? [];
     const own = [...calls].flatMap(([kind, counts]) => (kind.startsWith(worst ?? "") ? counts : []));
     const showsRequests = served.size > 0 && (worst === undefined || own.length === 0 || failed.size > 0);
+    // A standby's refusal is no outage while the leader serves.
+    const ofLeader = serving.loads.some(({ hasSoleServer }) => hasSoleServer) ? sum([served]) : [];
     return {
       length: Math.round(to - from),
       faults: acted.map(({ startedAt, stoppedAt }) => [place(startedAt), place(stoppedAt < 0 ? to : stoppedAt)]),
       served: sum(showsRequests ? [served] : own),
-      failed: sum([failed]),
+      failed: sum([failed]).map((amount, bar) => ((ofLeader[bar] ?? 0) > 0 ? 0 : amount)),
     };
   }
 }

@@ -69,3 +69,11 @@ it("aims a written fault at the node that alone acknowledges writes", async () =
   const { result } = await runScenario({ ...cluster, faults } as never, { seed: "1" });
   expect(result.metrics?.["overlap"]?.value).toBeGreaterThan(2e6);
 });
+
+it("charts only the refusals of the time in which no node serves", async () => {
+  const { play } = await openCluster({ ELECTION: "votes", STANDBY: "refuse", TELL: "nothing", workload: "http" });
+  const { chart } = await play("the leader of n cannot receive");
+  const red = chart?.failed.filter((count) => count > 0) ?? [];
+  expect(red.length).toBeGreaterThan(0);
+  expect(red.length).toBeLessThan(8);
+});

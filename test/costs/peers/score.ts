@@ -32,7 +32,7 @@ export async function openCluster(form: Form) {
     const read = (metric: string) => (metrics[metric]?.value ?? (metric === "overlap" ? 0 : NaN)) / 1e6;
     const measured = { downtime: read("downtime"), failover: read("failover"), overlap: read("overlap") };
     const truth = findTruth([...lines.values()], run.trial.result.endTime / 1e6);
-    return { form, name, timing, verdict, reason, measured, truth, trial: run.trial };
+    return { form, name, timing, verdict, reason, measured, truth, trial: run.trial, chart: run.chart };
   }
   return { names: incidents.map(({ name }) => name), play };
 }
@@ -48,7 +48,7 @@ export function isDowntimeRight({ measured, truth }: Pick<ScoredTiming, "measure
 }
 
 /** Each score is a count, and the number of the timings that it is about. */
-export function sumScores(timings: readonly Omit<ScoredTiming, "trial">[]) {
+export function sumScores(timings: readonly Omit<ScoredTiming, "trial" | "chart">[]) {
   const count = (some: typeof timings, isRight: (timing: (typeof timings)[number]) => boolean) => ({
     count: some.filter(isRight).length,
     of: some.length,

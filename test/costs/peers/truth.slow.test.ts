@@ -8,7 +8,7 @@ import { agrees, isDowntimeRight, openCluster, sumScores, type ScoredTiming } fr
 
 /** Runs some rows of each form, at random timings. A form with a mistake gets the rows that cut its leader off. */
 async function score(set: string, { forms, rows }: { forms: number; rows: number }) {
-  const timings: Omit<ScoredTiming, "trial">[] = [];
+  const timings: Omit<ScoredTiming, "trial" | "chart">[] = [];
   for (let index = 0; index < forms; index++) {
     const form = draw(set, index);
     const random = seedrandom(`${set}/${index}/rows`);
@@ -18,7 +18,7 @@ async function score(set: string, { forms, rows }: { forms: number; rows: number
     );
     const shuffled = fitting.map((name) => ({ name, place: random() })).sort((a, b) => a.place - b.place);
     for (const { name } of shuffled.slice(0, rows)) {
-      const { trial: _, ...timing } = await play(name, 1 + Math.floor(8 * random()));
+      const { trial: _, chart: __, ...timing } = await play(name, 1 + Math.floor(8 * random()));
       timings.push(timing);
     }
   }
