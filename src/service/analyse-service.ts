@@ -108,10 +108,13 @@ class ServiceAnalysis implements RunAnalysis {
     const { outage, work } = this.#meters ?? {};
     const measure = outage?.read(this.#run.kernel.now);
     const countWork = work?.read(this.#run.kernel.now);
+    const serving = outage?.readServing(this.#run.kernel.now);
+    // A cluster without an overlap has no such metric, but a limit on it needs a value.
+    const needsZero = serving?.hasWrites === true && loaded.scenario.expect.some(({ metric }) => metric === "overlap");
     return {
-      metrics: { ...measure?.(), ...countWork?.().metrics },
+      metrics: { ...(needsZero && { overlap: { value: 0, unit: "us" } }), ...measure?.(), ...countWork?.().metrics },
       hasFaults: outage?.hasFaults === true,
-      warnings: [outage?.readServing(this.#run.kernel.now)?.warning ?? []].flat(),
+      warnings: [serving?.warning ?? []].flat(),
       countSkipped: outage && ((span) => outage.countSkipped(span)),
       complete: async (judged, trace, mask) => {
         let result = judged;

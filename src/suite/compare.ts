@@ -58,7 +58,8 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const conditions = listChangedConditions(accepted, now);
 
   const work = pairWork(accepted, now, margins);
-  const pairs = [...work.pairs, ...pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 })];
+  const overall = pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 });
+  const pairs = allowForReplicas([...work.pairs, ...overall], accepted, now);
   const compared = pairs.filter(({ metric }) => !redefined.includes(metric));
   const list = (hasMoved: (pair: Pair, after: Range) => boolean): Move[] =>
     listMoves(compared, hasMoved).map((move) => ({ ...move, label: labelMetric(move.metric, options.definitions) }));
@@ -166,17 +167,31 @@ function pairOverall(
 ): Pair[] {
   const { margins, hasSameWork } = options;
   const parts = accepted.byWork && now.byWork ? Object.values(accepted.byWork) : [];
-  const pairs = pairRanges(accepted.metrics, now.metrics, { margins }).filter(({ metric }) => {
+  return pairRanges(accepted.metrics, now.metrics, { margins }).filter(({ metric }) => {
     const count = parts.filter(({ metrics }) => metric in metrics).length;
     return count === 0 || (metric === "unserved" && count > 1 && hasSameWork);
   });
-  // The metric of a component is a sum or a maximum over the nodes, so a third replica may raise it by half. It also changes which
-  // replica meets the fault, so the worst accepted timing may become the usual one.
+}
+
+/**
+ * A further replica changes which replica and which step meet the fault. So the worst accepted time of any step may become the usual
+ * one of each. The metric of a component is a sum or a maximum over the nodes, so a third replica may raise it by half, and so may the
+ * time in which a balancer tries its replicas. What was zero has no such share, as with a clock's lead that two replicas never showed.
+ */
+function allowForReplicas(pairs: readonly Pair[], accepted: Cost, now: Cost): readonly Pair[] {
   const growth = Math.max(1, ...listResizedGroups(accepted, now).map(({ before, after }) => after / before));
   if (growth === 1) return pairs;
+  const steps = Object.values(accepted.byWork ?? {}).filter(({ metrics }) => "unserved" in metrics);
+  const allow = (pair: Pair, most: number): Pair => ({
+    ...pair,
+    allowed: scale({ ...pair.before, typical: most, most }, growth),
+  });
   return pairs.map((pair) => {
-    const allowed = scale({ ...pair.before, typical: pair.before.most }, growth);
-    return pair.metric in METRIC_UNITS ? pair : { ...pair, allowed };
+    const { metric, before, work, formerWork = work ?? "" } = pair;
+    const isTime = pair.after?.unit === "us";
+    if (!(metric in METRIC_UNITS)) return allow(pair, before.most === 0 && isTime ? Infinity : before.most);
+    if (!isTime || !steps.includes(accepted.byWork?.[formerWork] as WorkCost)) return pair;
+    return allow(pair, Math.max(findAllowed(pair).most, ...steps.map(({ metrics }) => metrics[metric]?.most ?? 0)));
   });
 }
 

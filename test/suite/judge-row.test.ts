@@ -254,6 +254,20 @@ it("a further replica may add its share to the metric of a component, and no mor
   expect(at(90, 3).differences).toEqual(["failed-calls 34 → 90 (+165%)"]);
 });
 
+it("a further replica may move the wait to another step, but may not double it", () => {
+  const steps = (get: number, put: number) => {
+    const parts = (values: number[]) => values.map((value, i) => [["GET /", "PUT /"][i]!, { value }] as const);
+    const metrics = {
+      unserved: measureByWork("requests", parts([0, 0])),
+      wait: measureByWork("us", parts([get * 1e6, put * 1e6])),
+    };
+    return eight(timing({}, { metrics }));
+  };
+  const accepted = accept(steps(3, 10), { nodes: { w: 2 } });
+  const at = (get: number, w: number) => judge(steps(get, 10), accepted, { row: { nodes: { w } } }).change;
+  expect([at(10, 2), at(10, 3), at(20, 3)]).toEqual(["worse", "same", "worse"]);
+});
+
 describe("failures", () => {
   it("that only another row has accepted warn at one timing, and are worse at two", () => {
     const accepted = accept(eight(usage(3)));

@@ -31,6 +31,8 @@ export interface Serving {
   /** The times in which no node acknowledged a write. */
   readonly writeOutages: readonly Outage[];
   readonly overlaps: readonly Overlap[];
+  /** True if some cluster has acknowledged a write, so that an overlap could have shown. */
+  readonly hasWrites: boolean;
   /** `failover` and `overlap`, where they apply. */
   readonly metrics: Metrics;
   /** Present if two nodes of a cluster with a leader acknowledged writes at once. */
@@ -51,15 +53,15 @@ export function readServing(log: ServingLog, span: Span): Serving {
     outages: clusters.map((cluster) => cluster?.outages),
     writeOutages,
     overlaps: worst?.overlaps ?? [],
+    hasWrites: worst !== undefined,
     metrics: { ...(hasFailover && { failover: measureFailover(writeOutages) }), ...(overlap && { overlap }) },
     warning: isSplit ? warnOfSplit(overlap) : undefined,
   };
 }
 
-interface Cluster extends Pick<Serving, "writeOutages" | "overlaps"> {
+interface Cluster extends Pick<Serving, "writeOutages" | "overlaps" | "hasWrites"> {
   readonly load: ServedLoad;
   readonly outages: ReadonlyMap<string, readonly Outage[]>;
-  readonly hasWrites: boolean;
 }
 
 function readCluster(load: ServedLoad, log: ServingLog, span: Span): Cluster {

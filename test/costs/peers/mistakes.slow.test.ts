@@ -77,3 +77,12 @@ it("charts only the refusals of the time in which no node serves", async () => {
   expect(red.length).toBeGreaterThan(0);
   expect(red.length).toBeLessThan(8);
 });
+
+it("meets a limit on the overlap if it never has two leaders", async () => {
+  const { incidents: _, ...cluster } = writeScenario({ ELECTION: "votes", STANDBY: "refuse", TELL: "nothing" });
+  const faults = [{ kind: "kill", node: "n1", at: "8s", for: "3s" }];
+  const { result } = await runScenario({ ...cluster, faults, expect: [{ metric: "overlap", max: "0s" }] } as never, {
+    seed: "1",
+  });
+  expect([result.expects[0]?.held, result.exitCode]).toEqual([true, 0]);
+});
