@@ -136,8 +136,9 @@ export class OutageMeter implements TraceListener {
       const felt = this.#listWork().filter(({ name, cluster }) => !isCluster || !name.startsWith(`${cluster} `));
       const kinds = selectWork(felt, ofSteps.length > 0);
       const hasOtherWork = ofSteps.length > 0 || kinds.some(({ isBlocking }) => !isBlocking);
-      const isInternal = ({ isBlocking, needsLoad, isOfServer }: RegularWork): boolean =>
-        isBlocking ? hasOtherWork : needsLoad && isOfServer && ofSteps.length > 0;
+      // Under a slow load, the baseline ends too soon to show that a call has ended with the clients.
+      const isInternal = ({ isBlocking, needsLoad, isOfServer, isForRequests }: RegularWork): boolean =>
+        isBlocking ? hasOtherWork : (needsLoad || isForRequests) && isOfServer && ofSteps.length > 0;
       const ofWork =
         work === undefined
           ? []

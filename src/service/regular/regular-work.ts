@@ -42,6 +42,8 @@ export interface RegularWork {
   readonly isSolo: boolean;
   /** True if its node listens on a port. */
   readonly isOfServer: boolean;
+  /** True if its node made each of these calls while it had a request to answer. */
+  readonly isForRequests: boolean;
   /** True for a call that waits at its server, and so also succeeds without any work. */
   readonly isBlocking: boolean;
   readonly ids?: RecurringIds;
@@ -167,6 +169,7 @@ function describeKind(log: SuccessLog, kind: WorkKind): Omit<RegularWork, "gapMa
     firstAt: successes.earliest?.time ?? 0,
     latest,
     isOfServer: log.run.listenTimes?.has(latest.node) === true,
+    isForRequests: kind.lastCall !== undefined && kind.hasOwnCalls !== true,
     isBlocking: kind.lastCall?.request.mayWait === true,
     isSolo: isAlone && (type === "effect" || type === "write" || type === "upkeep"),
   };

@@ -58,6 +58,8 @@ export interface WorkKind {
   firstCallAt?: Micros;
   /** The calls that were sent since the last success, and the last answer to one of them. */
   attempts: number;
+  /** True if a service has sent it while it had no request to answer. */
+  hasOwnCalls?: true;
   refusal: string | undefined;
 }
 
@@ -93,6 +95,8 @@ export class SuccessLog implements TraceListener {
   /** Those of workloads. Final checks and a test's script make no regular requests. */
   readonly #clients: ReadonlySet<string>;
   readonly #exemptions: readonly CallMatcher[];
+  /** By service: the requests that it has not answered yet. */
+  readonly #serving = new Map<string, Set<Call>>();
   readonly #open = new WeakMap<Call, { readonly kind: WorkKind; attempt: WorkAttempt | undefined }>();
 
   constructor(views: Views) {
@@ -159,6 +163,7 @@ export class SuccessLog implements TraceListener {
 
   #onCall(call: Call, phase: CallPhase): void {
     if (phase === "sent") return this.#onSent(call);
+    if (phase === "returned" || phase === "lost") this.#serving.get(call.to)?.delete(call);
     const open = phase === "returned" || phase === "lost" ? this.#open.get(call) : undefined;
     if (open === undefined) return;
     const { kind, attempt } = open;
@@ -180,6 +185,8 @@ export class SuccessLog implements TraceListener {
     const isClient = this.#clients.has(from);
     if (isClient) (this.load ??= { from: sent.time, to: sent.time }).to = sent.time;
     if (!isClient && !this.#services.has(from) && this.#services.has(to)) this.#gateways.add(from);
+    if (this.#services.has(to) && !this.#services.has(from))
+      getOrAdd(this.#serving, to, () => new Set<Call>()).add(call);
     const isWork = isClient ? this.#services.has(to) || this.#gateways.has(to) : this.#services.has(from);
     if (!isWork || request.isHandshake === true) return;
     const { kind: operation } = request;
@@ -190,6 +197,7 @@ export class SuccessLog implements TraceListener {
     kind.lastCall = call;
     kind.firstCallAt ??= sent.time;
     kind.attempts++;
+    if ((this.#serving.get(from)?.size ?? 0) === 0) kind.hasOwnCalls = true;
     kind.callsByNode.set(from, (kind.callsByNode.get(from) ?? 0) + 1);
     const sighting = { time: sent.time, record: sent.record, node: from, peer: to };
     getOrAdd(this.callers, from, () => new Tally()).add(sent.time, sighting);
