@@ -13,7 +13,7 @@ const seed = process.env["SERVICE_SEED"] ?? "calls";
 const services = shuffle(generate(seed).services, seedrandom(seed)).slice(0, 10);
 
 it.for(services)("the correct service $name passes them", { tags: "release", timeout: 900_000 }, (service) => {
-  const files = createFiles(service) as Record<string, string>;
+  const files = createFiles(service);
   const folder = createFolder({ ...files, "scenario.yaml": `${files["scenario.yaml"]}incidents: all\n` });
   linkServicePackages(folder.path, resolve("."));
   const { code, text } = folder.run("run scenario.yaml -t fails.once|cut.short|after.an.outage --no-report");
