@@ -78,9 +78,9 @@ describe.runIf(IS_SUPPORTED && HAS_SQLITE)("a Node.js service with an outbox in 
   it("survives if its relay goes on, with one digest", () => {
     const { run, edit } = createFolder(OUTBOX);
     edit("app.mjs", "plan, console.error", "plan, plan");
-    expect(run("run shop.yaml --no-report --seed incident.pay-answers-503.1 --verify")).toMatchObject(
-      ends(0, /work-resumes[^]*the same in a second process/),
-    );
+    expect(
+      run("run shop.yaml --no-report --seed incident.pay-answers-503.1 --verify --reporter verbose"),
+    ).toMatchObject(ends(0, /work-resumes[^]*the same in a second process/));
   });
 
   it("has its lost orders counted", { tags: "release" }, () => {
