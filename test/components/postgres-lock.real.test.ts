@@ -20,7 +20,7 @@ function run(program: string, faults: readonly object[], migration = "") {
   const text = readFileSync(SCENARIO, "utf8").replace('"off"', '"off", wal_writer_delay: 10s');
   const scenario = parse(text.replace("CREATE TABLE", `${migration}CREATE TABLE`)) as object;
   const file = folder.write("service.json", JSON.stringify({ ...scenario, faults, duration: "5s" }));
-  return faultline(folder.path, ["run", file, "--no-report"]);
+  return faultline(folder.path, ["run", file, "--no-report", "--reporter", "verbose"]);
 }
 
 it("passes a crash and a pause, and does not take the lock's statements for the service's work", () => {

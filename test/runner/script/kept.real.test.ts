@@ -36,6 +36,7 @@ it("tells the output at the violation from the output at the assertion", () => {
 it("is kept without its assertion, and so catches a bug that returns after it", () => {
   const report = dirname(/report {2}(\S+)/.exec(message)![1]!);
   const kept = faultline(folder.path, ["shrink", report, "--keep"]);
+  expect(kept.code, kept.stdout + kept.stderr).toBe(0);
   const path = /wrote (\S+)/.exec(kept.stdout)![1]!;
   expect(readFileSync(join(folder.path, path), "utf8")).not.toContain("The script fails");
 
