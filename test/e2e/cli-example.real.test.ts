@@ -33,7 +33,7 @@ describe("a scenario in code", () => {
   it("holds when nothing is cut: it is the partition that breaks it", () => {
     const whole = readFileSync(EXAMPLE, "utf8").replace(/^const faults = .*$/m, "const faults: [] = [];");
     const { code, stdout } = faultline(folder.path, ["run", folder.write("two-leaders.ts", whole), "--no-report"]);
-    expect(stdout).toMatch(/✓ Every rule passed.*\n  Checked: one-leader\./);
+    expect(stdout).toMatch(/✓ Every rule passed.*\n {2}Checked: one-leader\./);
     expect(code).toBe(0);
   });
 });
