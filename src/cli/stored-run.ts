@@ -185,6 +185,10 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
       throw refusal("RESULT_CODE", file, `${codeFile} has changed since the result was written.`, "unchanged code");
   }
   const changed = Object.entries(result.files ?? {}).find(([path, sha256]) => !hasSourceHash(path, sha256));
+  if (changed !== undefined && !existsSync(changed[0])) {
+    const message = `The run used ${changed[0]}, which does not exist. Paths are relative to the folder in which the run was started.`;
+    throw refusal("RESULT_CODE", file, message, "that folder as the working directory, with the same files");
+  }
   if (changed !== undefined)
     throw refusal("RESULT_CODE", file, `${changed[0]} has changed since the result was written.`, "unchanged code");
   await runUsedFiles(result.scenario);
