@@ -51,7 +51,7 @@ export interface SearchedRows {
 }
 
 export function buildSuiteTable(
-  suite: Origin & Pick<SuiteResult, "rows" | "notes" | "notices">,
+  suite: Origin & Pick<SuiteResult, "rows" | "notes" | "notices" | "update">,
   search?: SearchedRows,
 ): IncidentTable {
   const expensive = search === undefined ? listExpensiveRows(suite.rows) : new Map<RowResult, string>();
@@ -125,8 +125,9 @@ function listExpensiveRows(rows: readonly RowResult[]): Map<RowResult, string> {
 }
 
 /** One word for each row, and one for each known failure. */
-function listSummaryWords(suite: Pick<SuiteResult, "rows">): string[] {
-  const changes = Object.entries(CHANGE_WORDS).flatMap(([change, word]) =>
+function listSummaryWords(suite: Pick<SuiteResult, "rows" | "update">): string[] {
+  const words = suite.update === undefined ? CHANGE_WORDS : { ...CHANGE_WORDS, worse: "worse and accepted" };
+  const changes = Object.entries(words).flatMap(([change, word]) =>
     suite.rows.flatMap((row) => (row.change === change ? word : [])),
   );
   const verdicts = suite.rows.flatMap((row) => {

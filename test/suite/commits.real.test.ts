@@ -74,6 +74,7 @@ describe("a suite", () => {
     expect(run("explore poller.yaml --seeds incidents-1 --no-report")).toMatchObject(ends(0, /known .*licence/));
     edit("poller.mjs", ".catch(() => {})", "");
     expect(run("run poller.yaml --no-report")).toMatchObject(ends(1, /new failure: .*poller -> bank GET \/rates/));
+    expect(run("run poller.yaml -u --no-report")).toMatchObject(ends(0, /poller: 1 worse and accepted, /));
   });
 
   it("accepts nothing of a scenario that fails without faults, and earns nothing with an unused store", () => {
