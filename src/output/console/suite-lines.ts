@@ -178,8 +178,15 @@ export function adviseOnUpdate({
   notices = [],
   causes = [],
 }: SuiteResult): string[] {
-  if (update !== undefined)
-    return [update === "written" ? `Wrote ${accepted}. Commit it.` : `${accepted} is up to date.`];
+  if (update !== undefined) {
+    const open = rows.filter(({ verdict }) => verdict === "inconclusive");
+    return [
+      update === "written" ? `Wrote ${accepted}. Commit it.` : `${accepted} is up to date.`,
+      ...(open.length === 0
+        ? []
+        : [`Not accepted: ${plural(open.length, "inconclusive row")}. Correct the cause, and run --update again.`]),
+    ];
+  }
   const command = commandLine(`run ${shellWord(path)} --update`);
   if (rows.some(isUnfinished) || causes.some(({ blame }) => blame?.borrowed !== undefined)) return [];
   if (accepted === "")

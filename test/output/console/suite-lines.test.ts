@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { formatIncidents } from "../../../src/output/console/incident-lines.ts";
-import { suiteReport } from "../../../src/output/console/suite-lines.ts";
+import { adviseOnUpdate, suiteReport } from "../../../src/output/console/suite-lines.ts";
 import type { SuiteIncident } from "../../../src/report/suite/suite-model.ts";
 import { measureByWork } from "../../../src/results/metrics.ts";
 import { compareCosts } from "../../../src/suite/compare.ts";
 import { adviseOnIds, describeCost } from "../../../src/suite/incidents/row-words.ts";
 import { createRange } from "../../../src/suite/ranges.ts";
-import { listShownDifferences, type Cost } from "../../../src/suite/suite.ts";
+import { listShownDifferences, type Cost, type SuiteResult } from "../../../src/suite/suite.ts";
 import type { EndedSuite } from "../../../src/suite/tests.ts";
 
 const createRow = (title: string, change: Partial<SuiteIncident> = {}): SuiteIncident => ({
@@ -45,6 +45,17 @@ describe("a table", () => {
       affected: "GET /prices",
     });
   });
+});
+
+it("says that an update has left out the inconclusive rows", () => {
+  const advise = (...verdicts: string[]) =>
+    adviseOnUpdate({
+      accepted: "a.accepted",
+      update: "written",
+      rows: verdicts.map((verdict) => ({ verdict })),
+    } as SuiteResult);
+  expect(advise("passed", "failed")).toEqual(["Wrote a.accepted. Commit it."]);
+  expect(advise("passed", "inconclusive")[1]).toMatch(/^Not accepted: 1 inconclusive row\./);
 });
 
 describe("the message of a regression", () => {
