@@ -78,6 +78,23 @@ describe("the message of a regression", () => {
     ]);
   });
 
+  it("shows the typical values of a gain if the highest one has hardly moved", () => {
+    const createCost = (...seconds: number[]): Cost => ({
+      fails: [],
+      metrics: {
+        downtime: createRange(
+          seconds.map((value) => value * 1e6),
+          "us",
+        ),
+      },
+    });
+    const findGains = (now: Cost) => compareCosts(createCost(5, 5, 5, 5), now, { own: {}, requestRate: 1 }).gains;
+    expect(findGains(createCost(0, 0, 0, 4.97))).toEqual([
+      expect.stringMatching(/^downtime 5 s → .* at a typical timing$/),
+    ]);
+    expect(findGains(createCost(0, 0, 0, 2))).toEqual(["downtime 5 s → 2 s (−60%)"]);
+  });
+
   it("keeps its conclusion and its commands in 15 lines, among many costs, changed lines and rows", () => {
     const many = (text: string): string[] => Array.from({ length: 12 }, (_, i) => `${text} ${i}`);
     const hunk = { file: "api.js", line: 3, lines: many("code").map((text) => ({ sign: "+" as const, text })) };
