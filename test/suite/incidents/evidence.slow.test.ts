@@ -30,7 +30,7 @@ async function open(env: object) {
     const incident = incidents.find((own) => own.name === name) ?? expect.unreachable(name);
     const aim = aimTiming(incident, 1, { work: [], window: base.survey.window });
     const run = await playIncidents(base, [aim], { seed: "1", extensions });
-    return { ...judgeTiming(run, { base, incident }), result: run.trial.result };
+    return { ...judgeTiming(run, { base, incident }), result: run.trial.result, run };
   };
   return { names: incidents.map(({ name }) => name), play };
 }
@@ -73,4 +73,17 @@ it("does not count written faults that meet no work", async () => {
   };
   expect(await play("1s")).not.toBe("not-exercised");
   expect(await play("6s")).not.toBe("passed");
+});
+
+it("shows no overlap of zero beside a rule that has found two leaders", async () => {
+  const { run, result } = await (await open({})).play(OWN.name);
+  const overlap = { value: 0, unit: "us" };
+  const measure = (isDoubling: boolean) => {
+    const violation = { message: "both keep sending", nodes: [], time: 0, facts: { isDoubling } };
+    const verdicts = [{ ...result.verdicts[0], violation }];
+    const trial = { ...run.trial, result: { ...result, verdicts, metrics: { overlap } } };
+    return judgeTiming({ ...run, trial } as never).metrics;
+  };
+  expect(measure(false)).toMatchObject({ overlap });
+  expect(measure(true)).not.toHaveProperty("overlap");
 });
