@@ -64,7 +64,9 @@ describe("a search", () => {
   it("has the same shrunk finding in searchPlans and in faultline explore", { tags: "release" }, async () => {
     const path = resolve("examples/checkout/shop.yaml");
     const { found } = await searchPlans((await loadFile(path))[0]!, { seed: 1 });
-    expect(faultline(folder.path, ["explore", path, "--seeds", found!.seed, "--bail", "--workers", "1"]).code).toBe(1);
+    // Without --shrink-for, explore shrinks the single fault of an incident only briefly.
+    const flags = ["--seeds", found!.seed, "--bail", "--workers", "1", "--shrink-for", "10m"];
+    expect(faultline(folder.path, ["explore", path, ...flags]).code).toBe(1);
     const reports = join(folder.path, "reports/explore-shop");
     const written = parse(readFileSync(join(reports, `${found!.input.name}.yaml`), "utf8")) as {
       found: { scenario: string };
