@@ -79,7 +79,9 @@ for (const name of findings) {
   it.runIf(SYSTEMS.includes(system))(`the replay command shows ${name}`, options, () => {
     const command = commands.find((line) => line.includes("replay.mjs"))!.replace(/\S+$/, name);
     const { status, output } = type(`${command} --no-report`);
-    const [message, rule] = /^✗ .*\n {2}(\S+) failed .*\n.*(?:\n {2}observed .*)?/m.exec(output) ?? [];
+    const [heading, rule] = /^✗ .*\n {2}(\S+) failed .*\n.*(?:\n {2}observed .*)?/m.exec(output) ?? [];
+    // A message that is the last step is not repeated under the heading.
+    const message = `${heading}\n${output.match(/^ +\d+ +[\d.]+ s {2}.*/gm)?.at(-1) ?? ""}`;
     expect(finding.rules, output).toContain(rule);
     expect(message, output).toMatch(finding.message ?? /./);
     expect(output).toContain("✓ it fails as recorded");

@@ -6,18 +6,32 @@ import { createFolder } from "./folder.ts";
 const FIVE_NODES = "count: 5 }";
 
 it.each([
-  ["detector", "ha-node", FIVE_NODES, "count: 5, config: { electionTimeout: 3s } }", "is.isolated", "detection"],
+  [
+    "detector",
+    "ha-node",
+    FIVE_NODES,
+    "count: 5, config: { electionTimeout: 3s } }",
+    "is.isolated",
+    "time to detection",
+  ],
   [
     "fence",
     "ha-node",
     FIVE_NODES,
     'count: 5, config: { leases: "off", durability: async, promotion: immediate } }',
     "is.isolated",
-    "two-writers",
+    "time with two writers",
   ],
-  ["lock", "pos-adapter", "lockTtl: 5s", "lockTtl: 20s", "pos.is.killed", "handover"],
-  ["breaker", "pos-adapter", "recoveryTimeout: 4s", "recoveryTimeout: 20s", "ofd.is.down", "stayed-open"],
-  ["clock", "pos-adapter", "lockTtl: 5s", "lockTtl: 5s, maxOffset: 2s", "runs.ahead", "rejected-stamps"],
+  ["lock", "pos-adapter", "lockTtl: 5s", "lockTtl: 20s", "pos.is.killed", "time of a lock's handover"],
+  [
+    "breaker",
+    "pos-adapter",
+    "recoveryTimeout: 4s",
+    "recoveryTimeout: 20s",
+    "ofd.is.down",
+    "time that a breaker stayed open",
+  ],
+  ["clock", "pos-adapter", "lockTtl: 5s", "lockTtl: 5s, maxOffset: 2s", "runs.ahead", "rejected stamps"],
 ])(
   "a harmful setting of the %s is worse, by its own metric",
   { tags: "release" },
