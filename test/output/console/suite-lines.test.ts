@@ -53,7 +53,7 @@ it("says that an update has left out the inconclusive rows", () => {
       accepted: "a.accepted",
       update: "written",
       rows: verdicts.map((verdict) => ({ verdict })),
-    } as SuiteResult);
+    } as unknown as SuiteResult);
   expect(advise("passed", "failed")).toEqual(["Wrote a.accepted. Commit it."]);
   expect(advise("passed", "inconclusive")[1]).toMatch(/^Not accepted: 1 inconclusive row\./);
 });
