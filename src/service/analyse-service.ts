@@ -70,6 +70,7 @@ class ServiceAnalysis implements RunAnalysis {
   readonly #world: OpenWorld;
   /** Absent if the rules judge by this run alone. */
   readonly #createOtherRuns: ServiceOptions["createOtherRuns"];
+  readonly #hasServices: boolean;
   /** Absent in a run that can have no fault. */
   readonly #meters: { readonly outage: OutageMeter; readonly work: WorkMeter } | undefined;
 
@@ -77,15 +78,16 @@ class ServiceAnalysis implements RunAnalysis {
     const { checkers, facts } = run;
     this.#run = run;
     this.#options = options;
+    this.#hasServices = scenario.nodes.some(isService);
     // Programs that are no files may share variables with a test, which a further run would change.
-    const hasServices = scenario.nodes.some(isService);
-    this.#createOtherRuns = hasServices ? options.createOtherRuns : undefined;
+    const hasFiles = this.#hasServices || scenario.nodes.some(({ command }) => command !== undefined);
+    this.#createOtherRuns = hasFiles ? options.createOtherRuns : undefined;
     this.#meters = mayHaveFaults(facts)
       ? { outage: checkers.read(outageMeter), work: checkers.read(workMeter) }
       : undefined;
     this.#world = new OpenWorld(run, scenario, {
       signal: options.signal,
-      mayAssume: this.#createOtherRuns !== undefined && options.onWrongAssumption !== undefined,
+      mayAssume: this.#hasServices && this.#createOtherRuns !== undefined && options.onWrongAssumption !== undefined,
       goesOn: options.atEnd !== undefined,
     });
   }
@@ -158,6 +160,10 @@ class ServiceAnalysis implements RunAnalysis {
       // A limit needs the final value of its metric before the verdicts.
       assume: (check) => !limitsMetric && this.#world.assume(check),
     });
+    if (!this.#hasServices) {
+      if (soughtRule === undefined && !isLive) await this.#meters?.outage.consultAboutCluster(others);
+      return;
+    }
     await run.checkers.consult(others, endTime, soughtRule);
     if (soughtRule !== undefined) return;
     await this.#meters?.outage.consult(others);

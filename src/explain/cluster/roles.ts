@@ -10,6 +10,7 @@ import {
   type Period,
 } from "../../results/cluster-explanation.ts";
 import { inferLeaders } from "../../topology/inferred-leaders.ts";
+import { listTwoLeaders } from "./two-leaders.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import { listWords, plural, shorten } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
@@ -83,7 +84,7 @@ export function listInferredLeaders(run: ClusterRun): Tenure[] {
     others.every((one) => run.topology.listCalled(one).includes(hub));
   if (evidence === "messages" && !isStar) return [];
   // A deposed leader's span ends where the next one begins, unless clients have seen it go on.
-  const { twoLeaders = [] } = run.trace.annotations;
+  const twoLeaders = listTwoLeaders(run.result, run.trace.annotations);
   return spans.map((span) => {
     const overlap = twoLeaders.find(({ nodes, from }) => nodes.includes(span.node) && from >= span.from.time);
     const goesOn = overlap !== undefined && overlap.from <= span.to.time + RECENT && overlap.to > span.to.time;
@@ -172,7 +173,7 @@ export function describeTwoWriters(
   run: ClusterRun,
   during: Period & { readonly marks: readonly Mark[] },
 ): ClusterStep[] | undefined {
-  const overlap = run.trace.annotations.twoLeaders?.findLast(
+  const overlap = listTwoLeaders(run.result, run.trace.annotations).findLast(
     ({ from }) => from >= during.from.time && from <= during.to.time + RECENT,
   );
   if (overlap === undefined || during.marks.some(({ type }) => type === "conflict")) return undefined;

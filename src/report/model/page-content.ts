@@ -1,5 +1,6 @@
 // Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
 import { explainCluster } from "../../explain/cluster/explain-cluster.ts";
+import { listTwoLeaders } from "../../explain/cluster/two-leaders.ts";
 import { readActivity } from "../../explain/service/activity.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import { Topology } from "../../topology/topology.ts";
@@ -88,7 +89,8 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     ? focused
     : { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) };
   const origins = trace.origins && maskOrigins(trace.origins, secrets);
-  const { outage, twoLeaders } = trace.annotations;
+  const { outage } = trace.annotations;
+  const twoLeaders = listTwoLeaders(result, trace.annotations);
   const glance = foldGlance({ ...disclosure, result, model, activity, outage, twoLeaders, stalled: ofCluster?.chart });
   const regression = showRegression(result, trace, disclosure);
   const verdict =

@@ -21,6 +21,7 @@ import { overlapLog, type OverlapLog } from "../regular/overlap.ts";
 import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/control.ts";
 import { servingLog, type ServingLog } from "../serving/serving-log.ts";
 import { readServing, type Serving } from "../serving/serving.ts";
+import { confirmStandbys } from "../serving/standbys.ts";
 
 /** What a scenario does without faults. Without it, the time before the first fault shows what is usual for its clients. */
 export interface MeterBaseline {
@@ -82,6 +83,7 @@ export class OutageMeter implements TraceListener {
 
   async consult(runs: OtherRuns): Promise<void> {
     if (this.#faults.length === 0 || this.#log === undefined || this.#log.run.isLive === true) return;
+    await this.consultAboutCluster(runs);
     if (this.#log.kinds.size === 0 || !isPlainService(this.#log)) return;
     const { work = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
     this.#rare = rare;
@@ -89,6 +91,11 @@ export class OutageMeter implements TraceListener {
     // Of two timers that fire together the same one always wins, which only looks like a leader.
     if ((this.#measureOverlap({ from: this.#faults[0]?.from ?? 0, to: Infinity })["overlap"]?.value ?? 0) > 0)
       this.#control = (await runs.probeSharedControl(measureSharedControl(work), findGapMax(work))).value;
+  }
+
+  /** The part of {@link consult} that needs no service. */
+  async consultAboutCluster(runs: OtherRuns): Promise<void> {
+    if (!this.#followsRevision2) await confirmStandbys(this.#serving, runs);
   }
 
   /** The reason why a run with faults has no downtime, as a clause. */

@@ -38,14 +38,21 @@ export class ServedLoad {
   readonly facts: LoadFacts;
   readonly answers: Answer[] = [];
   readonly leaders: LeaderWatch;
-  /** True if, before the first fault, clients sent writes to several nodes, and one node gave all acknowledgements. */
+  /**
+   * True if, before the first fault, clients sent writes to several nodes, and one node gave all acknowledgements. The baseline may
+   * disprove that the others are standbys.
+   */
   hasSoleServer = false;
-  /** True if that was so, or if one node alone had the role of a leader or was the centre of the messages. */
-  hasLeader = false;
+  #hasSoleLeader = false;
 
   constructor(facts: LoadFacts) {
     this.facts = facts;
     this.leaders = new LeaderWatch(facts.nodes);
+  }
+
+  /** True if it has a sole server, or if one node alone had the role of a leader or was the centre of the messages. */
+  get hasLeader(): boolean {
+    return this.hasSoleServer || this.#hasSoleLeader;
   }
 
   /** The node that has given all of the latest acknowledgements, while another one refused writes. */
@@ -67,7 +74,7 @@ export class ServedLoad {
     const servers = new Set(acknowledged.map(({ server }) => server));
     const asked = [...groupBy(later, (answer) => answer.asked)].filter(([node]) => node !== "" && !servers.has(node));
     this.hasSoleServer = servers.size === 1 && asked.length > 0;
-    this.hasLeader = this.hasSoleServer || this.leaders.findSoleLeader() !== undefined;
+    this.#hasSoleLeader = this.leaders.findSoleLeader() !== undefined;
   }
 }
 

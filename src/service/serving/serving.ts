@@ -10,6 +10,7 @@
 // 2. `outages.ts` finds that n1 stopped at 5 s, and that no node served until n1 did again. That is `downtime`, and the longest such
 //    time of a write is `failover`. The refusals of n2 are no outage, since n2 had never served.
 // 3. `overlaps.ts` finds that n1 and n2 then both acknowledged writes, on different sides of a cut from `cuts.ts`. That is `overlap`.
+// 4. `standbys.ts` confirms that n2 refuses writes without faults, and was not just still starting.
 //
 // A thin load would see little of this, so incidents add *probes*: a write to each node every 250 ms.
 import { groupBy } from "../../data/maps.ts";
