@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
@@ -34,8 +34,7 @@ it.each(programs)("$file prints what the page about the $page says", ({ page, fi
       .replaceAll(/"faultline\/components\/([\w-]+)"/g, `"./src/components/$1/index.js"`)
       .replaceAll(`"faultline/live"`, `"./src/system/live/index.js"`),
   );
-  const data = join(folder, `data-${file}`);
-  mkdirSync(data);
+  const data = mkdtempSync(join(folder, "data-"));
   const run = spawnSync(process.execPath, [program, data], { encoding: "utf8", env: { NO_COLOR: "1" } });
   expect(run.stderr).toBe("");
   expect(run.stdout).toBe(printed);

@@ -78,22 +78,30 @@ function lagText(node: Node): string {
   return `+${String(Math.round(lagMs)).padStart(9, "0")}\n`;
 }
 
-/** Looks at something every so often, and calls `told` with what is new, from the first look on. `told` must not throw. */
+/**
+ * Looks at something every so often, and calls `told` with what is new, from the first look on. `told` must not throw.
+ *
+ * @returns a function that looks at once.
+ */
 export function onChange<Value>(options: {
   readonly timers: Timers;
   readonly name: string;
   readonly periodMs: number;
   look(): Value;
   told(value: Value): void;
-}): void {
+}): () => void {
   const { timers, name, periodMs } = options;
   let known: { readonly value: Value } | undefined;
-  const timer = timers.create(name, () => {
-    timer.arm(periodMs);
+  const lookNow = (): void => {
     const value = options.look();
     if (known !== undefined && known.value === value) return;
     known = { value };
     options.told(value);
+  };
+  const timer = timers.create(name, () => {
+    timer.arm(periodMs);
+    lookNow();
   });
   timer.arm(0);
+  return lookNow;
 }

@@ -131,13 +131,21 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
   const proxied = settings.isEnabled ? settings.proxy : undefined;
   const { port: appPort } = partsOf(proxied?.target ?? settings.proxyAddress);
   const cluster = new ClusterNode({ node, appPort, close, urlOf: (name) => fronts.urlOf(name) });
-  onChange({ timers, name: "role", periodMs: 100, look: () => roleOf(node), told: (role) => log("info", role) });
+  const logRole = onChange({
+    timers,
+    name: "role",
+    periodMs: 100,
+    look: () => roleOf(node),
+    told: (role) => log("info", role),
+  });
+  logRole();
   const file = new PrimaryFile({ mountPath, semantics, timers, log, node });
   ends.push(() => file.remove());
   const statements = typeof options.schema === "string" ? [options.schema] : (options.schema ?? []);
   const schema = new SchemaKeeper({ node, statements, timers, log });
   await untilInStep({ node, schema, log, waitMsMax: options.waitMsMax, refusal: () => refusal });
   isStarted = true;
+  logRole();
   if (proxied !== undefined) {
     const proxy = await startProxy(cluster, proxied, options.proxy);
     ends.push(() => proxy.close());
