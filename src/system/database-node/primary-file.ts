@@ -34,8 +34,9 @@ export class PrimaryFile {
   constructor({ mountPath, semantics, timers, log, node }: PrimaryFileOptions) {
     this.#mountPath = mountPath;
     this.#log = log;
-    const keep = (name: string, look: () => string): void =>
+    const keep = (name: string, look: () => string): void => {
       onChange({ timers, name, periodMs: 100, look, told: (text) => this.#write(name, text) });
+    };
     keep(".primary", () => (semantics === "seed" ? ownText(node) : primaryText(node)));
     keep(".lag", () => (semantics === "seed" ? "" : lagText(node)));
   }
