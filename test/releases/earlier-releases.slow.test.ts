@@ -1,5 +1,15 @@
 // What an earlier release could read and run, this one reads and runs.
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
@@ -36,7 +46,9 @@ function enter(folder: string): void {
 }
 
 const filesIn = (folder: string): string[] =>
-  RELEASES.flatMap((release) => readdirSync(join(here, release, folder)).map((name) => join(release, folder, name)));
+  RELEASES.filter((release) => existsSync(join(here, release, folder))).flatMap((release) =>
+    readdirSync(join(here, release, folder)).map((name) => join(release, folder, name)),
+  );
 
 /** Each line of `exits.txt` has a file and its exit code at seed 1. */
 const exits = readFileSync(join(here, "0.2.0/programs/exits.txt"), "utf8")
