@@ -3,12 +3,14 @@ import {
   CircuitBreaker,
   DiskEpochBook,
   EpochFolder,
+  FencingGuard,
+  RaftLock,
   HlcClock,
   PingFailureDetector,
   SplitBrainDetector,
   WriteFence,
 } from "../../src/components/index.ts";
-import { convertOptions, toDelay, toOptional } from "../../src/system/defaults/convert-options.ts";
+import { convertOptions, toDefault, toDelay } from "../../src/system/defaults/convert-options.ts";
 
 const window = { kind: "count", size: 10, callsMin: 5, failurePercent: 50 };
 const election = { epoch: 1, isLeaderElected: () => false, isQuorumReached: () => false, demoteFromLeader() {} };
@@ -18,6 +20,9 @@ const create: Readonly<Record<string, (options: object) => unknown>> = {
   ping: (options) => new PingFailureDetector({ id: "a", peers: ["b"], send() {}, ...options }),
   detector: (options) => new SplitBrainDetector({ election, ...options }),
   watch: (options) => new SplitBrainDetector({ election }).watch(new WriteFence(), options),
+  fence: (options) => new WriteFence(options),
+  guard: (options) => new FencingGuard(options),
+  request: (options) => new RaftLock({ propose: vi.fn() }).acquire("job", options),
   book: (options) => DiskEpochBook.open(options),
   folder: (options) => EpochFolder.open(options as never),
 };
@@ -43,6 +48,19 @@ it.each([
   ["watch", "pollMs", { pollMs: -1 }],
   ["watch", "electionTimeoutMs", { electionTimeoutMs: -1 }],
   ["watch", "onEvent", { onEvent: "log" }],
+  ["breaker", "window.kind", { window: { ...window, kind: "sliding" } }],
+  ["breaker", "window.kind", { window: { ...window, kind: undefined } }],
+  ["breaker", "name", { name: 7 }],
+  ["breaker", "observer", { observer: null }],
+  ["ping", "tellsWall", { tellsWall: "yes" }],
+  ["watch", "onEvent", { onEvent: false }],
+  // Another name would select other markers, and the fence would open.
+  ["fence", "name", { name: null }],
+  ["fence", "name", { name: 7 }],
+  ["guard", "name", { name: 7 }],
+  ["request", "autoExtend", { autoExtend: 0 }],
+  ["request", "above", { above: null }],
+  ["request", "above", { above: -1n }],
   ["book", "path", { path: 7 }],
   ["folder", "path", { path: "epochs" }],
 ])("%s refuses an invalid %s by name", async (component, option, options) => {
@@ -81,8 +99,8 @@ it.each([
 
 it("warns once of a converted value, and never of a valid one or of one that asks for the default", () => {
   const warnings = listenToWarnings();
-  const conversions = { pollMs: toDelay(), onEvent: toOptional };
-  for (const options of [{ pollMs: 7 }, { pollMs: null, onEvent: false }, { pollMs: "7" }, { pollMs: "7" }])
+  const conversions = { pollMs: toDelay() };
+  for (const options of [{ pollMs: 7 }, { pollMs: null }, { pollMs: "7" }, { pollMs: "7" }])
     convertOptions("a poller", options, conversions);
   expect(warnings).toEqual(['The option pollMs of a poller is "7"; 7 is used instead.']);
 });
@@ -94,11 +112,5 @@ it("keeps the methods of options that are an instance of a class", () => {
       return true;
     }
   }
-  expect(convertOptions("a breaker", new Options(), { name: toOptional }).isIgnored()).toBe(true);
-});
-
-it("finds the markers of a fence with the name null where 0.7.0 stored them", () => {
-  const point = vi.fn();
-  new WriteFence({ name: null, observer: { state() {}, point } } as never);
-  expect(point).toHaveBeenCalledWith("fence.config", { name: "", directory: "litefs/null" });
+  expect(convertOptions("a breaker", new Options(), { name: toDefault }).isIgnored()).toBe(true);
 });

@@ -1,5 +1,5 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type IncomingHttpHeaders } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
@@ -224,6 +224,22 @@ describe.each(appKinds)("a replica in $name", (kind) => {
     expect(emptied.status).toBe(204);
     expect(primary.names()).toEqual([]);
     expect(primary.guard.requests).toBe(2);
+  });
+
+  it("forwards no header that belongs to the client's connection", async () => {
+    const seen: IncomingHttpHeaders[] = [];
+    const primary = await listening(
+      createServer((request, response) => {
+        seen.push(request.headers);
+        response.end();
+      }),
+    );
+    toClose.push(() => primary.close());
+    const replica = await startNode(kind, { replicaOf: primary.host, onReplica: "forward" });
+    const headers = { "http2-settings": "AAMAAABk", "x-order": "7" };
+    await fetch(`http://${replica.host}/users`, { method: "DELETE", headers });
+    expect(seen).toMatchObject([{ host: primary.host, "x-order": "7" }]);
+    expect(seen[0]).not.toHaveProperty("http2-settings");
   });
 
   it("forwards one hop only: what came from a replica is answered 503", async () => {

@@ -7,7 +7,7 @@ import { createClient } from "redis";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { EpochBook, LOCK_REDIS_OPTIONS, LockElection, RedisLock } from "../../src/components/lock/index.ts";
 import type { RedisLockOptions } from "../../src/components/lock/index.ts";
-import { acquireAsOldClient } from "./lock-of-0.7.ts";
+import { loadReleasedLock } from "../releases/releases.ts";
 import { RedisServer } from "./redis-server.ts";
 
 const closing: (() => unknown)[] = [];
@@ -69,18 +69,22 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
   });
 
   it.each(["old new", "new old"])(
-    "shares its keys with release 0.7 in the order %s, also over a restart",
+    "shares its keys with release 0.12.0 in the order %s, also over a restart",
     async (order) => {
       const { server, redis, create, epochOf } = await start();
       const lock = create({ epochOf });
+      const released = new (await loadReleasedLock("0.12.0"))({ redis, epochOf });
       const tokens = [0n];
       for (const version of `${order} ${order} restart ${order} ${order}`.split(" ")) {
         if (version === "restart")
           await Promise.all([server.restart(), new Promise((done) => redis.once("ready", done))]);
-        else if (version === "old") tokens.push((await acquireAsOldClient(redis, "job", epochOf)) as bigint);
-        else tokens.push(((await take(lock, "job", tokens.at(-1))) as { value: bigint }).value);
-        if (version === "old") expect((await take(lock)).outcome).toBe("busy");
-        await redis.del("job");
+        else {
+          const [holder, rival] = version === "old" ? [released, lock] : [lock, released];
+          await holder.using("job", {}, async (fencing) => {
+            tokens.push(fencing);
+            expect(await rival.acquire("job")).toEqual({ outcome: "busy" });
+          });
+        }
       }
       expect(tokens.slice(1).map((token, i) => token > (tokens[i] as bigint))).toEqual(Array(8).fill(true));
     },

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { sqlChanges, SqliteStateMachine, START } from "../../src/components/replication/index.ts";
+import { sqlChanges, SqliteStateMachine } from "../../src/components/replication/index.ts";
+import { START } from "../../src/components/replication/position.ts";
 import { makeTransaction } from "../../src/components/replication/transaction.ts";
 import { openNodeSqlite } from "../../src/system/live/node-sqlite.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { encodeFrame, FrameReader } from "../../src/system/live/frames.ts";
+import { TCP_LIMITS } from "../../src/system/live/tcp-limits.ts";
 import { TcpTransport, type TcpTransportOptions } from "../../src/system/live/tcp-transport.ts";
 import { nodeId } from "../../src/system/ports/node.ts";
 
@@ -57,8 +58,8 @@ function relayTo(address: string, flow: (forward: Socket) => (bytes: Buffer) => 
 }
 
 const frame = (value: unknown): Buffer => encodeFrame(JSON.stringify(value));
-/** The handshake of Faultline 0.1.0. */
-const oldHello = (from: string, to: string): Buffer => frame({ faultline: 1, from, to });
+const hello = (from: string, to: string): Buffer =>
+  frame({ faultline: 1, from, to, acknowledges: true, frameBytesMax: TCP_LIMITS.frameBytesMax });
 const settled = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 5 });
 
 describe("a TCP connection", () => {
@@ -119,7 +120,7 @@ describe("a TCP connection", () => {
       {
         eval: true,
         workerData: {
-          hello: frame({ faultline: 1, from: "n2", to: "n1", acknowledges: true }),
+          hello: hello("n2", "n1"),
           read: frame({ read: Number.MAX_SAFE_INTEGER }),
         },
       },
@@ -149,7 +150,7 @@ describe("a TCP connection", () => {
       const socket = connect(Number(port), host);
       cleanups.push(() => socket.destroy());
       socket.on("error", () => undefined);
-      socket.write(oldHello("n2", "n1"));
+      socket.write(hello("n2", "n1"));
       const message = frame({ type: "test.message", n: isBroken ? "broken" : "whole", text: "x".repeat(10_000) });
       await once(socket, "data");
       socket.write(isBroken ? message.subarray(0, 5_000) : message);
@@ -166,7 +167,7 @@ describe("a TCP connection", () => {
     cleanups.push(() => socket.destroy());
     await once(socket, "connect");
     await new Promise((resolve) => setTimeout(resolve, 50));
-    socket.write(oldHello("n2", "n1"));
+    socket.write(hello("n2", "n1"));
     await once(socket, "data");
     expect(transport.counters.refused).toBe(0);
   });
@@ -181,7 +182,7 @@ describe("a TCP connection", () => {
       const reader = new FrameReader();
       const got: unknown[] = [];
       socket.on("data", (bytes) => got.push(...reader.push(bytes)));
-      socket.write(oldHello("c1", "n1"));
+      socket.write(hello("c1", "n1"));
       await settled(() => expect(got).toHaveLength(1));
       return { socket, got };
     };
@@ -196,42 +197,15 @@ describe("a TCP connection", () => {
   });
 });
 
-describe("a peer of Faultline 0.1.0", () => {
-  it("keeps its connection, though it never says what it has read", async () => {
-    const got: unknown[] = [];
-    let connections = 0;
-    const address = await server((socket) => {
-      connections++;
-      const reader = new FrameReader();
-      socket.write(oldHello("n2", "n1"));
-      socket.on("data", (bytes) => got.push(...reader.push(bytes)));
-    });
-    const transport = await open({ peers: { n2: address }, limits: { answerMs: 10 } });
-    for (let n = 1, end = performance.now() + 200; performance.now() < end; n++) {
-      transport.send(N2, { type: "test.beat", n });
-      await settled(() => expect(got.at(-1)).toEqual({ type: "test.beat", n }));
-    }
-    expect(connections).toBe(1);
-  });
-
-  it("gets nothing but a greeting and messages", async () => {
-    const transport = await open();
-    const seen = inbox(transport);
-    const [host, port] = transport.address.split(":");
-    const socket = connect(Number(port), host);
-    cleanups.push(() => socket.destroy());
-    const reader = new FrameReader();
-    const got: unknown[] = [];
-    socket.on("data", (bytes) => got.push(...reader.push(bytes)));
-    socket.write(oldHello("c1", "n1"));
-    for (let n = 1, end = performance.now() + 300; performance.now() < end; n++) {
-      socket.write(frame({ type: "test.beat", n }));
-      await settled(() => expect(seen.at(-1)).toBe(n));
-    }
-    transport.send(nodeId("c1"), { type: "test.last" });
-    await settled(() => expect(got).toHaveLength(2));
-    expect(got).toMatchObject([{ faultline: 1, from: "n1", to: "c1" }, { type: "test.last" }]);
-  });
+it("refuses a peer that would not acknowledge what it reads", async () => {
+  const transport = await open();
+  const seen = inbox(transport);
+  const [host, port] = transport.address.split(":");
+  const socket = connect(Number(port), host);
+  cleanups.push(() => socket.destroy());
+  socket.write(Buffer.concat([frame({ faultline: 1, from: "c1", to: "n1" }), frame({ type: "test.beat", n: 1 })]));
+  await settled(() => expect(transport.counters.refused).toBe(1));
+  expect(seen).toEqual([]);
 });
 
 describe("what a transport sends", () => {

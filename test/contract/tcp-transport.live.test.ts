@@ -2,6 +2,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { once } from "node:events";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { encodeFrame, FrameReader } from "../../src/system/live/frames.ts";
+import { TCP_LIMITS } from "../../src/system/live/tcp-limits.ts";
 import { TcpTransport, type TcpTransportOptions } from "../../src/system/live/tcp-transport.ts";
 import { nodeId } from "../../src/system/ports/node.ts";
 
@@ -53,7 +54,8 @@ async function rawClient(transport: TcpTransport): Promise<{ socket: Socket; clo
 }
 
 const frame = (value: unknown): Buffer => encodeFrame(JSON.stringify(value));
-const hello = (from: string, to: string): Buffer => frame({ faultline: 1, from, to });
+const hello = (from: string, to: string): Buffer =>
+  frame({ faultline: 1, from, to, acknowledges: true, frameBytesMax: TCP_LIMITS.frameBytesMax });
 const settled = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 5 });
 
 describe("TcpTransport", () => {
@@ -146,7 +148,7 @@ describe("TcpTransport", () => {
       socket.write(hello("n2", "n1"));
       socket.pause();
     });
-    const transport = await open({ peers: { n2: address }, limits: { bufferBytesMax: 100_000, stallMs: 50 } });
+    const transport = await open({ peers: { n2: address }, limits: { bufferBytesMax: 100_000, answerMs: 50 } });
     const text = "x".repeat(50_000);
     await settled(() => {
       for (let i = 0; i < 100; i++) transport.send(N2, { type: "test.flood", text });

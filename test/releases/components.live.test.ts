@@ -11,12 +11,12 @@ import { CHECKOUT, releasesSince } from "./releases.ts";
 
 const here = import.meta.dirname;
 const { version } = JSON.parse(readFileSync(join(CHECKOUT, "package.json"), "utf8")) as { version: string };
-const PROGRAMS = releasesSince("0.7.0")
+const PROGRAMS = releasesSince("0.12.0")
   .filter((release) => release.localeCompare(version, "en", { numeric: true }) <= 0)
   .filter((release) => existsSync(join(here, release, "live")))
   .flatMap((release) => readdirSync(join(here, release, "live")).map((file) => `${release}/live/${file}`));
 /** These try every client. The others are about one use of a single server. */
-const WORKERS = PROGRAMS.filter((program) => program.endsWith("/worker.mjs"));
+const WORKERS = PROGRAMS.filter((program) => program.endsWith("worker.mjs"));
 
 /** A user's project, in which `faultline` is the checkout. */
 function createProject(programs: readonly string[]): string {

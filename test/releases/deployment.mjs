@@ -94,10 +94,9 @@ export async function waitFor(what, ask) {
  * Runs a service on each client at once, before and after a restart. Prints each client that failed, and ends the process.
  *
  * @param start  Receives the client and a number of its own, and returns the function that does one round of work.
- * @param isSupported  Receives the name of a client, and says whether the release worked with it.
  */
-export async function runOnEachClient(start, isSupported = () => true) {
-  const clients = [...listClients()].filter(([name]) => isSupported(name));
+export async function runOnEachClient(start) {
+  const clients = [...listClients()];
   const services = await Promise.all(
     clients.map(async ([name, connect], number) => ({ name, work: await start(await connect(), number) })),
   );

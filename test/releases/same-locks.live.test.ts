@@ -2,15 +2,13 @@
 // and a book of epochs of its own. Where a release rightly keeps or grants a lock, the checkout must too.
 // CHECKOUT names another built checkout to test, and FC_SEED other sequences.
 import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import fc from "fast-check";
 import { Redis } from "ioredis";
 import { expect, it, vi } from "vitest";
 import type { Acquisition, HeldLock, RedisLock } from "../../src/components/lock/index.ts";
 import { RedisServer } from "../contract/redis-server.ts";
-import { CHECKOUT, releasesSince } from "./releases.ts";
+import { CHECKOUT, loadLock, loadReleasedLock, releasesSince } from "./releases.ts";
 import { longCount } from "../long-count.ts";
 
 const HOST = "127.0.0.1";
@@ -28,13 +26,9 @@ const BOOKS = {
 };
 type Book = keyof typeof BOOKS;
 
-async function loadLock(...path: string[]): Promise<typeof RedisLock> {
-  return ((await import(pathToFileURL(join(...path)).href)) as { RedisLock: typeof RedisLock }).RedisLock;
-}
-
 const LOCKS = await Promise.all([
   loadLock(CHECKOUT, "dist/components/lock/index.js"),
-  ...releasesSince("0.7.0").map((release) => loadLock(import.meta.dirname, release, "redis-lock.mjs")),
+  ...releasesSince("0.12.0").map(loadReleasedLock),
 ]);
 
 function waitForInfo(server: RedisServer, section: string, text: string): Promise<unknown> {

@@ -124,7 +124,7 @@ async function load(...path: string[]): Promise<Release> {
 
 const CURRENT = await load(CHECKOUT, "dist/components/lock/index.js");
 const RELEASED = await Promise.all(
-  releasesSince("0.9.0").map((release) => load(import.meta.dirname, release, "sql-components.mjs")),
+  releasesSince("0.12.0").map((release) => load(import.meta.dirname, release, "sql-components.mjs")),
 );
 
 let server: Awaited<ReturnType<typeof startServer>>;
@@ -418,9 +418,8 @@ async function compareReleases(setup: Setup, steps: readonly Step[]): Promise<vo
   const createFleet = (...releases: Release[]): Fleet => new Fleet(releases, setup, connections);
   const checkout = createFleet(CURRENT);
   const released = RELEASED.map((release) => createFleet(release));
-  // A rolling upgrade, in which the replicas of all releases share their tables. 0.11.0 fails for a restricted role.
-  const mixed =
-    layout.migrates === "never" && conditions?.isRestricted !== true ? [createFleet(CURRENT, ...RELEASED)] : [];
+  // A rolling upgrade, in which the replicas of all releases share their tables.
+  const mixed = layout.migrates === "never" ? [createFleet(CURRENT, ...RELEASED)] : [];
   const all = [checkout, ...released, ...mixed];
   const safeReleases = new Set(released);
   try {

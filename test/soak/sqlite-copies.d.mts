@@ -1,4 +1,5 @@
-import type { sqlChanges, SqliteStateMachine, START } from "../../src/components/replication/index.ts";
+import type { sqlChanges, SqliteStateMachine } from "../../src/components/replication/index.ts";
+import type { START } from "../../src/components/replication/position.ts";
 import type { makeTransaction } from "../../src/components/replication/transaction.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
 

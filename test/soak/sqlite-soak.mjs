@@ -8,10 +8,16 @@ const PER_SEED = 1_000;
 /** @returns {Promise<number>} how many pairs of engines have copies that differ. */
 export async function soak({ name, statements, ciStatements }, { isCi }) {
   const load = (path) => import(new URL(`../../dist/${path}`, import.meta.url).href);
-  const [{ openWasmSqlite: wasm, openNodeSqlite: node }, replication, { makeTransaction }] = await Promise.all(
-    ["system/live/index.js", "components/replication/index.js", "components/replication/transaction.js"].map(load),
-  );
-  const system = { ...replication, makeTransaction };
+  const [{ openWasmSqlite: wasm, openNodeSqlite: node }, replication, { makeTransaction }, { START }] =
+    await Promise.all(
+      [
+        "system/live/index.js",
+        "components/replication/index.js",
+        "components/replication/transaction.js",
+        "components/replication/position.js",
+      ].map(load),
+    );
+  const system = { ...replication, makeTransaction, START };
   const pairs = {
     "wasm, wasm": [wasm, wasm],
     ...(isBuiltin("node:sqlite") && { "node, node": [node, node], "wasm, node": [wasm, node] }),

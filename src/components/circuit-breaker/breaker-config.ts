@@ -1,4 +1,3 @@
-import { convertOptions } from "../../system/defaults/convert-options.ts";
 import { OptionChecks } from "../../system/ports/option-checks.ts";
 
 /** Opens on the share of failures among recent calls instead of on a run of them. */
@@ -37,24 +36,17 @@ export function breakerConfig(given: Partial<BreakerConfig>): BreakerConfig {
     successThreshold: given.successThreshold ?? 2,
     halfOpenCallsMax: given.halfOpenCallsMax ?? 1,
     callTimeoutMs: given.callTimeoutMs ?? 10_000,
-    ...(given.window === undefined ? {} : { window: convertWindow(given.window) }),
+    ...(given.window === undefined ? {} : { window: given.window }),
   };
   const { window, ...counts } = config;
   const check = new OptionChecks("CircuitBreaker");
   for (const [key, got] of Object.entries(counts)) check.integer(key, got);
   if (window === undefined) return config;
-  check.required(window, ["size", "failurePercent", "callsMin"], "window.");
+  check.type("window", window, "object");
+  check.required(window, ["kind", "size", "failurePercent", "callsMin"], "window.");
   check.oneOf("window.kind", window.kind, ["count", "time"]);
   check.integer("window.size", window.size);
   check.integer("window.failurePercent", window.failurePercent, { max: 100 });
   check.integer("window.callsMin", window.callsMin, window.kind === "count" ? { max: window.size } : {});
   return config;
-}
-
-/** A window of an unknown kind, or of none, is one of time. A misspelled `count` is left to be refused. */
-function convertWindow(window: SlidingWindow): SlidingWindow {
-  new OptionChecks("CircuitBreaker").type("window", window, "object");
-  const { kind = "" } = window as { readonly kind?: unknown };
-  if (kind === "time" || String(kind).toLowerCase() === "count") return window;
-  return convertOptions("the window of a CircuitBreaker", { ...window, kind }, { kind: () => "time" }) as SlidingWindow;
 }

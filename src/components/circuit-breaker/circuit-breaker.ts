@@ -1,12 +1,5 @@
 import { bindToContext } from "../../system/defaults/async-context.ts";
-import {
-  convertOptions,
-  toDefault,
-  toDelay,
-  toObserver,
-  toOptional,
-  toText,
-} from "../../system/defaults/convert-options.ts";
+import { convertOptions, toDefault, toDelay } from "../../system/defaults/convert-options.ts";
 import { addPorts } from "../../system/defaults/ports.ts";
 import type { Clock } from "../../system/ports/clock.ts";
 import { nameInstance, silentObserver, toStateKey, type Observer } from "../../system/ports/observer.ts";
@@ -322,14 +315,12 @@ function readOptions(given: CircuitBreakerOptions): CircuitBreakerOptions {
   const check = new OptionChecks("CircuitBreaker");
   check.type("options", given, "object");
   const options = convertOptions("CircuitBreaker", given, {
-    name: toText,
-    isIgnored: toOptional,
     // The caller's own timers may have accepted a longer time than the port promises.
     callTimeoutMs: given.timers === undefined ? toDefault : toDelay(),
     timers: toDefault,
-    observer: toObserver,
   });
   check.ports(options, ["clock", "timers", "observer"]);
+  check.type("name", options.name, "string");
   check.functions(options, ["isIgnored"]);
   if (options.clock === undefined || options.timers !== undefined)
     check.delayMs("callTimeoutMs", options.callTimeoutMs);

@@ -5,7 +5,7 @@ export {
   type FailoverEvent,
   type NodeState,
 } from "./failover-coordinator.ts";
-export { leaseWaitMs, PromotionGuard, type PromotionGuardOptions, type PromotionPolicy } from "./promotion-guard.ts";
+export { PromotionGuard, type PromotionGuardOptions, type PromotionPolicy } from "./promotion-guard.ts";
 export { WriteGate, type WriteGateFacts, type WriteRefusal } from "./write-gate.ts";
 export type * from "../../system/ports/leader-election.ts";
 export { nodeId, type NodeId } from "../../system/ports/node-id.ts";

@@ -129,7 +129,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     if (peer === undefined || sentAt === undefined || now - sentAt > this.#windowMs) return;
     peer.estimator.heartbeat(now, now - sentAt);
     const { wall, restMs } = message;
-    // A peer that offers no rest, as those of 0.1.0, needs the claim in every heartbeat.
+    // A peer that offers no rest needs the claim in every heartbeat.
     if (typeof restMs === "number" && seq >= this.#claimSeq) peer.dueMs = sentAt + Math.min(restMs, this.#restMs);
     if (typeof wall === "number") this.#options.onWall?.(from, wall, now - sentAt);
   }
@@ -271,8 +271,7 @@ function readOptions(given: PingFailureDetectorOptions): PingFailureDetectorOpti
     heartbeatMs: toDelay(),
     electionTimeoutMs: toNumber,
     heartbeatTimeoutFactor: toNumber,
-    restMs: (got) => (!got || Number(got) < 0 ? undefined : toDelay()(got)),
-    tellsWall: (got) => got === true,
+    restMs: toDelay(),
     turns: toDefault,
     claim: toDefault,
     onWall: toDefault,
@@ -290,6 +289,7 @@ function readOptions(given: PingFailureDetectorOptions): PingFailureDetectorOpti
   check.positive("electionTimeoutMs", options.electionTimeoutMs, { mayBeInfinite: true });
   check.positive("heartbeatTimeoutFactor", options.heartbeatTimeoutFactor, { mayBeInfinite: true });
   check.delayMs("restMs", options.restMs, { min: 0 });
+  check.type("tellsWall", options.tellsWall, "boolean");
   check.functions(options, ["send", "turns", "claim", "onWall", "onClaim"]);
   return options;
 }

@@ -8,7 +8,7 @@ export {
   type GuardPrimary,
   type GuardState,
   type SplitBrainSignal,
-  Signal,
+  type Signal,
 } from "./guard-state.ts";
 export {
   GuardedDatabase,
@@ -17,15 +17,12 @@ export {
   type WriteAuthority,
 } from "./guarded-database.ts";
 export {
-  answerRefusal,
   FORWARDED_HEADER,
   isRefusal,
   kindOf,
   PRIMARY_HEADER,
   type OnReplica,
-  type RefusalAnswer,
   type RefusalOptions,
-  type RefusedRequest,
 } from "./refusal-answer.ts";
 export type { SplitBrainEvent, SplitBrainState } from "../split-brain/split-brain-coordinator.ts";
 export type { Clock } from "../../system/ports/clock.ts";

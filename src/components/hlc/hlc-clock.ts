@@ -1,4 +1,4 @@
-import { convertOptions, toDefault, toNumber, toObserver } from "../../system/defaults/convert-options.ts";
+import { convertOptions, toDefault, toNumber } from "../../system/defaults/convert-options.ts";
 import { locate } from "../../system/defaults/disk.ts";
 import { addPorts, createUniqueName } from "../../system/defaults/ports.ts";
 import { SystemTimers } from "../../system/defaults/system-timers.ts";
@@ -354,7 +354,6 @@ function readOptions<Given extends HlcClockOptions>(given: Given): Given {
     nodeId: toDefault,
     maxOffsetMs: toDefault,
     maxForwardJumpMs: toNumber,
-    observer: toObserver,
   });
   check.ports(options, ["observer"]);
   check.methods("clock", options.clock, ["wall", "monotonic"]);

@@ -1,4 +1,3 @@
-import { convertOptions, toText } from "../../system/defaults/convert-options.ts";
 import { addPorts } from "../../system/defaults/ports.ts";
 import { FaultlineError } from "../../system/ports/errors.ts";
 import type { Observer } from "../../system/ports/observer.ts";
@@ -41,9 +40,10 @@ export class FencingGuard {
   #floor = 0n;
 
   /** @throws {FaultlineError} `FENCING_TOKEN` for an invalid `highest`. */
-  constructor(given: FencingGuardOptions = {}) {
-    const options = convertOptions("FencingGuard", given, { name: toText, highest: toTokensByIndex });
-    new OptionChecks("FencingGuard").methods("observer", options.observer, ["point"]);
+  constructor(options: FencingGuardOptions = {}) {
+    const check = new OptionChecks("FencingGuard");
+    check.type("name", options.name, "string");
+    check.methods("observer", options.observer, ["point"]);
     const { name, highest = null, observer } = addPorts(options, ["observer"]);
     const number = name === undefined ? (observer.nextInstance?.("guard") ?? 1) : 1;
     this.#name = name ?? (number === 1 ? "" : `#${number}`);
@@ -76,11 +76,6 @@ export class FencingGuard {
     this.#observer.point("token.accept", fields);
     return true;
   }
-}
-
-/** An array has the tokens of the keys `"0"`, `"1"` and so on. */
-function toTokensByIndex(highest: unknown): unknown {
-  return Array.isArray(highest) ? Object.fromEntries(highest.entries()) : highest;
 }
 
 function listStored(highest: object): Iterable<readonly [unknown, StoredToken]> {

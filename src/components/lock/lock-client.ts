@@ -89,8 +89,8 @@ export class LockClient implements LockPort {
   }
 
   /** {@link TransferableLock.takeOver}, if the granter supports it. */
-  takeOver(key: string, from: string, options: AcquireOptions = {}): Promise<Acquisition> {
-    return untilAborted(this.#takeOver(key, from, options), options.signal);
+  takeOver(key: string, token: string, options: AcquireOptions = {}): Promise<Acquisition> {
+    return untilAborted(this.#takeOver(key, token, options), options.signal);
   }
 
   /** After an abort it goes on until the request under way has ended, to give back what that was granted. */

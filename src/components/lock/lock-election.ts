@@ -1,4 +1,3 @@
-import { convertOptions, toText } from "../../system/defaults/convert-options.ts";
 import { addPorts, type Ports } from "../../system/defaults/ports.ts";
 import { createWarner } from "../../system/defaults/warn.ts";
 import { FaultlineError, toError } from "../../system/ports/errors.ts";
@@ -37,7 +36,7 @@ export interface LockElectionOptions extends Partial<Pick<Ports, "timers" | "obs
 
 /** The leader that the lock's server has on record. */
 export interface Leader {
-  /** Its option `id`; `""` for a candidate of release 0.7 or older. */
+  /** Its option `id`; `""` for a holder that gave no name. */
   readonly id: string;
   readonly epoch: bigint;
 }
@@ -80,8 +79,7 @@ export class LockElection implements Election {
   #lastError: Error | undefined;
 
   /** @throws {FaultlineError} `LOCK_KEY`, `LOCK_TTL_RANGE`, `LOCK_RETRY_RANGE` or `OPTION_INVALID` for an invalid option. */
-  constructor(given: LockElectionOptions) {
-    const options = convertOptions("LockElection", given, { id: toText });
+  constructor(options: LockElectionOptions) {
     checkOptions(options);
     const { lock, key, ttlMs = 10_000, timers, observer } = addPorts(options, ["timers", "observer"]);
     const { retryMs = Math.ceil(ttlMs / 4), onError = createWarner() } = options;

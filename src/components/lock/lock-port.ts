@@ -1,4 +1,3 @@
-import { convertOptions, toFlag, toNumber } from "../../system/defaults/convert-options.ts";
 import { FaultlineError } from "../../system/ports/errors.ts";
 import { OptionChecks } from "../../system/ports/option-checks.ts";
 
@@ -144,8 +143,7 @@ export interface TransferableLock extends LockPort {
 }
 
 /** Checks what a caller asked for, and fills in the defaults. */
-export function acquireOptions(key: string, given: AcquireOptions): Wanted {
-  const options = convertOptions("a request for a lock", given, { autoExtend: toFlag, above: toFloor });
+export function acquireOptions(key: string, options: AcquireOptions): Wanted {
   const { ttlMs = 30_000, waitMs = 0, autoExtend = true, above = 0n, holder, signal } = options;
   if (typeof key !== "string") throw new FaultlineError("LOCK_KEY", `A lock's key is a string; got ${typeof key}.`);
   if (key.length < 1 || key.length > 256)
@@ -159,19 +157,13 @@ export function acquireOptions(key: string, given: AcquireOptions): Wanted {
       waitMs,
     });
   const check = new OptionChecks("a request for a lock");
+  check.type("autoExtend", autoExtend, "boolean");
   check.methods("signal", signal, ["addEventListener", "throwIfAborted"]);
   // JavaScript may pass a number or a text.
   const floor = String(above);
   if (!/^\d{1,19}$/.test(floor)) throw check.invalid("above", "a fencing token", above);
   if (holder !== undefined && !isHolderName(holder)) throw check.invalid("holder", HOLDER_NAME, holder);
   return { ttlMs, waitMs, autoExtend, above: BigInt(floor), holder, signal };
-}
-
-/** Every token is above a negative bound, and above one that is missing, such as the `max()` of no rows. */
-function toFloor(got: unknown): unknown {
-  const bound = typeof got === "bigint" ? got : toNumber(got);
-  const isNegative = (typeof bound === "bigint" || typeof bound === "number") && bound < 0;
-  return isNegative || (!got && bound !== 0n) ? undefined : got;
 }
 
 export const HOLDER_NAME = "1 to 256 characters without white space";

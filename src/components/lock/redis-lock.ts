@@ -4,15 +4,7 @@ import { createWarner } from "../../system/defaults/warn.ts";
 import { Listeners } from "../../system/ports/listeners.ts";
 import { OptionChecks } from "../../system/ports/option-checks.ts";
 import { LockClient, readHolder, type LockClientPorts } from "./lock-client.ts";
-import {
-  acquireOptions,
-  type AcquireOptions,
-  type Acquisition,
-  type LockedResult,
-  type UsingWork,
-  type LockHolder,
-  type TransferableLock,
-} from "./lock-port.ts";
+import { acquireOptions, type LockHolder, type TransferableLock } from "./lock-port.ts";
 import { LockServer } from "./lock-server.ts";
 import { OvertakenGrants } from "./overtaken-grants.ts";
 import { RedisGranter } from "./redis-granter.ts";
@@ -67,8 +59,7 @@ export interface RedisLockOptions extends LockClientPorts {
  *   send({ ...batch, fencing: fencing.toString() }, { signal }),
  * );
  */
-export class RedisLock implements TransferableLock {
-  readonly #client: LockClient;
+export class RedisLock extends LockClient implements TransferableLock {
   readonly #server: LockServer;
 
   /** @throws {FaultlineError} `REDIS_CLIENT` if `redis` is no such client, and `OPTION_INVALID` for another option. */
@@ -85,9 +76,9 @@ export class RedisLock implements TransferableLock {
     if (replicas > 0 && redis.wait === undefined)
       throw check.invalid("replicas", "0 for a cluster, a pool or a port without wait()", replicas);
     const listeners = new Listeners(observer);
-    this.#server = new LockServer(options, redis);
+    const server = new LockServer(options, redis);
     const granter = new RedisGranter({
-      server: this.#server,
+      server,
       overtaken: new OvertakenGrants(redis),
       clock: options.clock,
       host: redis.host,
@@ -98,19 +89,10 @@ export class RedisLock implements TransferableLock {
         listeners.call("onWarning", () => onWarning(warning));
       },
     });
-    this.#client = new LockClient(options, granter);
+    super(options, granter);
+    this.#server = server;
   }
 
-  /** Runs `work` under the lock, and always releases it. */
-  using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
-    return this.#client.using(key, options, work);
-  }
-  acquire(key: string, options?: AcquireOptions): Promise<Acquisition> {
-    return this.#client.acquire(key, options);
-  }
-  takeOver(key: string, token: string, options?: AcquireOptions): Promise<Acquisition> {
-    return this.#client.takeOver(key, token, options);
-  }
   async findHolder(key: string): Promise<LockHolder | undefined> {
     acquireOptions(key, {});
     const found = await this.#server.findHolder(key);

@@ -3,7 +3,7 @@ import { FaultlineError } from "../../system/ports/errors.ts";
 import { OptionChecks } from "../../system/ports/option-checks.ts";
 import type { Asked, Granter } from "../lock/granter.ts";
 import { LockClient, type LockClientPorts } from "../lock/lock-client.ts";
-import type { AcquireOptions, Acquisition, LockedResult, UsingWork, TransferableLock } from "../lock/lock-port.ts";
+import type { TransferableLock } from "../lock/lock-port.ts";
 import type { LockAnswer, LockRequest, LockTable } from "./lock-table.ts";
 import type { RaftNode } from "./raft-node.ts";
 
@@ -76,26 +76,13 @@ export interface RaftLockOptions extends LockClientPorts {
  * const raft = new RaftNode({ id, peers, apply: (entry) => table.apply(entry), send });
  * const lock = new RaftLock({ propose: (request) => proposeLock({ raft, table }, request) });
  */
-export class RaftLock implements TransferableLock {
-  readonly #client: LockClient;
-
+export class RaftLock extends LockClient implements TransferableLock {
   constructor(given: RaftLockOptions) {
     const options = addPorts(given, ALL_PORTS);
     const check = new OptionChecks("RaftLock");
     check.required(options, ["propose"]);
     check.functions(options, ["propose"]);
-    this.#client = new LockClient(options, new RaftGranter(options));
-  }
-
-  /** Runs `work` under the lock, and always releases it. */
-  using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
-    return this.#client.using(key, options, work);
-  }
-  acquire(key: string, options?: AcquireOptions): Promise<Acquisition> {
-    return this.#client.acquire(key, options);
-  }
-  takeOver(key: string, token: string, options?: AcquireOptions): Promise<Acquisition> {
-    return this.#client.takeOver(key, token, options);
+    super(options, new RaftGranter(options));
   }
 }
 

@@ -6,12 +6,12 @@ export { KvStateMachine, KvStore, type KvChanges, type KvWrite } from "./kv-stor
 export { type Lease, type Leaser, type PrimaryInfo, StaticLeaser } from "./leaser.ts";
 export { QuorumDatabase, type TransactionCommand, type TransactionResult } from "./quorum-database.ts";
 export { RedisLeaseNotes, type LeaseNotes } from "./lease-notes.ts";
-export { mayBeNewest, LockLease, type LeaseRecord, type DataStanding } from "./lock-lease.ts";
+export { LockLease, type LeaseRecord, type DataStanding } from "./lock-lease.ts";
 export { LockLeaser, type LockLeaserOptions } from "./lock-leaser.ts";
 export type { HeldLock, TransferableLock } from "../lock/lock-port.ts";
 export { RaftLeaser } from "./raft-leaser.ts";
 export { readTail } from "./lost-and-found.ts";
-export { formatPosition, isSamePosition, parsePosition, START, type Position } from "./position.ts";
+export { formatPosition, isSamePosition, parsePosition, type Position } from "./position.ts";
 export {
   ReplicatedDatabase,
   type AppliedBy,

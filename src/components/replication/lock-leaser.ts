@@ -33,7 +33,7 @@ export interface LockLeaserOptions extends Pick<NodeEnv, "clock" | "timers"> {
  * {@link Leaser} on an external lock, like LiteFS's lease in Consul. The lease is the lock's grant, and its epoch is
  * the fencing token. It needs no quorum of these nodes.
  *
- * A candidate must have the newest data according to the store's record ({@link mayBeNewest}), before and after the
+ * A candidate must have the newest data according to the store's record, before and after the
  * grant. A lease counts from the start of its request, and the lock lasts longer by the lock delay.
  *
  * @remarks It is as safe as its lock: a store that loses its memory may grant it twice. Epochs still grow, because

@@ -80,7 +80,7 @@ export interface StateMachine {
   /** The whole state, for {@link restore} of another copy. */
   snapshot(): Plain;
   restore(snapshot: Plain, position: Position): void;
-  /** Position of the content that it had before the first transaction. Default: {@link START}, with none. */
+  /** Position of the content that it had before the first transaction. Default: transaction 0, with no content. */
   readonly base?: Position;
   /** Present if whole copies travel as files, outside of the messages of Raft and of the replication. */
   readonly images?: MachineImages | undefined;

@@ -16,8 +16,6 @@ export {
   HealthMonitor,
   replicationLagSource,
 } from "./health-monitor.ts";
-export { ClockOffset } from "./clock-offset.ts";
-export { TimerLag } from "./timer-lag.ts";
 export { PeerHealth } from "./peer-health.ts";
 export { LeaderWatchdog } from "./leader-watchdog.ts";
 export type { LeaderWatchdogOptions } from "./leader-watchdog.ts";
@@ -30,11 +28,7 @@ export { nodeId } from "../../system/ports/node-id.ts";
 export type { NodeId } from "../../system/ports/node-id.ts";
 export { silentObserver } from "../../system/ports/observer.ts";
 export type { Observer } from "../../system/ports/observer.ts";
-export {
-  isConflictResolutionPort,
-  isHealthStatePort,
-  isSplitBrainDetectorPort,
-} from "../../system/ports/split-brain.ts";
+export { isSplitBrainDetectorPort } from "../../system/ports/split-brain.ts";
 export type * from "../../system/ports/split-brain.ts";
 export type { Timers } from "../../system/ports/timers.ts";
 export type { SplitBrainDetectorOptions } from "./split-brain-detector.ts";

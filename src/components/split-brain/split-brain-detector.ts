@@ -1,4 +1,3 @@
-import { convertOptions, toOptional } from "../../system/defaults/convert-options.ts";
 import { FaultlineError } from "../../system/ports/errors.ts";
 import type { Election, RaftLeaderElectionPort } from "../../system/ports/leader-election.ts";
 import { OptionChecks } from "../../system/ports/option-checks.ts";
@@ -41,11 +40,10 @@ export class SplitBrainDetector implements SplitBrainDetectorPort {
   readonly #failureDetector: FailureDetectorPort | undefined;
 
   /** @throws {FaultlineError} `ELECTION` for an election that lacks a method. */
-  constructor(given: SplitBrainDetectorOptions) {
+  constructor(options: SplitBrainDetectorOptions) {
     const check = new OptionChecks("SplitBrainDetector");
-    check.required({ options: given }, ["options"]);
-    check.type("options", given, "object");
-    const options = convertOptions("SplitBrainDetector", given, { failureDetector: toOptional });
+    check.required({ options }, ["options"]);
+    check.type("options", options, "object");
     check.methods("failureDetector", options.failureDetector, ["lastHeartbeatFrom"]);
     this.#election = "raft" in options ? options.raft : toElection(options.election, options.failureDetector);
     this.#failureDetector = options.failureDetector;

@@ -1,4 +1,4 @@
-import { convertOptions, toDelay, toNumber, toOptional } from "../../system/defaults/convert-options.ts";
+import { convertOptions, toDelay, toNumber } from "../../system/defaults/convert-options.ts";
 import { addPorts, type Ports } from "../../system/defaults/ports.ts";
 import { createWarner } from "../../system/defaults/warn.ts";
 import { FaultlineError } from "../../system/ports/errors.ts";
@@ -37,8 +37,7 @@ export function toWatchSettings(given: WatchOptions): WatchSettings {
   check.type("options", given, "object");
   const options = convertOptions("watch()", given, {
     pollMs: toDelay({ zeroMs: 1 }),
-    electionTimeoutMs: (got) => (toNumber(got) === 0 ? 1 : toOptional(toNumber(got))),
-    onEvent: toOptional,
+    electionTimeoutMs: (got) => (toNumber(got) === 0 ? 1 : toNumber(got)),
   });
   check.ports(options, ["clock", "timers", "observer"]);
   check.delayMs("pollMs", options.pollMs);

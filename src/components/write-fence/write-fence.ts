@@ -1,4 +1,4 @@
-import { convertOptions, toDefault, toOptional, toText } from "../../system/defaults/convert-options.ts";
+import { convertOptions, toDefault } from "../../system/defaults/convert-options.ts";
 import { locate } from "../../system/defaults/disk.ts";
 import { addPorts } from "../../system/defaults/ports.ts";
 import type { Disk } from "../../system/ports/disk.ts";
@@ -77,11 +77,11 @@ export class WriteFence implements ConflictResolutionPort {
   #underWay = 0;
 
   constructor(given: WriteFenceOptions = {}) {
-    const conversions = { name: toText, id: toDefault, directory: toDefault, onChange: toOptional };
+    const conversions = { id: toDefault, directory: toDefault };
     const options = addPorts(convertOptions("WriteFence", given, conversions), ["observer"]);
     const check = new OptionChecks("WriteFence");
     check.ports(options, ["observer", "disk"]);
-    for (const name of ["id", "directory", "mountPath"] as const) check.type(name, options[name], "string");
+    for (const name of ["name", "id", "directory", "mountPath"] as const) check.type(name, options[name], "string");
     check.functions(options, ["mayWrite", "onChange"]);
     this.name = nameInstance(options.observer, "fence", options.name ?? "");
     this.#options = options;

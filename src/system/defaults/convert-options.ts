@@ -1,11 +1,8 @@
-// Option values outside the documented types that programs of earlier releases run with, such as `timeoutMs: "1000"` from the
-// environment. A component first converts them to what they mean, and `OptionChecks` then refuses whatever is still invalid:
+// Option values with a clear meaning outside the documented types, such as `timeoutMs: "1000"` from the environment. A component
+// first converts them, and `OptionChecks` then refuses whatever is still invalid:
 //
-//   const options = convertOptions("watch()", given, { pollMs: toDelay({ zeroMs: 1 }), onEvent: toOptional });
+//   const options = convertOptions("watch()", given, { pollMs: toDelay({ zeroMs: 1 }) });
 //   check.delayMs("pollMs", options.pollMs);
-//
-// A new option needs no conversion. test/releases/option-values.live.test.ts tries the values that 0.7.0 ran with.
-import { silentObserver } from "../ports/observer.ts";
 import { describe } from "../ports/option-checks.ts";
 import { DELAY_MS_MAX } from "../ports/timers.ts";
 import { warnOnce } from "./warn.ts";
@@ -15,7 +12,7 @@ export type Conversion = (got: unknown) => unknown;
 
 /**
  * Returns the options with their values converted, or `given` itself if none has changed. Each change gives a warning of the
- * process, except that of `null`, and that of another falsy value to the default.
+ * process, except that of `null`.
  */
 export function convertOptions<Options extends object>(
   component: string,
@@ -28,9 +25,8 @@ export function convertOptions<Options extends object>(
     const used = got === undefined ? got : convert(got);
     if (Object.is(used, got)) continue;
     changes[option] = used;
-    if (got === null || (used === undefined && !got)) continue;
-    const instead = used === undefined ? "its default" : describe(used);
-    warnOnce(new Error(`The option ${option} of ${component} is ${describe(got)}; ${instead} is used instead.`));
+    if (got === null) continue;
+    warnOnce(new Error(`The option ${option} of ${component} is ${describe(got)}; ${describe(used)} is used instead.`));
   }
   if (Object.keys(changes).length === 0) return given;
   // The options may be an instance of a class, whose methods a plain copy would lose.
@@ -39,18 +35,6 @@ export function convertOptions<Options extends object>(
 
 /** `null` asks for the default. */
 export const toDefault: Conversion = (got) => got ?? undefined;
-
-/** Any falsy value asks for the default, as in `onEvent: isVerbose && log`. */
-export const toOptional: Conversion = (got) => got || undefined;
-
-/** A value counts as it does in a condition. */
-export const toFlag: Conversion = Boolean;
-
-/** A name is taken as it prints. */
-export const toText: Conversion = (got) => (got as { toString(): string } | null)?.toString();
-
-/** `null` asks for no events. */
-export const toObserver: Conversion = (got) => got ?? silentObserver;
 
 /** A text or a `bigint` is taken as the number that it spells. */
 export const toNumber: Conversion = (got) => {

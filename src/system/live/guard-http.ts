@@ -13,6 +13,7 @@ import {
 } from "../../components/guard/refusal-answer.ts";
 import { timeoutMsOf } from "../defaults/system-timers.ts";
 import type { FaultlineError } from "../ports/errors.ts";
+import { PER_HOP } from "./http-message.ts";
 
 export interface GuardHttpOptions extends RefusalOptions {
   /** Which requests are writes. Default: by method; what RFC 9110 calls safe is a read. */
@@ -52,21 +53,6 @@ interface ForwardedRequest {
   readonly headers: Headers;
   readonly body: ReadableStream | null;
 }
-
-/** Headers that belong to one connection (RFC 9110 §7.6.1), or that the next one writes again. */
-const PER_HOP = [
-  "connection",
-  "keep-alive",
-  "proxy-authenticate",
-  "proxy-authorization",
-  "proxy-connection",
-  "te",
-  "trailer",
-  "transfer-encoding",
-  "upgrade",
-  "host",
-  "expect",
-];
 
 export function isWriteTo(request: { method: string; path: string }, options: GuardHttpOptions): boolean {
   return (options.kindOf ?? ((one) => kindOf(one.method)))(request) === "write";
@@ -201,6 +187,7 @@ function withoutHop(headers: Headers): Headers {
   const kept = new Headers(headers);
   // A connection may name more headers that end with it.
   const named = (headers.get("connection") ?? "").split(",").map((name) => name.trim().toLowerCase());
-  for (const name of [...PER_HOP, ...named]) if (name !== "") kept.delete(name);
+  // `fetch` writes the host of the primary.
+  for (const name of [...PER_HOP, ...named, "host"]) if (name !== "") kept.delete(name);
   return kept;
 }

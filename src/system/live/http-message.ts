@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import { LiteFSConfigError } from "../ports/errors.ts";
 
 /** Headers that belong to one connection (RFC 9110 §7.6.1), or that the next one writes again. */
-const PER_HOP: readonly string[] = [
+export const PER_HOP: readonly string[] = [
   "connection",
   "keep-alive",
   "proxy-authenticate",

@@ -15,8 +15,6 @@ export interface TcpLimits {
   readonly handshakeMs: number;
   /** Time limit for the other side to read sent data. After that the connection is replaced. */
   readonly answerMs: number;
-  /** The same for a peer of Faultline 0.1.0, which does not say what it has read: how long its connection may take no more bytes. */
-  readonly stallMs: number;
   /** First pause after a failed connection; doubles up to `backoffMsMax`. */
   readonly backoffMsMin: number;
   readonly backoffMsMax: number;
@@ -29,7 +27,6 @@ export const TCP_LIMITS: TcpLimits = {
   queueMsMax: 1_000,
   handshakeMs: 2_000,
   answerMs: 2_000,
-  stallMs: 10_000,
   backoffMsMin: 20,
   backoffMsMax: 500,
 };

@@ -11,10 +11,10 @@ export interface Hello {
   readonly faultline: 1;
   readonly from: string;
   readonly to: string;
-  /** Acknowledges what it reads, and takes acknowledgements; Faultline 0.1.0 does neither. */
-  readonly acknowledges?: boolean;
-  /** Longest message that it takes; not said by Faultline 0.1.0. */
-  readonly frameBytesMax?: number;
+  /** Says that it acknowledges what it reads. A peer of 0.12.0 takes acknowledgements only after this. */
+  readonly acknowledges: true;
+  /** Longest message that it takes. */
+  readonly frameBytesMax: number;
   readonly cluster?: string;
 }
 
@@ -33,7 +33,9 @@ export function isHello(value: unknown): value is Hello {
     typeof hello === "object" &&
     hello?.faultline === 1 &&
     typeof hello.from === "string" &&
-    typeof hello.to === "string"
+    typeof hello.to === "string" &&
+    hello.acknowledges === true &&
+    typeof hello.frameBytesMax === "number"
   );
 }
 
@@ -67,8 +69,6 @@ export class TcpSocket {
   readonly #deadline: TcpDeadline;
   #isGreeted = false;
   #isReplaced = false;
-  /** True if the other side sends acknowledgements. */
-  #isAcknowledged = false;
   #frameBytesMax: number;
   #bytesSent = 0;
   /** Where the last message ends, in bytes of this connection. */
@@ -100,7 +100,7 @@ export class TcpSocket {
     socket.setKeepAlive(true, 10_000);
     socket.on("data", (chunk: Buffer) => this.#onData(chunk, options));
     this.#deadline = new TcpDeadline(() => {
-      if (this.#isAcknowledged && !this.#isReplaced) this.#counters.unanswered++;
+      if (this.#isGreeted && !this.#isReplaced) this.#counters.unanswered++;
       socket.destroy();
     });
     // The reason is the network's; what matters is that the connection is gone, which "close" says.
@@ -141,17 +141,10 @@ export class TcpSocket {
       return;
     }
     this.#counters.sent++;
-    this.#put(frame, this.#isAcknowledged ? undefined : this.#onFlushed);
+    this.#put(frame);
     this.#messagesEnd = this.#bytesSent;
-    if (this.#deadline.isSet) return;
-    if (this.#isAcknowledged) this.#deadline.set(this.#limits.answerMs);
-    else if (this.#socket.writableLength > 0) this.#deadline.set(this.#limits.stallMs);
+    if (!this.#deadline.isSet) this.#deadline.set(this.#limits.answerMs);
   }
-
-  /** The event `drain` would not do: it comes only after the stream's high-water mark was passed, which `bufferBytesMax` may prevent. */
-  readonly #onFlushed = (): void => {
-    if (this.#socket.writableLength === 0) this.#expectNothing();
-  };
 
   /** The other side has made a new connection. This one may bring what was under way, and ends when nothing more comes. */
   replace(): void {
@@ -163,9 +156,9 @@ export class TcpSocket {
     this.#socket.destroy();
   }
 
-  #put(frame: Buffer, onFlushed?: () => void): void {
+  #put(frame: Buffer): void {
     this.#bytesSent += frame.length;
-    this.#socket.write(frame, onFlushed);
+    this.#socket.write(frame);
   }
 
   #onData(chunk: Buffer, options: { onHello: (hello: Hello) => boolean; onMessage: (message: Message) => void }): void {
@@ -178,12 +171,11 @@ export class TcpSocket {
         if (!this.#isGreeted) {
           if (!isHello(value)) return this.#refuse();
           this.#isGreeted = true;
-          this.#isAcknowledged = value.acknowledges === true;
-          this.#frameBytesMax = Math.min(this.#frameBytesMax, value.frameBytesMax ?? Infinity);
+          this.#frameBytesMax = Math.min(this.#frameBytesMax, value.frameBytesMax);
           // First of all: what `onHello` writes may itself set a deadline.
           this.#expectNothing();
           if (!options.onHello(value)) return this.#refuse();
-        } else if (this.#isAcknowledged && isAcknowledgement(value)) {
+        } else if (isAcknowledgement(value)) {
           this.#onAcknowledged(value.read);
         } else {
           if (!isMessage(value)) return this.#refuse();
@@ -199,7 +191,7 @@ export class TcpSocket {
   }
 
   #acknowledgeSoon(): void {
-    if (!this.#isAcknowledged) return;
+    if (!this.#isGreeted) return;
     this.#acknowledging ??= setTimeout(() => {
       this.#acknowledging = undefined;
       if (!this.#socket.destroyed)

@@ -1,5 +1,5 @@
 // Checks of the options of components, whose callers may have no type checker. They come after `defaults/convert-options.ts`,
-// which converts the values that earlier releases accepted.
+// which converts numbers that arrive as text, and rounds delays.
 import { FaultlineError } from "./errors.ts";
 import { DELAY_MS_MAX } from "./timers.ts";
 

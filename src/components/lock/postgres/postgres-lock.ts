@@ -1,15 +1,7 @@
 import { addPorts, ALL_PORTS } from "../../../system/defaults/ports.ts";
 import { OptionChecks } from "../../../system/ports/option-checks.ts";
 import { LockClient, readHolder, type LockClientPorts } from "../lock-client.ts";
-import {
-  acquireOptions,
-  type AcquireOptions,
-  type Acquisition,
-  type LockedResult,
-  type UsingWork,
-  type LockHolder,
-  type TransferableLock,
-} from "../lock-port.ts";
+import { acquireOptions, type LockHolder, type TransferableLock } from "../lock-port.ts";
 import type { SqlClient } from "../sql/sql-client.ts";
 import { SqlTable } from "../sql/sql-table.ts";
 import { BackendBudget, shareBudget } from "./backend-budget.ts";
@@ -44,8 +36,7 @@ const TIMEOUT_MS_MAX = 1_000_000_000;
  * const lock = new PostgresLock({ pool });
  * const result = await lock.using("report:nightly", { ttlMs: 30_000 }, (fencing, signal) => writeReport(fencing, signal));
  */
-export class PostgresLock implements TransferableLock {
-  readonly #client: LockClient;
+export class PostgresLock extends LockClient implements TransferableLock {
   readonly #granter: PostgresGranter;
 
   /** Sends nothing yet. @throws {FaultlineError} `OPTION_INVALID` */
@@ -57,7 +48,7 @@ export class PostgresLock implements TransferableLock {
     const options = addPorts(given, ALL_PORTS);
     const { pool, table = "faultline_locks", timeoutMs = 2_000, clock, timers } = options;
     const poolSize = options.poolSize ?? findPoolSize(pool);
-    this.#granter = new PostgresGranter({
+    const granter = new PostgresGranter({
       source: toConnectionSource(pool, clock),
       budget: shareBudget(pool, table, () => new BackendBudget(poolSize, clock)),
       table: new SqlTable(table, { columns: COLUMNS, component: COMPONENT, marker: MARKER }),
@@ -65,19 +56,10 @@ export class PostgresLock implements TransferableLock {
       clock,
       timers,
     });
-    this.#client = new LockClient(options, this.#granter);
+    super(options, granter);
+    this.#granter = granter;
   }
 
-  /** Runs `work` under the lock, and always releases it. */
-  using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
-    return this.#client.using(key, options, work);
-  }
-  acquire(key: string, options?: AcquireOptions): Promise<Acquisition> {
-    return this.#client.acquire(key, options);
-  }
-  takeOver(key: string, token: string, options?: AcquireOptions): Promise<Acquisition> {
-    return this.#client.takeOver(key, token, options);
-  }
   async findHolder(key: string): Promise<LockHolder | undefined> {
     acquireOptions(key, {});
     const found = await this.#granter.findHolder(key);

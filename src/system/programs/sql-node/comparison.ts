@@ -34,7 +34,6 @@ type Member = readonly [NodeId, Report];
 interface Round {
   readonly id: number;
   readonly position: Position;
-  readonly primary: NodeId;
   /** On the primary: the files of each peer and of this node, when the round began. */
   readonly states: ReadonlyMap<NodeId, string>;
 }
@@ -80,7 +79,6 @@ export class Comparison {
       this.#due = {
         id: round as number,
         position: parsePosition(position as string),
-        primary: from,
         states: new Map(),
       };
       this.onPosition();
@@ -100,7 +98,7 @@ export class Comparison {
 
   /** True while this node or a peer knows of different copies, of which none has a majority. */
   get isDisputed(): boolean {
-    return this.#opponents.length > 0 || this.#members.some(([, report]) => report.isDisputed === true);
+    return this.#opponents.length > 0 || this.#members.some(([, report]) => report.isDisputed);
   }
 
   get #members(): Member[] {
@@ -179,7 +177,7 @@ export class Comparison {
     else if (env.clock.monotonic() < result.lateAtMs) return undefined;
     const different = answers.filter(([peer]) => this.#compared.get(peer)?.isEqual === false);
     const undecided = different.filter((member) => this.#isUndecided(member));
-    for (const [peer] of undecided) this.#logDifference(peer, CHOOSE_COPY);
+    for (const [peer] of undecided) this.#logDifference(peer);
     if (undecided.length > 0) return undefined;
     const own = { node: env.id, digest: result.digest, isBorrowed: copy.record.isBorrowed === true };
     const vote = countVotes(own, answers.map(ballotOf), copiesCount());
@@ -187,7 +185,6 @@ export class Comparison {
     // An opponent that has merely left settles nothing.
     else if (vote.outcome !== "unopposed" || this.#opponents.every((peer) => answers.some(([id]) => id === peer)))
       this.#settle();
-    if (vote.outcome === "confirmed") for (const member of different) this.#logIfLasting(member, result.round);
     return vote.outcome === "outvoted" ? vote.majority : undefined;
   }
 
@@ -199,7 +196,7 @@ export class Comparison {
     this.#onceEqual.add(peer);
     this.#logged.delete(peer);
     // Two equal copies verify each other, unless one may be a copy of the other, or both may lack what no log has.
-    const areApart = copy.record.isBorrowed !== true && report.isBorrowed !== true && copy.record.origin?.id !== "";
+    const areApart = copy.record.isBorrowed !== true && !report.isBorrowed && copy.record.origin?.id !== "";
     if (!report.isUnverified || areApart) copy.verify();
   }
 
@@ -221,21 +218,13 @@ export class Comparison {
     this.#opponents = [];
   }
 
-  /** Logs an outvoted copy that an earlier release keeps: 0.3.0 never repairs, and a primary of 0.4.0 yields to no vote. */
-  #logIfLasting([peer, report]: Member, round: Round): void {
-    const isOldReplica = report.pages === undefined && round.primary === this.#options.env.id;
-    const isOldPrimary = report.isDisputed === undefined && round.primary === peer && !report.isUnverified;
-    if (isOldReplica) this.#logDifference(peer, `Upgrade ${peer}, and it takes the primary's copy.`);
-    else if (isOldPrimary) this.#logDifference(peer, `Upgrade ${peer}, and it takes the copy of the majority.`);
-  }
-
-  #logDifference(peer: NodeId, next: string): void {
+  #logDifference(peer: NodeId): void {
     const { env } = this.#options;
     if (this.#logged.has(peer)) return;
     this.#logged.add(peer);
     env.log?.(
       "error",
-      `The copies of ${env.id} and ${peer} differ, although they have the same position. Nothing was deleted. ${next}`,
+      `The copies of ${env.id} and ${peer} differ, although they have the same position. Nothing was deleted. ${CHOOSE_COPY}`,
       { nodes: [env.id, peer] },
     );
   }
@@ -276,11 +265,11 @@ export class Comparison {
     this.#retryAtMs = env.clock.monotonic() + this.#retryMs;
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
     const states = new Map(members.map(([peer, report]) => [peer, this.#stateWith(report)]));
-    this.#due = { id, position, primary: env.id, states };
+    this.#due = { id, position, states };
     this.onPosition();
   }
 }
 
 function ballotOf([node, { compared, isBorrowed }]: Member): Ballot {
-  return { node, digest: compared?.digest ?? "", isBorrowed: isBorrowed === true };
+  return { node, digest: compared?.digest ?? "", isBorrowed };
 }

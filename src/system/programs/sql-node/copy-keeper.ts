@@ -11,15 +11,7 @@ import { FileWatch } from "./file-watch.ts";
 import { chooseSource, decideStep } from "./founding.ts";
 import { ImageServer, type TakeImage } from "./image-transfer.ts";
 import type { LocalCopy } from "./local-copy.ts";
-import {
-  admitsEarlierRelease,
-  baseOf,
-  CONTENT,
-  EARLIER_RELEASE,
-  isRestoredOver,
-  type Origin,
-  yieldsTo,
-} from "./origin.ts";
+import { baseOf, CONTENT, isFoundedEmpty, isRestoredOver, type Origin, yieldsTo } from "./origin.ts";
 import { type Offer, PeerReports, type Report } from "./peer-reports.ts";
 import { CopyRefusedError, describeVerdict, DIVERGENCE_CAUSES, RESTORE } from "./refusals.ts";
 import { scopeDisk, Session } from "./session.ts";
@@ -257,27 +249,23 @@ export class CopyKeeper {
 
   #seekHistory(): void {
     const { id } = this.#env;
-    const { fresh: peers, silent, earlier } = this.#reports;
+    const { fresh: peers, silent } = this.#reports;
     const { awaited = [] } = this.#copy.record;
     const isGraceOver = this.#isGraceOver;
     const hasVotes = this.#config.election === "raft";
-    const step = decideStep({ id, own: this.#report(), peers, silent, earlier, awaited, isGraceOver, hasVotes });
+    const step = decideStep({ id, own: this.#report(), peers, silent, awaited, isGraceOver, hasVotes });
     if (step.action === "wait") this.#waitsFor = step.reason;
     else if (step.action === "join") this.#work(step.source, () => this.#changes.join(step));
     else if (step.action === "refuse") {
       if (step.awaited.length > 0) this.#copy.update({ awaited: step.awaited });
       this.#refuse(step.reason, LINGER_MS);
-    } else if (step.action === "found") this.#work(undefined, () => this.#changes.found(this.#offer ?? null));
-    else this.#acceptFile(EARLIER_RELEASE, true);
+    } else this.#work(undefined, () => this.#changes.found(this.#offer ?? null));
   }
 
   #keepMember(origin: Origin): void {
     const copy = this.#copy;
     const peers = [...this.#reports.fresh];
     if (this.#leaveForRival(origin, peers)) return;
-    if (!admitsEarlierRelease(origin))
-      for (const peer of this.#reports.earlier)
-        this.#logOnce(`${peer} runs an earlier release, which cannot follow a takeover or a restore. Upgrade it.`);
     if (this.#running !== undefined) {
       const { facts } = this.#running.session;
       const isInStep = facts.isPrimary || (facts.leader !== "" && facts.replication?.lagMs === 0);
@@ -329,13 +317,13 @@ export class CopyKeeper {
   /** Finds a valid file for a member: that of a peer, or an empty one if the logs reach back to it. */
   #seekFile(origin: Origin, peers: readonly Peer[]): void {
     const copy = this.#copy;
-    const { silent, earlier } = this.#reports;
+    const { silent } = this.#reports;
     const needed = this.#neededTxid ?? baseOf(origin).txid;
     const doubt = this.#doubt;
     const members = peers.filter(([, one]) => one.origin?.id === origin.id && BigInt(one.txid ?? -1) >= needed);
     const source = chooseReplacement(members, doubt);
     // An earlier release may have begun with rows, which no log has.
-    const canReplay = needed === 0n && (origin.id !== "" || copy.content === CONTENT.nothing || earlier.length > 0);
+    const canReplay = needed === 0n && (origin.id !== "" || copy.content === CONTENT.nothing);
     this.#waitsFor = `The log of this node cannot continue its database, and it waits for the copy of another node.`;
     if (source !== undefined) this.#work(source.id, () => this.#changes.rebuild(origin, source.id));
     else if (silent.length > 0 && !this.#isGraceOver) return;
@@ -418,7 +406,6 @@ export class CopyKeeper {
       copy: this.#copy,
       changes: this.#changes,
       origin,
-      hasEarlierPeer: () => this.#reports.earlier.length > 0,
       isServingPeer: () => this.#server.isServingPeer,
       onApplied: () => this.#comparison.onPosition(),
       onReplaced: () => this.#comparison.reset(),
@@ -430,10 +417,10 @@ export class CopyKeeper {
     });
     const config = this.#options.config();
     // The store's notes describe the former history, and would keep every node of this one from the lease.
-    const isApart = config.election === "lease" && !admitsEarlierRelease(origin);
+    const isApart = config.election === "lease" && !isFoundedEmpty(origin);
     const lease = isApart ? { leaseKey: `${origin.id}:{${this.#config.leaseKey}}` } : {};
-    const checksOrigin = (peer: NodeId): boolean => this.#reports.runOf(peer) !== undefined;
-    const session = new Session({ env: this.#env, config: { ...config, ...lease }, origin, machine, checksOrigin });
+    const hasReported = (peer: NodeId): boolean => this.#reports.runOf(peer) !== undefined;
+    const session = new Session({ env: this.#env, config: { ...config, ...lease }, origin, machine, hasReported });
     this.#running = { session, machine };
     this.#waitsFor = undefined;
     this.#reports.send();

@@ -8,8 +8,6 @@ export interface Situation {
   readonly own: Report;
   readonly peers: ReadonlyMap<NodeId, Report>;
   readonly silent: readonly NodeId[];
-  /** Peers that run an earlier release. */
-  readonly earlier: readonly NodeId[];
   readonly awaited: readonly string[];
   /** True once silent peers count as absent, and a leader without a majority has stepped down. */
   readonly isGraceOver: boolean;
@@ -26,7 +24,7 @@ export interface Join {
 }
 
 export type Step =
-  | { readonly action: "found" | "join-earlier" }
+  | { readonly action: "found" }
   | Join
   | { readonly action: "wait"; readonly reason: string }
   | { readonly action: "refuse"; readonly reason: string; readonly awaited: readonly NodeId[] };
@@ -39,20 +37,14 @@ const CHOOSE =
   "Nothing was changed. Choose one: stop all nodes, run `faultline restore FILE` with that copy on one node, and start them. The other nodes then keep their files under another name.";
 
 export function decideStep(situation: Situation): Step {
-  const { id, own, peers, earlier } = situation;
+  const { id, own, peers } = situation;
   const all = [[id, own] as const, ...peers].sort(([a], [b]) => (a < b ? -1 : 1));
   const clusters = clustersOf(peers).filter((one) => !all.some(([, report]) => replaces(report, one)));
   const led = clusters.filter(({ members }) => members.some(([, { isLeader }]) => isLeader));
   const [cluster, rival] = led.length === 1 ? led : clusters;
   if (cluster !== undefined && rival !== undefined)
     return wait(`a choice between the different databases of ${namesOf(cluster)} and of ${namesOf(rival)}`);
-  if (cluster !== undefined) return decideJoin(situation, cluster);
-  if (earlier.length === 0) return decideFounding(situation, all);
-  if (own.restoredAtMs > 0 || own.stage === "joining") return wait(`the upgrade of ${earlier.join(", ")}`);
-  if (own.offer?.content !== CONTENT.rows || own.offer.formerOrigin === "") return { action: "join-earlier" };
-  return refuse(
-    `The database of ${id} has rows, and ${earlier.join(", ")} run an earlier release. Upgrade them first.`,
-  );
+  return cluster === undefined ? decideFounding(situation, all) : decideJoin(situation, cluster);
 }
 
 /** The clusters among the peers, without those that are about to yield. */
@@ -72,7 +64,7 @@ function replaces({ restoredAtMs, offer }: Report, { origin, isWritten }: Cluste
 }
 
 function decideJoin(situation: Situation, cluster: Cluster): Step {
-  const { id, own, silent, awaited, isGraceOver, hasVotes, peers, earlier } = situation;
+  const { id, own, silent, awaited, isGraceOver, hasVotes, peers } = situation;
   const { origin, members, isWritten } = cluster;
   const isFirstState = (own.offer?.digest ?? "") === origin.digest && origin.id !== "" && own.stage !== "joining";
   const isChosen = origin.restoredAtMs > 0 && own.restoredAtMs === 0 && (!isWritten || awaited.length > 0);
@@ -84,8 +76,8 @@ function decideJoin(situation: Situation, cluster: Cluster): Step {
     return refuse(
       `The database of ${id} differs from that of ${namesOf(cluster)}. To take theirs, move this node's file away. ${CHOOSE}`,
     );
-  const voters = members.filter(([, { isCatchingUp }]) => !isCatchingUp).length + earlier.length;
-  const hasMajority = 2 * voters > 1 + peers.size + silent.length + earlier.length;
+  const voters = members.filter(([, { isCatchingUp }]) => !isCatchingUp).length;
+  const hasMajority = 2 * voters > 1 + peers.size + silent.length;
   // This node may have lost acknowledged entries that only a silent node still has.
   if (isWritten && !hasLeader && silent.length > 0 && hasVotes && !hasMajority)
     return wait(`${silent.join(", ")}, which may have newer data than ${namesOf(cluster)}`);

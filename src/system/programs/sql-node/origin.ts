@@ -33,8 +33,11 @@ export function baseOf(origin: Origin): Position {
   return parsePosition(origin.base);
 }
 
-/** True if a node of an earlier release can be a member: it would replay the log on an empty database. */
-export function admitsEarlierRelease({ digest, restoredAtMs }: Origin): boolean {
+/**
+ * True if the history began with an empty database, and not with a takeover or a restore. Such a history uses the configured
+ * lease key, and every other one a key of its own. All nodes must agree on that, or two of them could hold a lease at once.
+ */
+export function isFoundedEmpty({ digest, restoredAtMs }: Origin): boolean {
   return digest === "" && restoredAtMs === 0;
 }
 

@@ -23,7 +23,6 @@ export class PageHistory {
 
   /** True if a peer has the pages that this file had at the peer's position; `undefined` if that is not known. */
   agreesWith({ pages }: Report): boolean | undefined {
-    if (pages === undefined) return false;
     if (pages === null) return undefined;
     const own = this.#entries[Number(parsePosition(pages.position).txid % LENGTH)];
     return own !== undefined && formatPosition(own.position) === pages.position

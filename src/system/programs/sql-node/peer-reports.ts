@@ -23,9 +23,9 @@ export interface Report {
   readonly origin: Origin | null;
   readonly isWritten: boolean;
   readonly isUnverified: boolean;
-  /** Releases up to 0.4.0 send neither. `isDisputed`: copies differ, and no majority agrees. */
-  readonly isBorrowed?: boolean;
-  readonly isDisputed?: boolean;
+  readonly isBorrowed: boolean;
+  /** True if copies differ, and no majority agrees. */
+  readonly isDisputed: boolean;
   readonly isCatchingUp: boolean;
   readonly isLeader: boolean;
   /** According to a leader; `null` on other nodes. */
@@ -34,8 +34,8 @@ export interface Report {
   readonly session: number | null;
   /** Number of the last transaction in the file; `null` while the node has no valid file. */
   readonly txid: string | null;
-  /** Position and checksum of the file; `null` without a valid one. Release 0.3.0 does not send it. */
-  readonly pages?: { readonly position: string; readonly checksum: string } | null;
+  /** Position and checksum of the file; `null` without a valid one. */
+  readonly pages: { readonly position: string; readonly checksum: string } | null;
   /** Result of the last comparison. */
   readonly compared: { readonly round: number; readonly digest: string } | null;
 }
@@ -46,13 +46,12 @@ const FRESH_MS = 3_000;
 /** The same for a node that brings a database: it is silent while it computes the checksum. */
 const OFFER_MS = 30_000;
 
-/** Exchanges {@link Report}s with the peers, and notes those that run an earlier release. */
+/** Exchanges {@link Report}s with the peers. */
 export class PeerReports {
   readonly #env: NodeEnv;
   readonly #own: () => Report;
   readonly #onSession: (peer: NodeId) => void;
   readonly #reports = new Map<NodeId, { readonly report: Report; readonly atMs: number; readonly run: number }>();
-  readonly #earlier = new Set<NodeId>();
   /** Names this process. */
   readonly #run: number;
 
@@ -63,12 +62,7 @@ export class PeerReports {
     this.#own = own;
     this.#run = env.random.uint32();
     env.transport.subscribe((from, message) => {
-      if (!env.peers.includes(from)) return;
-      if (message.type === REPORT) this.#receive(from, message);
-      else if (isOfHistory(message) && message["origin"] === undefined) {
-        this.#earlier.add(from);
-        this.#reports.delete(from);
-      }
+      if (env.peers.includes(from) && message.type === REPORT) this.#receive(from, message);
     });
   }
 
@@ -80,14 +74,10 @@ export class PeerReports {
     });
     return new Map(fresh.map(([id, { report }]) => [id, report]));
   }
-  /** Peers whose last message was that of a release without reports. */
-  get earlier(): readonly NodeId[] {
-    return [...this.#earlier];
-  }
   /** Peers of which nothing is known. */
   get silent(): readonly NodeId[] {
     const { fresh } = this;
-    return this.#env.peers.filter((peer) => !fresh.has(peer) && !this.#earlier.has(peer));
+    return this.#env.peers.filter((peer) => !fresh.has(peer));
   }
   /** Changes when the peer restarts. */
   runOf(peer: NodeId): number | undefined {
@@ -103,7 +93,6 @@ export class PeerReports {
     const { run, report } = message as unknown as { readonly run: number; readonly report: Report };
     const isNew = this.runOf(from) !== run;
     const isNewSession = report.session !== null && report.session !== this.#reports.get(from)?.report.session;
-    this.#earlier.delete(from);
     this.#reports.set(from, { report, run, atMs: this.#env.clock.monotonic() });
     if (isNew) this.send([from]);
     if (isNewSession) this.#onSession(from);

@@ -11,8 +11,6 @@ export interface SessionMachineOptions {
   readonly copy: LocalCopy;
   readonly changes: CopyChanges;
   readonly origin: Origin;
-  /** True if a peer runs a release that takes snapshots only as messages. */
-  hasEarlierPeer(): boolean;
   isServingPeer(): boolean;
   onApplied(): void;
   onReplaced(): void;
@@ -57,8 +55,9 @@ export class SessionMachine implements DatabaseMachine, MachineImages {
     return result;
   }
 
+  /** Peers fetch an image of the file instead. */
   snapshot(): Plain {
-    return this.#options.hasEarlierPeer() ? this.#options.copy.machine.snapshot() : null;
+    return null;
   }
 
   restore(snapshot: Plain, position: Position): void {

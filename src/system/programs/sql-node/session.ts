@@ -9,15 +9,15 @@ import type { HaNodeConfig } from "../ha-node/config.ts";
 import { type HaNodeFacts, startHaNode } from "../ha-node/ha-node.ts";
 import type { Committed } from "../ha-node/store-backend.ts";
 import { isOfHistory } from "./peer-reports.ts";
-import { admitsEarlierRelease, EARLIER_RELEASE, type Origin } from "./origin.ts";
+import { EARLIER_RELEASE, isFoundedEmpty, type Origin } from "./origin.ts";
 
 export interface SessionOptions {
   readonly env: NodeEnv;
   readonly config: HaNodeConfig;
   readonly origin: Origin;
   readonly machine?: DatabaseMachine;
-  /** True if a peer is known to run a release that compares origins. */
-  readonly checksOrigin?: (peer: NodeId) => boolean;
+  /** True if a peer has sent a report. Only then does it get the messages of a history that began with rows or a restore. */
+  readonly hasReported?: (peer: NodeId) => boolean;
 }
 
 /**
@@ -90,19 +90,17 @@ export class Session {
     };
   }
 
-  #transport({ env: { transport, peers }, origin, checksOrigin }: SessionOptions): Transport {
-    const untagged = admitsEarlierRelease(origin) ? origin.id : undefined;
+  #transport({ env: { transport, peers }, origin, hasReported }: SessionOptions): Transport {
+    const isForAllPeers = isFoundedEmpty(origin);
     return {
       send: (to, message) => {
         if (this.#isOver) return;
         if (!isOfHistory(message)) transport.send(to, message);
-        else if (untagged !== undefined || checksOrigin?.(to) === true)
-          transport.send(to, { ...message, origin: origin.id });
+        else if (isForAllPeers || hasReported?.(to) === true) transport.send(to, { ...message, origin: origin.id });
       },
       subscribe: (handler) => {
         const unsubscribe = transport.subscribe((from, message) => {
-          const isForeign =
-            peers.includes(from) && isOfHistory(message) && (message["origin"] ?? untagged) !== origin.id;
+          const isForeign = peers.includes(from) && isOfHistory(message) && message["origin"] !== origin.id;
           if (!this.#isOver && !isForeign) handler(from, message);
         });
         this.#ends.add(unsubscribe);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { FencingGuard, LockElection, RedisLock, SplitBrainDetector, WriteFence } from "faultline/components";
 import { EpochFolder } from "faultline/live";
-import { kind, runOnEachClient, waitFor, WAIT_MS } from "../../deployment.mjs";
+import { runOnEachClient, waitFor, WAIT_MS } from "../../deployment.mjs";
 
 const epochs = await EpochFolder.open("data/epochs");
 
@@ -32,5 +32,4 @@ async function startService(redis, number) {
   };
 }
 
-// On a cluster, 0.7.0 granted no lock to a client with both auto-pipelining and a keyPrefix.
-await runOnEachClient(startService, (client) => !(kind === "cluster" && client.includes("all options")));
+await runOnEachClient(startService);

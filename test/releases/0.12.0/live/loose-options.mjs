@@ -1,13 +1,12 @@
-// Settings as they come from the environment, from a calculation and from a file of JSON.
+// Settings as they come from the environment and from a calculation.
 import assert from "node:assert/strict";
 import { CircuitBreaker, FencingGuard, HlcClock, RedisLock } from "faultline/components";
 import { createIoRedis, restartRedis, WAIT_MS } from "../../deployment.mjs";
 
-const config = JSON.parse('{ "name": null, "callTimeoutMs": null, "maxOffsetMs": null }');
 const redis = createIoRedis();
-const breaker = new CircuitBreaker({ name: config.name, callTimeoutMs: config.callTimeoutMs });
-const hlc = new HlcClock({ maxOffsetMs: config.maxOffsetMs });
-const guard = new FencingGuard({ name: config.name });
+const breaker = new CircuitBreaker();
+const hlc = new HlcClock();
+const guard = new FencingGuard();
 const locks = [{ timeoutMs: 1500.5 }, { timeoutMs: "1000" }, { retryMs: 0 }].map(
   (options) => new RedisLock({ redis, ...options }),
 );
@@ -15,7 +14,7 @@ const locks = [{ timeoutMs: 1500.5 }, { timeoutMs: "1000" }, { retryMs: 0 }].map
 /** All ask at once, so two of them wait. */
 function writeWithEach() {
   const writes = locks.map(async (lock) => {
-    const above = guard.highest() || null;
+    const above = guard.highest();
     const got = await lock.acquire("settings", { waitMs: WAIT_MS, above });
     assert.equal(got.outcome, "granted", got.error);
     assert.ok(guard.admit(got.lock.fencing));

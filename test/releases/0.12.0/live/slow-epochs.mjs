@@ -1,4 +1,4 @@
-// The job of 0.7.0 that asks once, rewritten with `using`. Its epochs are in a database that takes 2.5 s to wake up.
+// A job that asks once. Its epochs are in a database that takes 2.5 s to wake up.
 import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
 import { EpochBook, RedisLock } from "faultline/components/lock";

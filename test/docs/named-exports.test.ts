@@ -1,15 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { RELEASES } from "./releases.ts";
-import { surfaceOf } from "./surface.mjs";
 
-const now = surfaceOf(".");
-
-it.each(RELEASES)("nothing that %s exports, takes or prints has disappeared", (release) => {
-  const then = JSON.parse(readFileSync(join(import.meta.dirname, release, "surface.json"), "utf8")) as unknown;
-  expect(missing(then, now)).toEqual([]);
-});
+const API = "docs/reference/api";
 
 it("whatever the pages name of the code can be imported", () => {
   const source = readdirSync("src", { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
@@ -17,8 +10,12 @@ it("whatever the pages name of the code can be imported", () => {
   const declared = new Set(
     [...text.matchAll(/^export (?:abstract )?(?:class|function|interface|type) (\w+)/gm)].map(second),
   );
-  const importable = new Set(Object.values((now as { exports: Record<string, string[]> }).exports).flat());
-  // The map of the house names what is inside, and the pages of the API name members and the types in signatures.
+  // `api.slow.test.ts` checks that these pages have a heading for each export.
+  const reference = readdirSync(API)
+    .map((file) => readFileSync(join(API, file), "utf8"))
+    .join("\n");
+  const importable = new Set([...reference.matchAll(/^### `(\w+)`/gm)].map(second));
+  // The pages on the design name what is internal, and the pages of the API name members and the types in signatures.
   const pages = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter(
     (file) => file.endsWith(".md") && !/(architecture|decisions)\.md$|\bapi[\\/]/.test(file),
   );
@@ -33,14 +30,3 @@ it("whatever the pages name of the code can be imported", () => {
 });
 
 const second = ([, name = ""]: RegExpExecArray): string => name;
-
-/** Names of lists that another has not, each with its place. */
-function missing(then: unknown, now: unknown, place = ""): string[] {
-  if (Array.isArray(then)) {
-    const names = new Set(Array.isArray(now) ? now : []);
-    return then.filter((name) => !names.has(name)).map((name) => `${place} ${String(name)}`);
-  }
-  return Object.entries(then as Record<string, unknown>).flatMap(([key, value]) =>
-    missing(value, (now as Record<string, unknown> | undefined)?.[key], `${place} ${key}`),
-  );
-}
