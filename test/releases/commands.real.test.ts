@@ -1,4 +1,4 @@
-// Command lines that worked with an earlier release, on the files of that time.
+// Commands on the cases, searches and suites that each release has stored, and on the programs of 0.12.0.
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -65,36 +65,8 @@ const RELEASES = [
   },
 ];
 
-/** These take seconds each, or run in another test of the gate too. */
-const LONG_PROGRAMS = [
-  ...["shop", "lossy", "over-limit", "new-faults", "sticky"].map((name) => `0.10.0/${name}.yaml`),
-  ...["shop", "lossy", "new-faults", "new-rows", "waits"].map((name) => `0.11.0/${name}.yaml`),
-];
-
 describe.each(RELEASES)("the release $version", ({ version, regressionCase, search, merged }) => {
   const release = join(import.meta.dirname, version);
-  /** Each line of `exits.txt` has a file and its exit code at seed 1. */
-  const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
-    .trim()
-    .split("\n")
-    .map((line) => line.split(" "));
-
-  async function expectExit(file = "", code = ""): Promise<void> {
-    const outcome = await faultlineWarm(folder.path, [
-      "run",
-      join(release, "programs", file),
-      "--seed",
-      "1",
-      "--no-report",
-    ]);
-    // Up to 0.5, a queue passed if dequeues without an answer explained its missing messages. Now that is not decided.
-    const isCorrected = file === "shelf-synced.yaml" && /\? queue-delivers .* may have taken/.test(outcome.stdout);
-    expect(outcome.code, outcome.stdout + outcome.stderr).toBe(isCorrected ? 3 : Number(code));
-  }
-
-  const isLong = ([file]: string[]): boolean => LONG_PROGRAMS.includes(`${version}/${file}`);
-  it.each(exits.filter((line) => !isLong(line)))("runs %s, which exits with %s", expectExit);
-  it.each(exits.filter(isLong))("runs %s, which exits with %s", { tags: "release" }, expectExit);
 
   it("passes the finding of a search as a regression case", async () => {
     const outcome = await faultlineWarm(folder.path, ["corpus", join(release, "corpus")]);
@@ -107,27 +79,6 @@ describe.each(RELEASES)("the release $version", ({ version, regressionCase, sear
     expect(code).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject(merged);
   });
-});
-
-it("finds the race in a list of requests that 0.4.0 could search", async () => {
-  const list = join(import.meta.dirname, "0.4.0/programs/bikes-list.yaml");
-  const outcome = await faultlineWarm(folder.path, ["explore", list, "--runs", "0", "--workers", "1"]);
-  expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
-});
-
-it("finds the lost vote in a cluster that 0.5.0 could search", async () => {
-  const cluster = join(import.meta.dirname, "0.5.0/programs/votes-search.yaml");
-  const outcome = await faultlineWarm(folder.path, [
-    "explore",
-    cluster,
-    "--runs",
-    "2",
-    "--workers",
-    "1",
-    "--shrink-for",
-    "1s",
-  ]);
-  expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 
 it.each([
@@ -143,14 +94,39 @@ it.each([
   for (const row of rows) expect(stdout).toMatch(new RegExp(row));
 });
 
-it.each([
-  ["0.7.0", "failover.test.mjs", 2],
-  ["0.8.0", "waits.test.mjs", 2],
-  ["0.9.0", "normal.test.mjs", 1],
-])("passes the scripts that were written for node:test against %s", (version, file, tests) => {
-  const { code, text } = run(join(import.meta.dirname, version, "programs"), ["node", "--test", file]);
-  expect(code, text).toBe(0);
-  expect(text).toMatch(new RegExp(`pass ${tests}$`, "m"));
+describe("the release 0.12.0", () => {
+  const release = join(import.meta.dirname, "0.12.0");
+  /** Each line of `exits.txt` has a file and its exit code at seed 1. */
+  const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
+    .trim()
+    .split("\n")
+    .map((line) => line.split(" "));
+
+  it.each(exits)("runs %s, which exits with %s", async (file = "", code = "") => {
+    const scenario = join(release, "programs", file);
+    const outcome = await faultlineWarm(folder.path, ["run", scenario, "--seed", "1", "--no-report"]);
+    expect(outcome.code, outcome.stdout + outcome.stderr).toBe(Number(code));
+  });
+
+  it("passes the script that was written for node:test", () => {
+    const { code, text } = run(join(release, "programs"), ["node", "--test", "steps.test.mjs"]);
+    expect(code, text).toBe(0);
+    expect(text).toMatch(/pass 1$/m);
+  });
+
+  it("passes its suites against their accepted results, and keeps their known failure", async () => {
+    const args = ["run", join(release, "suites"), "--workers", "1", "--no-report"];
+    const { code, stdout, stderr } = await faultlineWarm(folder.path, args);
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout).toMatch(/redis fails over.*known/);
+  });
+
+  it("has a stored result that does not differ from the accepted one", async () => {
+    const files = ["sticky-shop.accepted", "suite.json"].map((name) => join(release, "suites", name));
+    const { code, stdout, stderr } = await faultlineWarm(folder.path, ["diff", ...files]);
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout).toContain("0 of 4 rows");
+  });
 });
 
 describe.each(["0.10.0", "0.11.0"])("the suites of %s", (version) => {
@@ -158,7 +134,6 @@ describe.each(["0.10.0", "0.11.0"])("the suites of %s", (version) => {
   beforeAll(() => {
     for (const part of ["programs", "suites"])
       cpSync(join(import.meta.dirname, version, part), join(project.path, part), { recursive: true });
-    // Its script looks for the package in its own folder.
     const modules = join(project.path, "programs/node_modules");
     mkdirSync(modules);
     symlinkSync(process.cwd(), join(modules, "faultline"), "junction");
@@ -190,11 +165,5 @@ describe.each(["0.10.0", "0.11.0"])("the suites of %s", (version) => {
     const { code, stdout, stderr } = await faultlineWarm(project.path, ["diff", ...files]);
     expect(code, stdout + stderr).toBe(0);
     expect(stdout).toContain("0 of 4 rows");
-  });
-
-  it("pass in the script that was written for node:test", { tags: "release" }, () => {
-    const { code, text } = run(join(project.path, "programs"), ["node", "--test", "suite.test.mjs"]);
-    expect(code, text).toBe(0);
-    expect(text).toMatch(/pass [1-9]/);
   });
 });

@@ -1,4 +1,4 @@
-// What an earlier release could read and run, this one reads and runs.
+// What any release has stored, this one opens.
 import {
   cpSync,
   existsSync,
@@ -31,7 +31,6 @@ import { WriteFence } from "../../src/components/split-brain/index.ts";
 import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/system/live/index.ts";
 import { RELEASES, releasesSince } from "./releases.ts";
 
-const OUTCOMES = ["holds", "violated"];
 const here = import.meta.dirname;
 const copy = mkdtempSync(join(tmpdir(), "faultline-release-"));
 afterAll(() => {
@@ -50,22 +49,7 @@ const filesIn = (folder: string): string[] =>
     readdirSync(join(here, release, folder)).map((name) => join(release, folder, name)),
   );
 
-/** Each line of `exits.txt` has a file and its exit code at seed 1. */
-const exits = readFileSync(join(here, "0.2.0/programs/exits.txt"), "utf8")
-  .trim()
-  .split("\n")
-  .map((line) => line.split(" "))
-  .map(([file, code]) => [`0.2.0/programs/${file}`, Number(code)] as const);
-
 describe("a file of an earlier release", () => {
-  it.each([["0.1.0/orders.ts", 0], ["0.1.0/two-leaders.ts", 1], ...exits] as const)(
-    "runs as it did: %s exits with %d",
-    async (file, code) => {
-      const [loaded] = await loadFile(join(here, file));
-      expect((await runScenario(loaded!, { seed: "1" })).result.outcome).toBe(OUTCOMES[code]);
-    },
-  );
-
   it.each(filesIn("corpus"))("is kept as the failure that it was: %s", async (file) => {
     const [loaded] = await loadFile(join(here, file));
     const { found } = loaded!.input;

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RedisLock } from "../../src/components/lock/index.ts";
 
-/** The released versions. Each has a folder here with what it stored, and with programs that were written against it. */
+/** The released versions. Each has a folder here with what it stored, and with the programs that this data needs. */
 export const RELEASES = readdirSync(import.meta.dirname)
   .filter((name) => /^\d+\.\d+\.\d+$/.test(name))
   .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));

@@ -1,4 +1,0 @@
-import { HlcClock } from "faultline/components";
-
-const hlc = await HlcClock.open();
-setInterval(() => hlc.nowWhenDurable(), 100);
