@@ -139,9 +139,9 @@ const PACK_NEEDS = [
 export const FOLDERS: readonly Folder[] = [
   // The lowest folders, on which all others build.
   { path: PORTS, mayImport: [], packages: PURE },
-  { path: DATA, mayImport: [], packages: ["node:crypto", "node:fs"] },
+  { path: DATA, mayImport: [], packages: ["node:crypto", "node:fs", "node:path"] },
   { path: TEXT, mayImport: [DATA], packages: ["node:path"] },
-  { path: "trace", mayImport: [DATA, TEXT], packages: ["node:path", "node:url", "node:zlib"] },
+  { path: "trace", mayImport: [DATA, TEXT], packages: ["escape-string-regexp", "node:path", "node:url", "node:zlib"] },
   { path: RESULTS, mayImport: [...TRACE, HISTORY], packages: [] },
   { path: CACHE, mayImport: [] },
   { path: TOPOLOGY, mayImport: [...TRACE, RESULTS, HISTORY], packages: [] },
@@ -181,11 +181,11 @@ export const FOLDERS: readonly Folder[] = [
   { path: "sim", mayImport: [KERNEL, PATCHES, TCP, DISK, ...TRACE, TOPOLOGY, PORTS] },
   { path: "sim/faults", mayImport: [...SIM, ...TRACE, RESULTS, PORTS] },
   // Programs that are files of plain Node.js.
-  { path: NODE_API, mayImport: [PORTS, TCP, DISK, PATCHES] },
+  { path: NODE_API, mayImport: [PORTS, DATA, TCP, DISK, PATCHES] },
   { path: LOADER, mayImport: [CACHE, PORTS, NODE_API, PATCHES, KERNEL, ...TRACE, "sim"] },
 
   // The lab: breaks that world and judges what happens.
-  { path: HISTORY, mayImport: [], packages: [] },
+  { path: HISTORY, mayImport: [DATA], packages: [] },
   { path: "lab/checkers", mayImport: [...TRACE, RESULTS, TOPOLOGY, HISTORY], packages: [] },
   { path: "lab/secrets", mayImport: [...TRACE, RESULTS, "lab/catalog", "lab/scenario"] },
   { path: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, ...TRACE, RESULTS, TOPOLOGY, HISTORY] },

@@ -22,9 +22,6 @@ const SIGNAL_EXIT_MIN = 128;
 export type StoredSuite = Omit<EndedSuite, "result" | "outcome" | "table" | "page">;
 export type StoredTest = StoredSuite | Omit<ReportedRun, "trace">;
 
-/** The earlier releases whose files have today's form. */
-const READABLE_VERSIONS: readonly unknown[] = ["0.11.0"];
-
 export interface ShardSource {
   /** Absent without git. */
   readonly checkout?: Checkout | undefined;
@@ -129,7 +126,7 @@ export function readShardFile(file: string): ShardFile {
     const message = `The file cannot be read (${(error as NodeJS.ErrnoException).code ?? "invalid JSON"}). Run its shard again.`;
     throw new ScenarioError({ code: "SHARD_FILE", file, message, expected }, { cause: error });
   }
-  if (stored?.kind === "shard" && stored.version !== toolVersion() && !READABLE_VERSIONS.includes(stored.version)) {
+  if (stored?.kind === "shard" && stored.version !== toolVersion()) {
     const message = "Another version of Faultline ran this shard. Merge it with that version.";
     throw new ScenarioError({
       code: "MERGE_VERSION",

@@ -1,10 +1,6 @@
 // The hashes by which a result knows its files. Git for Windows checks text out with CRLF, which must not count as a change.
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
-
-function sha256(bytes: Buffer): string {
-  return createHash("sha256").update(bytes).digest("hex");
-}
 
 function withLineEnds(bytes: Buffer, end: string): Buffer {
   return Buffer.from(bytes.toString("latin1").replace(/\r?\n/g, end), "latin1");
@@ -13,14 +9,18 @@ function withLineEnds(bytes: Buffer, end: string): Buffer {
 /** SHA-256 of a file's content with LF as its line end, in hexadecimal. */
 export function hashSource(content: Buffer | string): string {
   const bytes = typeof content === "string" ? Buffer.from(content) : content;
-  return sha256(bytes.includes("\r\n") ? withLineEnds(bytes, "\n") : bytes);
+  return hash("sha256", bytes.includes("\r\n") ? withLineEnds(bytes, "\n") : bytes);
 }
 
 /** True if a file exists and still has a stored hash. Up to version 0.7.0, that was of the bytes as they were checked out. */
 export function hasSourceHash(path: string, stored: string | undefined): boolean {
   try {
     const bytes = readFileSync(path);
-    return hashSource(bytes) === stored || sha256(bytes) === stored || sha256(withLineEnds(bytes, "\r\n")) === stored;
+    return (
+      hashSource(bytes) === stored ||
+      hash("sha256", bytes) === stored ||
+      hash("sha256", withLineEnds(bytes, "\r\n")) === stored
+    );
   } catch {
     return false;
   }

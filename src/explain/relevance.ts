@@ -1,4 +1,5 @@
 // Rates how much a step or a request has to do with the damage.
+import escapeRegExp from "escape-string-regexp";
 import { getOrAdd } from "../data/maps.ts";
 import type { ObservedDamage } from "./damage.ts";
 import type { LoggedRequest, RequestStep } from "./request-log.ts";
@@ -27,7 +28,7 @@ export function lowerOf(one: Relevance, other: Relevance): Relevance {
 
 /** True if an access is to a table, column, key or route that a comparison names. */
 function isAt(access: DataAccess, place: string): boolean {
-  const parts = place.split("*").map((part) => part.replace(/[^\w]/g, "\\$&"));
+  const parts = place.split("*").map(escapeRegExp);
   const pattern = new RegExp(`^${parts.join(".*")}(\\.|$)`);
   const columns = access.mode === "update" ? listChanged(access).map((column) => `${access.name}.${column}`) : [];
   const isNamed = [access.name, access.step.call.request.kind].some(

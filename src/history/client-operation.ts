@@ -1,3 +1,5 @@
+import { groupBy } from "../data/maps.ts";
+
 /** A value of a history: anything that JSON can hold. */
 export type Datum = null | boolean | number | string | readonly Datum[] | { readonly [name: string]: Datum };
 
@@ -70,18 +72,6 @@ export function precedes(first: ClientOperation, second: ClientOperation): boole
 
 export function inCallOrder(history: ClientHistory): ClientOperation[] {
   return [...history].sort((a, b) => a.call - b.call);
-}
-
-/** Groups items, and keeps their order within each group. */
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /** Groups the operations of a history by their key, each group in the order of its calls. */

@@ -1,4 +1,4 @@
-import { createHash, randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { accessSync, constants, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
@@ -9,10 +9,6 @@ import { createSetupError, type Product } from "./setup-error.ts";
 
 /** Room for about eight installations of one server. */
 const STORE_BYTES_MAX = 128 * 1_024 * 1_024;
-
-export function sha256(content: string | Uint8Array): string {
-  return createHash("sha256").update(content).digest("hex");
-}
 
 /** The folder for built libraries and for empty databases. Code is loaded from it, so only this user may write to it. */
 export function findCacheFolder(product: Product): string {
@@ -57,7 +53,7 @@ function allowsCode(folder: string): boolean {
  */
 export function loadEmptyDatabase(product: Product, inputs: readonly unknown[], create: () => Snapshot): Snapshot {
   // The format of `serialize` may change with V8.
-  const key = Buffer.from(sha256(JSON.stringify([inputs, process.versions.v8.split(".")[0]])), "hex");
+  const key = Buffer.from(hash("sha256", JSON.stringify([inputs, process.versions.v8.split(".")[0]])), "hex");
   const folder = join(findCacheFolder(product), product.program);
   const store = new SealedStore(folder, STORE_BYTES_MAX);
   let content = store.read(key);

@@ -1,11 +1,12 @@
 // Builds the C code in `native`. A packed package carries the results, and elsewhere they are built at first use.
+import { hash } from "node:crypto";
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createAtomically } from "../cache/cache-folder.ts";
-import { findCodeFolder, sha256 } from "./cache.ts";
+import { findCodeFolder } from "./cache.ts";
 import { createSetupError, type Product } from "./setup-error.ts";
 
 const SOURCES = fileURLToPath(new URL("../../native", import.meta.url));
@@ -83,10 +84,11 @@ export const LIVE: NativeBuild = {
 
 /** The file name changes with the source, so that an old build is never loaded. */
 export function nameBuild(build: NativeBuild): string {
-  const hash = sha256(
+  const digest = hash(
+    "sha256",
     Buffer.concat([...listFiles(build).map((path) => readFileSync(path)), Buffer.from(build.flags.join())]),
   );
-  return `${build.name[0]}-${process.arch}-${hash.slice(0, 16)}${build.name[1]}`;
+  return `${build.name[0]}-${process.arch}-${digest.slice(0, 16)}${build.name[1]}`;
 }
 
 /** Paths of a build, in the order in which to try them. One that needs another libc does not load. */

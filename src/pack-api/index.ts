@@ -5,7 +5,6 @@ export { aboutComponents, completeFold, needsFault } from "../lab/checkers/check
 export { declaresComponent, mayUseComponent } from "../lab/checkers/facts.ts";
 export type { FaultFacts, NodeFacts, RunFacts } from "../lab/checkers/facts.ts";
 export { CLIENT_CALL_TRIGGERS, type HistoryKind, recordsAs, valueOf } from "../lab/checkers/history/history-kinds.ts";
-export { type ClientCall, ClientCalls } from "../lab/checkers/history/client-calls.ts";
 export { SEES_ALL_WRITES } from "../lab/checkers/history/overwritten-reads.ts";
 export type { Meter, MeterFold, MetricValue, MetricValues } from "../lab/checkers/meter.ts";
 export type { Scope } from "../lab/checkers/scope.ts";
@@ -39,32 +38,27 @@ export type {
   SendOptions,
   StepFacts,
 } from "../lab/pack/request-list.ts";
-// oxlint-disable-next-line typescript/no-deprecated -- Released packs import `Incident`.
-export { type Incident, type Line, type StoryFault, StoryLog } from "../lab/pack/story-log.ts";
+export { type Line, type StoryFault, StoryLog } from "../lab/pack/story-log.ts";
 export { writeGaps, writeOverlaps } from "../lab/pack/write-spans.ts";
 export type { Column } from "../report/packed/columns.ts";
-export { formatCount, plural } from "../text/words.ts";
+export { formatCount } from "../text/words.ts";
 export type { RefusedFaults } from "../lab/scenario/check-refusals.ts";
 export type { NamedHost } from "../lab/scenario/check-stack.ts";
 export type { KnownStates } from "../lab/scenario/check-states.ts";
 export { plainSchema } from "../lab/scenario/config-schema.ts";
-export { decodeText } from "../lab/scenario/decode-text.ts";
 export { findComparedStep, interruptFields, overlapFields } from "../lab/scenario/list-rules.ts";
 export { type NodeList, isFinalId, resolveNodes } from "../lab/scenario/nodes.ts";
-export type { SimWorld, SimWorld as Cluster } from "../sim/world.ts";
+export type { SimWorld } from "../sim/world.ts";
 export type { AnyFunction, Lease } from "../sim/drivers.ts";
 export type { DefinedFault, FaultSchema } from "../sim/faults/define-fault.ts";
 export { type FaultKind, nodesOf } from "../sim/faults/fault.ts";
 export { watchPoints } from "../sim/faults/service/services.ts";
-export { createAtomically, isPrivateFolder, listCacheFolders } from "../cache/cache-folder.ts";
-export { SealedStore } from "../cache/sealed-store.ts";
-export { abortRun, chargeCpu, onRealMachine, takeChildTurns } from "../sim/real-processes.ts";
+export { onRealMachine } from "../sim/real-processes.ts";
 export type { LostBytes, RealFiles } from "../system/ports/disk.ts";
 export type { LookUp } from "../system/ports/machine.ts";
 export type { Connection } from "../sim/tcp/connection.ts";
 export { Hosts } from "../sim/tcp/hosts.ts";
 export { type TcpStack, tcp } from "../sim/tcp/tcp-stack.ts";
-export { crc32 } from "../system/ports/crc32.ts";
 export type { DiskNow } from "../system/ports/disk.ts";
 export { ProcessExit, assert } from "../system/ports/errors.ts";
 export type { HealthLevel } from "../system/ports/split-brain.ts";
@@ -85,12 +79,8 @@ export { findIds, sharesSubject } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../topology/clusters.ts";
 export { truncate } from "../trace/decoder.ts";
 export { formatExactJson, parseExactJson, parseExactNumber, readDigits, toCanonicalText } from "../data/exact-json.ts";
-export { hashText } from "../data/hash.ts";
-export { Interner } from "../trace/interner.ts";
 export { type TraceListener, replayTrace } from "../trace/listeners.ts";
-export { nearest } from "../text/nearest.ts";
 export { OpenCalls } from "../trace/open-calls.ts";
-export { byCodeUnit } from "../data/plain.ts";
 export type {
   CompleteRecord,
   DeliveredRecord,
@@ -111,8 +101,7 @@ export {
   rowReader,
 } from "../trace/rows.ts";
 
-// For a program that takes variables, placeholders, `observe` and UDP as a file of Node.js does.
-export { readEnvFile } from "../lab/scenario/env-file.ts";
+// For a program that takes placeholders, `observe` and UDP as a file of Node.js does.
 export { udp, type UdpPort } from "../sim/node/api/dgram/udp-stack.ts";
 export { type EnvValue, fillPlaceholders } from "../sim/node/loader/environment.ts";
 export { lineReader } from "../sim/node/loader/observe.ts";
@@ -141,7 +130,7 @@ export type { ClientOperation, Datum } from "../history/client-operation.ts";
 export { checkLog } from "../history/models/log.ts";
 export { findRole } from "../history/models/list.ts";
 export type { ClientHistory } from "../history/client-operation.ts";
-export { groupBy, identityOf, isSteps, splitByKey } from "../history/client-operation.ts";
+export { identityOf, isSteps, splitByKey } from "../history/client-operation.ts";
 export type { WorkloadRevision } from "../lab/scenario/client-schema.ts";
 export { isCleanExit, isProcessRecord } from "../trace/process-ends.ts";
 export { checkIsolation } from "../history/isolation/isolation.ts";

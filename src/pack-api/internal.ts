@@ -48,3 +48,14 @@ export { listAccessedIds } from "../trace/calls/use.ts";
 export type { ReactionEvidence, ReactionStep } from "../results/why/reaction-evidence.ts";
 export { isProber } from "../lab/checkers/facts.ts";
 export { needsWritableSystem } from "../lab/checkers/history/writes.ts";
+
+// General utilities.
+export { crc32 } from "../system/ports/crc32.ts";
+export { plural } from "../text/words.ts";
+export { nearest } from "../text/nearest.ts";
+export { groupBy } from "../data/maps.ts";
+export { byCodeUnit } from "../data/plain.ts";
+export { hashText } from "../data/hash.ts";
+export { decodeText } from "../lab/scenario/decode-text.ts";
+export { Interner } from "../trace/interner.ts";
+export { abortRun, chargeCpu, takeChildTurns } from "../sim/real-processes.ts";

@@ -1,21 +1,13 @@
-// Public names that belong to a pack: the cluster and the named views in the context of a user's rule, and the types of their faults.
+// Public names that belong to a pack: the cluster in the context of a user's rule, and the types of their faults.
 import type { z } from "zod";
 import { defineChecker as defineEngineChecker, type Checker as EngineChecker } from "../lab/checkers/checker.ts";
-import type { Deadlines } from "../lab/checkers/views/deadlines.ts";
-import { NODES } from "../lab/checkers/views/node-world.ts";
-import type { Views } from "../lab/checkers/views/views.ts";
-import { BREAKER_RECORDS, BREAKERS } from "./component-rules/circuit-breaker/breaker-view.ts";
 import { toChecker, type ClusterContext, type ClusterRuleOptions } from "./component-rules/group/rule.ts";
-import * as ha from "./component-rules/group/views/views.ts";
-import { HLC } from "./component-rules/hlc/hlc-view.ts";
-import { LOCKS } from "./component-rules/lock/lock-view.ts";
 import type { receivedFields } from "./http/stub/final-received.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
 import type { TopologyName } from "./maelstrom/names.ts";
 import type { Fields as ClientFields } from "./workloads/fields.ts";
 import type { finalSqlFields } from "./stores/queries/pack.ts";
 import type * as faults from "./faults.ts";
-import { RECEIPT_RECORDS, RECEIPTS } from "./component-rules/receipts/views/receipt-view.ts";
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
 declare module "../lab/scenario/client-schema.ts" {
@@ -61,32 +53,8 @@ declare module "../sim/faults/registry.ts" {
   }
 }
 
-const NAMED_VIEWS = {
-  world: ha.WORLD,
-  claims: ha.CLAIMS,
-  leases: ha.LEASES,
-  logs: ha.LOGS,
-  commits: ha.COMMITS,
-  contacts: ha.CONTACTS,
-  configs: ha.CONFIGS,
-  group: ha.GROUP,
-  store: ha.STORE,
-  requests: ha.REQUESTS,
-  markers: ha.MARKERS,
-  replication: ha.REPLICATION,
-  nodes: NODES,
-  locks: LOCKS,
-  breakers: BREAKERS,
-  hlc: HLC,
-  receipts: RECEIPTS,
-};
-
-type NamedViews = { readonly [Name in keyof typeof NAMED_VIEWS]: ReturnType<(typeof NAMED_VIEWS)[Name]["create"]> };
-
 /** Facts and reporting functions of a checker for one run. */
-export interface CheckerContext extends ClusterContext {
-  readonly views: Views & NamedViews & { readonly deadlines: Deadlines };
-}
+export type CheckerContext = ClusterContext;
 
 export type CheckerOptions = ClusterRuleOptions<CheckerContext>;
 
@@ -109,17 +77,6 @@ export function adaptChecker(checker: Checker): EngineChecker {
   return toChecker(checker.name, {
     ...checker,
     ...(checker.premises === undefined ? {} : { premises: checker.premises.bind(checker) }),
-    create: (context) => checker.create({ ...context, views: withNames(context.views) }),
+    create: (context) => checker.create(context),
   });
-}
-
-function withNames(views: Views): CheckerContext["views"] {
-  if (!("deadlines" in views)) {
-    const { triggers, layouts = [] } = ha.CLUSTER_TICKS;
-    const ticks = { triggers: [...triggers, ...BREAKER_RECORDS, ...RECEIPT_RECORDS], layouts };
-    Object.defineProperty(views, "deadlines", { get: () => views.timetable(ticks) });
-    for (const [name, view] of Object.entries(NAMED_VIEWS))
-      Object.defineProperty(views, name, { get: () => views.of<NamedViews[keyof NamedViews]>(view) });
-  }
-  return views as CheckerContext["views"];
 }

@@ -1,5 +1,6 @@
 // Writes values so that equal observations get equal texts. A value is masked only if its location differed between two equal
 // runs, or if it is an id that a store has just given out. Its appearance alone never hides it.
+import escapeRegExp from "escape-string-regexp";
 import { readDigits } from "../data/exact-json.ts";
 import type { Plain } from "../data/plain.ts";
 import type { ValueContext } from "./experiment.ts";
@@ -211,8 +212,9 @@ export function createLocationMatcher(entries: readonly string[] = []): (locatio
     entry
       .trim()
       .replace(/\{\w+\}|(?<=\/):\w+/g, "*")
-      .replace(/[\\^$.+?()[\]{}|]/g, "\\$&")
-      .replace(/\*+/g, ".*");
+      .split(/\*+/)
+      .map(escapeRegExp)
+      .join(".*");
   const pattern = new RegExp(`^(?:${entries.map(toSource).join("|")})(?:$|[.[#])`, "is");
   return (location) => pattern.test(location);
 }

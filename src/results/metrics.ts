@@ -45,9 +45,6 @@ export function findIncidentCount(metric: string): (typeof INCIDENT_COUNTS)[keyo
   return Object.hasOwn(INCIDENT_COUNTS, metric) ? INCIDENT_COUNTS[metric as keyof typeof INCIDENT_COUNTS] : undefined;
 }
 
-/** Version 0.11 added these. A rule or a pack may have taken their names before, and its own metric then replaces ours. */
-const UNRESERVED: readonly string[] = ["wait", "extra-delay", "overlap"];
-
 export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
   unserved: "Failed requests",
   downtime: "Downtime",
@@ -91,7 +88,7 @@ export function listMetricUnits(added: ReadonlyMap<string, MetricDefinition> = n
 
 /** Checks a definition from a file that ran without a type check. */
 export function isMetricDefinition(name: string, definition: Partial<MetricDefinition> | undefined): boolean {
-  const isNew = /^[a-z][a-z0-9-]{0,39}$/.test(name) && (!(name in METRIC_UNITS) || UNRESERVED.includes(name));
+  const isNew = /^[a-z][a-z0-9-]{0,39}$/.test(name) && !(name in METRIC_UNITS);
   return isNew && typeof definition?.title === "string" && ["us", "count", "requests"].includes(definition.unit ?? "");
 }
 
@@ -236,7 +233,7 @@ export function selectAddedCosts(metrics: Metrics = {}): Metrics {
   return Object.fromEntries(entries.filter(([, { measuredBy, value }]) => measuredBy !== undefined && value > 0));
 }
 
-/** The time with two leaders, if there was any. A rule's own metric of that name means something else. */
+/** The time with two leaders, if there was any. In a stored result, a rule's own metric may have that name. */
 export function findOverlap({ overlap }: Metrics = {}): Measurement | undefined {
   return overlap !== undefined && overlap.measuredBy === undefined && overlap.value > 0 ? overlap : undefined;
 }

@@ -1,3 +1,4 @@
+import { inSingleQuotes } from "../text/shell-words.ts";
 import type { RunResult } from "./result.ts";
 
 /** Within double quotes, one of sh, cmd and PowerShell gives these a meaning. sh reads a backslash only before some characters. */
@@ -10,7 +11,7 @@ const UNSAFE_IN_QUOTES = /["$`!“”„]|\\(?:[\\\n]|$)/;
 export function shellWord(text: string): string {
   // In PowerShell, a comma makes an array, and a leading @ names one.
   if (/^(?!@)[\w./:@%+=~-]+$/.test(text)) return text;
-  return UNSAFE_IN_QUOTES.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
+  return UNSAFE_IN_QUOTES.test(text) ? inSingleQuotes(text) : `"${text}"`;
 }
 
 let command = "faultline";

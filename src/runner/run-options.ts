@@ -1,4 +1,3 @@
-import type { AssembleOptions } from "../lab/run/assemble.ts";
 import type { ReliableRunOptions } from "../lab/run/run-reliably.ts";
 import { analyseService, type ServiceOptions } from "../service/analyse-service.ts";
 
@@ -28,27 +27,15 @@ export interface RunOptions extends ReliableRunOptions {
   readonly confirmedCounts?: ServiceOptions["confirmedCounts"];
   /** @internal {@link ServiceOptions.soughtRule} */
   readonly soughtRule?: ServiceOptions["soughtRule"];
-  /** The earlier name of `timeoutFactor`. */
-  readonly patience?: number;
-  /** The earlier name of `batchEvents`. */
-  readonly sliceEvents?: number;
-  /** The earlier name of `betweenBatches`. */
-  readonly betweenSlices?: () => Promise<void>;
-  /** The earlier name of `onNonDeterministicCall`. */
-  readonly onEscape?: NonNullable<AssembleOptions["onNonDeterministicCall"]>;
 }
 
-/** Translates the earlier names of options, and turns `notesOrigins` and the options of the analysis into their extensions. */
+/** Turns `notesOrigins` and the options of the analysis into their extensions. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
-  const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...rest } = options;
+  const { live: _, isForPage: __, notesOrigins, ...rest } = options;
   const { createOtherRuns, confirmedRules, confirmedCounts, soughtRule, ...current } = rest;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../service/tasks/origin-log.ts")).noteOrigins);
   return {
-    ...(patience !== undefined && { timeoutFactor: patience }),
-    ...(sliceEvents !== undefined && { batchEvents: sliceEvents }),
-    ...(betweenSlices !== undefined && { betweenBatches: betweenSlices }),
-    ...(onEscape !== undefined && { onNonDeterministicCall: onEscape }),
     ...current,
     extensions,
     analysis: analyseService({

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { readCompose, type Service } from "../../src/lab/scenario/compose/compose-file.ts";
 import { findCompose } from "../../src/adopt/init/compose/find-compose.ts";
-import { splitCommands } from "../../src/adopt/init/commands/shell-words.ts";
+import { splitCommands } from "../../src/text/shell-words.ts";
 import { PROJECTS } from "../adopt/init/compose-projects.ts";
 import { writeFiles, type Files } from "../adopt/init/run-init.ts";
 import { testFolder } from "../e2e/run-cli.ts";

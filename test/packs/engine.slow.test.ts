@@ -174,16 +174,14 @@ describe("two scenarios whose code has the same names", () => {
 });
 
 describe("the context of a user's rule", () => {
-  it("has the cluster and the named views", async () => {
+  it("has the cluster", async () => {
     const rule = defineChecker("one-leader-seen", {
       title: "Leaders",
       rule: "A leader is seen.",
       triggers: ["state:role"],
       premises: (_, cluster) => (cluster.quorum === 2 ? undefined : "another size"),
       create(context) {
-        const { claims, receipts, deadlines } = context.views;
-        expect([receipts.triggers, deadlines.triggers]).toEqual([expect.any(Array), expect.arrayContaining(["state"])]);
-        return { on: ({ node }) => context.judged(Number(claims.isLeader(context.cluster.number(node)))) };
+        return { on: () => context.judged(Number(context.cluster.quorum === 2)) };
       },
     });
     const scenario = defineScenario({

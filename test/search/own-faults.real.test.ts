@@ -90,7 +90,8 @@ describe("a kind of fault that a project defines", () => {
       touches: "Nothing.",
       start: () => undefined,
     };
-    expect(() => defineFault({ ...definition, kind: "crash" })).toThrow(ScenarioError);
+    for (const kind of ["crash", "cut-short", "redis-loading"])
+      expect(() => defineFault({ ...definition, kind })).toThrow(ScenarioError);
     expect(() => defineFault({ ...definition, kind: "gc-pauses" })).toThrow(
       /The fault kind "gc-pauses" is already defined/,
     );

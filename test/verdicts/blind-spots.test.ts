@@ -1,4 +1,4 @@
-// Runs that used to pass in silence, although they had seen something wrong or had checked less than it seemed.
+// A run must not pass in silence if it has seen something wrong, or has checked less than it seems.
 import { describe, expect, it } from "vitest";
 import { exploreReport } from "../../src/output/console/explore-report.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";

@@ -1,7 +1,7 @@
 // The variables that load the tap into every Node.js process of a command.
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { delimiter, extname, join } from "node:path";
-import { joinWords } from "../init/commands/shell-words.ts";
+import { joinWords } from "../../text/shell-words.ts";
 import { FOLDER_VARIABLE, HOSTS_VARIABLE } from "./events.ts";
 
 /** The module that the processes of a command import. */

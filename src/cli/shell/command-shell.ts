@@ -1,4 +1,5 @@
 // A shell on a node that runs a Linux program. It is the node's own `sh`, as an exec process.
+import { splitWords } from "../../text/shell-words.ts";
 import { ExecProcesses } from "../../hosts/command/exec.ts";
 import { enterMachine } from "../../sim/process/exec.ts";
 import type { Exec } from "../../system/ports/exec.ts";
@@ -14,7 +15,8 @@ const REACTION: Micros = 10_000;
 /** Limit on a command that no user can interrupt. */
 const COMMAND_MAX: Micros = 600_000_000;
 const SIGNALS = { HUP: 1, INT: 2, QUIT: 3, ABRT: 6, KILL: 9, USR1: 10, USR2: 12, TERM: 15 } as const;
-/** The exit codes of a shell for a missing program, and for a process that was killed. */
+/** The exit codes of a shell for invalid syntax, for a missing program, and for a process that was killed. */
+const EXIT_SYNTAX = 2;
 const EXIT_NOT_FOUND = 127;
 const EXIT_KILLED = 137;
 /** A private character as the prompt of `sh`, which is replaced by ours. */
@@ -68,7 +70,8 @@ export class CommandShell {
 
   /** Runs one line without input. @returns its exit code. */
   async runLine(line: string): Promise<number> {
-    return this.#runJob((await this.#findSh()) ? ["sh", "-c", line] : splitWords(line), undefined);
+    const words = (await this.#findSh()) ? ["sh", "-c", line] : splitWords(line);
+    return words === undefined ? this.#refuseSyntax() : this.#runJob(words, undefined);
   }
 
   /** Takes lines until the user leaves. @returns the exit code of the shell. */
@@ -90,9 +93,15 @@ export class CommandShell {
       const input = await terminal.read(`${this.#screen.place} $ `);
       if (input.type === "interrupt") stdout.write("\n");
       const words = input.type === "line" ? splitWords(input.text) : [];
-      if (input.type === "end" || words[0] === "exit") return code;
-      if (words.length > 0) code = await this.#runJob(words, terminal);
+      if (input.type === "end" || words?.[0] === "exit") return code;
+      if (words === undefined) code = this.#refuseSyntax();
+      else if (words.length > 0) code = await this.#runJob(words, terminal);
     }
+  }
+
+  #refuseSyntax(): number {
+    this.#screen.add("stderr", `Without sh on ${this.#node}, close every quote, and put any of ; & | < > in quotes.\n`);
+    return EXIT_SYNTAX;
   }
 
   /** Many images have nothing but their server and its tools. */
@@ -200,10 +209,4 @@ export class CommandShell {
 
 function hasEnded({ code, isLost }: Job): boolean {
   return code !== undefined || isLost;
-}
-
-/** Splits a line at spaces, except within quotes. */
-function splitWords(line: string): string[] {
-  const words = line.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? [];
-  return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"));
 }

@@ -1,3 +1,4 @@
+import { decodeBytes } from "../../data/decode-bytes.ts";
 import { HistoryFormatError } from "./history-format-error.ts";
 
 /**
@@ -21,14 +22,9 @@ export function historyText(given: unknown): string {
 }
 
 function decode(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  const encoding =
-    first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new HistoryFormatError(0, `the bytes are not ${encoding.toUpperCase()}; unpack or convert the file first`);
-  }
+  const { encoding, text, isValid } = decodeBytes(bytes);
+  if (!isValid) throw new HistoryFormatError(0, `the bytes are not ${encoding}; unpack or convert the file first`);
+  return text;
 }
 
 /** The error for a text in which nothing was recognised. @param expected  What was looked for, with an example. */

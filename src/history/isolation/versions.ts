@@ -1,5 +1,6 @@
 // Infers the order of one key's versions from its reads, and with it the dependencies between transactions.
-import { groupBy, identityOf, invalidValue, isList, type Datum } from "../client-operation.ts";
+import { groupBy } from "../../data/maps.ts";
+import { identityOf, invalidValue, isList, type Datum } from "../client-operation.ts";
 import { Edge, type Dependencies } from "./dependencies.ts";
 import type { IsolationReport } from "./report.ts";
 import type { KeySteps, Read, Transactions, Write } from "./transactions.ts";

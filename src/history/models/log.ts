@@ -5,9 +5,9 @@
 //
 // Jepsen and Maelstrom write `[[:send k 7]]` and `[[:poll {k [[2 5]]}]]`, with several steps in a transaction, and without `from`.
 // `readLogs` turns both forms into the sends and polls of each topic.
+import { groupBy } from "../../data/maps.ts";
 import { Findings, type Citation, type HistoryVerdict } from "../anomaly.ts";
 import {
-  groupBy,
   identityOf,
   inCallOrder,
   invalidValue,

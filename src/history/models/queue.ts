@@ -1,6 +1,6 @@
+import { groupBy } from "../../data/maps.ts";
 import { Findings, type HistoryVerdict } from "../anomaly.ts";
 import {
-  groupBy,
   identityOf,
   invalidValue,
   isList,

@@ -1,7 +1,7 @@
+import { groupBy } from "../../data/maps.ts";
 import { Findings, type Citation, type HistoryVerdict } from "../anomaly.ts";
 import {
   acknowledgedAt,
-  groupBy,
   identityOf,
   invalidValue,
   isList,

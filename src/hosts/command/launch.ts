@@ -1,4 +1,5 @@
 // Turns the entry of a group into what each of its members boots with: a program, arguments, variables and files.
+import { hash } from "node:crypto";
 import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { CommandSpec } from "../../lab/pack/program.ts";
@@ -14,7 +15,6 @@ import {
 import { Hosts } from "../../sim/tcp/hosts.ts";
 import type { ExecRequest, StartChanges } from "../../system/ports/exec.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import { sha256 } from "../cache.ts";
 import { loadImage, type Image } from "../image/image.ts";
 import { switchImage } from "../image/switch-image.ts";
 import { LOG_LEVEL } from "../process/turns.ts";
@@ -322,9 +322,9 @@ function listNames({ env, group }: Member, members: readonly string[] | undefine
 export function hashFile(path: string): string {
   const { ino, size, mtimeMs, ctimeMs } = statSync(path);
   const key = JSON.stringify([path, ino, size, mtimeMs, ctimeMs]);
-  const hash = hashes.get(key) ?? sha256(readFileSync(path));
-  hashes.set(key, hash);
-  return hash;
+  const digest = hashes.get(key) ?? hash("sha256", readFileSync(path));
+  hashes.set(key, digest);
+  return digest;
 }
 
 function requireLinux(): void {

@@ -1,6 +1,6 @@
 // The root of a new machine. It has what runtimes read at their start, and agrees with native/command/system.c.
+import { hash } from "node:crypto";
 import { statSync } from "node:fs";
-import { sha256 } from "../cache.ts";
 import type { Ownership } from "../image/owners.ts";
 import { NAME_SERVER } from "./name-server.ts";
 
@@ -56,7 +56,7 @@ function describeMachine({ name, address, cpus }: MachineFacts): Record<string, 
     "/etc/resolv.conf": `nameserver ${NAME_SERVER}\n`,
     "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",
     "/etc/hostname": `${name}\n`,
-    "/etc/machine-id": `${sha256(Buffer.from(name)).slice(0, 32)}\n`,
+    "/etc/machine-id": `${hash("sha256", Buffer.from(name)).slice(0, 32)}\n`,
     "/etc/passwd": `root:x:0:0::/root:/bin/sh\nsim:x:1000:1000::${DATA_FOLDER}:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n`,
     "/etc/group": "root:x:0:\nsim:x:1000:\nnogroup:x:65534:\n",
     "/sys/devices/system/cpu/possible": range,

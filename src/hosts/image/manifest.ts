@@ -1,8 +1,8 @@
 // Finds the configuration and the layers of one image in a folder. Three formats occur: an OCI layout (`index.json`), the content of
 // `docker save` (`manifest.json` with a list), and skopeo's `dir:` (`manifest.json` with one manifest).
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { sha256 } from "../cache.ts";
 import { ImageError } from "./image-error.ts";
 import { findStatus, followLinksIn } from "./paths.ts";
 
@@ -75,7 +75,7 @@ export function readManifest(folder: string, tag?: string): Manifest {
   if (digests.length !== parts.layers.length)
     throw new ImageError(`The manifest lists ${parts.layers.length} layers, and the configuration ${digests.length}.`);
   return {
-    id: sha256(readFileSync(findFile(folder, parts.config))),
+    id: hash("sha256", readFileSync(findFile(folder, parts.config))),
     config: config ?? {},
     layers: parts.layers.map((name, i) => ({ findFile: () => findFile(folder, name), digest: digests[i] as string })),
   };
@@ -155,8 +155,8 @@ function readJson<Schema extends z.ZodType>(folder: string, name: string, schema
   const file = findFile(folder, name);
   if ((findStatus(file)?.size ?? 0) > JSON_BYTES_MAX) throw new ImageError(`Its file ${name} is too large for JSON.`);
   const bytes = readFileSync(file);
-  const hash = HASH_IN_NAME.exec(name)?.[1];
-  if (hash !== undefined && hash !== sha256(bytes))
+  const named = HASH_IN_NAME.exec(name)?.[1];
+  if (named !== undefined && named !== hash("sha256", bytes))
     throw new ImageError(`Its file ${name} does not match its digest. Save or copy the image again.`);
   let value: unknown;
   try {

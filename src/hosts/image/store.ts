@@ -5,10 +5,11 @@
 //   images-1/ID/owners-*     the owners by real inode, for the kernel
 //   images-1/keys/HASH       the id behind a name or an archive
 //   images-1/draft-*         work in progress
+import { hash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { createAtomically } from "../../cache/cache-folder.ts";
-import { findCodeFolder, sha256 } from "../cache.ts";
+import { findCodeFolder } from "../cache.ts";
 import { ImageError } from "./image-error.ts";
 import type { ImageConfig, Manifest } from "./manifest.ts";
 import { formatOwnerTable, type Ownership } from "./owners.ts";
@@ -100,7 +101,7 @@ export class ImageStore {
   }
 
   #locateKey(key: string): string {
-    return join(this.#folder, "keys", sha256(key));
+    return join(this.#folder, "keys", hash("sha256", key));
   }
 
   #read(id: string): Stored {

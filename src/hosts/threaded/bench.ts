@@ -1,6 +1,6 @@
 // Servers outside of any run, on a clock and with random numbers of their own. All seeds therefore start from the same state.
+import { hash } from "node:crypto";
 import type { NodeId } from "../../system/ports/node.ts";
-import { sha256 } from "../cache.ts";
 import { BOOT_US, ERRNO, decodeLog } from "../process/turns.ts";
 import type { ThreadedForkServer } from "./fork-server.ts";
 import { LocalSession } from "./local-session.ts";
@@ -30,7 +30,7 @@ export class ServerBench implements Bench {
     const { forkServers, cpuLimitMs, seed = 0 } = (this.#options = options);
     for (const [id, forkServer] of forkServers) {
       // Members must not draw the same ids for themselves.
-      const seeds = [1, parseInt(sha256(id).slice(0, 8), 16) + seed] as const;
+      const seeds = [1, parseInt(hash("sha256", id).slice(0, 8), 16) + seed] as const;
       this.#servers.set(id, new Server(forkServer, this.#createWorld(id), { hostName: id, seeds, cpuLimitMs }));
     }
   }

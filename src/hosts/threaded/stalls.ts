@@ -15,7 +15,6 @@ export function defineStalls<const Name extends string>(program: Name): Stalls<`
   const kind = `${program}-stalls` as const;
   return defineFault({
     kind,
-    since: "0.4",
     family: "services",
     harm: "delays",
     about:

@@ -1,6 +1,7 @@
 // The booted members of a group, paused. Each run forks them, and gets their files of that moment back.
+import { hash } from "node:crypto";
 import type { NodeId } from "../../system/ports/node.ts";
-import { loadEmptyDatabase, sha256 } from "../cache.ts";
+import { loadEmptyDatabase } from "../cache.ts";
 import type { Snapshot } from "../data-directory.ts";
 import { createInitError } from "../init-scripts.ts";
 import { nameBuild, THREADED } from "../native-build.ts";
@@ -70,7 +71,7 @@ export class Template {
     const { installation, setup, nodes, epochMs, resumed = [] } = inputs;
     const members = nodes.map((id) => [id, setup.describeMember(id)]);
     const serials = [...resumed].map(([, { serial }]) => serial);
-    const key = sha256(JSON.stringify([installation, setup.key, setup.port, members, epochMs, serials]));
+    const key = hash("sha256", JSON.stringify([installation, setup.key, setup.port, members, epochMs, serials]));
     const index = idle.findIndex((template) => template.#key === key);
     if (index >= 0) return idle.splice(index, 1)[0] as Template;
     const template = new Template(key);

@@ -33,8 +33,7 @@ export const defineFault = ((definition: Parameters<typeof defineKind>[0]) => {
       `Invalid name "${name}" of a fault kind.`,
       "at most 32 lower-case letters, digits and dashes, such as slow-disk",
     );
-  // Kinds that are newer than version 0.2 give way, since a project may have had their names first.
-  if (BUILT_IN_FAULTS.all.some((one) => one.kind === name && one.since === undefined))
+  if (BUILT_IN_FAULTS.find(name) !== undefined)
     throw refuse(`The fault kind "${name}" is already defined.`, "a unique name");
   define({ kind: "fault", name, code: kind, origin: callerFile(defineFault) ?? "" });
   return kind;

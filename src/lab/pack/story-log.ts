@@ -31,13 +31,6 @@ export interface StoryFault {
   endLine?: Line;
 }
 
-/**
- * Another name for a fault in the story of a run. It is unrelated to the incidents of a suite.
- *
- * @deprecated Use {@link StoryFault}.
- */
-export type Incident = StoryFault;
-
 /** A record, or a moment with the record −1. */
 interface Moment {
   readonly time: Micros;
@@ -74,11 +67,6 @@ export class StoryLog {
     this.#limits = options.limits ?? new Map();
     this.#linesMax = options.linesMax ?? 24;
     this.#alikeMax = options.alikeMax ?? 2;
-  }
-
-  /** @deprecated Use {@link faults}. */
-  get incidents(): StoryFault[] {
-    return this.faults;
   }
 
   /** The fault that is the likeliest reason of what happens now: the last to start. */

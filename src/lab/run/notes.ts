@@ -37,7 +37,7 @@ const RUNTIME_NOTES: Readonly<Record<string, NoteWriter>> = {
   "http2.used": () => ({ kind: "info", text: HTTP2_NOTE }),
 };
 
-/** A Node.js program gets these placeholders of a command as they are written, because earlier scenarios may rely on that. */
+/** A Node.js program gets these placeholders of a command as they are written, because its variable may be a template of its own. */
 function listUnfilled({ run, env = {} }: NodeGroup): string[] {
   if (run === undefined) return [];
   return Object.entries(env).flatMap(([name, value]) => {

@@ -35,13 +35,13 @@ export function checkRefusals(scenario: Scenario, programs: Programs): Problem[]
   return [...checkRefusedKinds(scenario, programs), ...checkKindsOfPrograms(scenario)];
 }
 
-/** A kind for one program needs a node with it. Scenarios may aim the kinds of earlier releases at programs of their own. */
+/** A built-in kind for one program needs a node with it. A project's own kind decides by its code which nodes it can act on. */
 function checkKindsOfPrograms(scenario: Scenario): Problem[] {
   const { faultKinds } = scenario.catalog;
   const list = scenario.nodeList;
   return scenario.faults.flatMap((fault, i): Problem[] => {
-    const { program, since = "" } = faultKinds.of(fault);
-    if (program === undefined || since < "0.4") return [];
+    const program = faultKinds.builtIn.find(({ kind }) => kind === fault.kind)?.program;
+    if (program === undefined) return [];
     const able = list.members
       .filter(({ group }) => group.run === undefined && group.program === program)
       .map(({ id }) => id);

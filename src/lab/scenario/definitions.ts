@@ -3,6 +3,7 @@
 // A definition that is made while Faultline loads a file belongs to the scenarios that use or import that file. A definition
 // that is made at any other time, as in a test, belongs to every scenario of the process.
 import { fileURLToPath } from "node:url";
+import { isInside } from "../../data/folders.ts";
 import { captureFrames, toPath } from "../../sim/node/loader/caller-file.ts";
 import { findTestGlobal } from "../../sim/node/patches/main-realm.ts";
 import { listImports } from "./imported-files.ts";
@@ -142,16 +143,12 @@ export function indexDefinitions(definitions: readonly Definition[]): ProjectCod
 function listLoaded(files: readonly string[]): LoadedDefinition[] {
   if (loaded.length === 0 || files.length === 0) return [];
   const imports = listImports(files);
-  const rank = (file: string): number => imports.findIndex((one) => one === file || isInside(file, one));
+  const rank = (file: string): number => imports.findIndex((one) => isInside(file, one));
   return loaded
     .map((one) => ({ one, at: rank(one.module) < 0 ? rank(one.entry) : rank(one.module) }))
     .filter(({ at }) => at >= 0)
     .sort((a, b) => a.at - b.at)
     .map(({ one }) => one);
-}
-
-function isInside(file: string, folder: string): boolean {
-  return file.startsWith(folder) && /[\\/]/.test(file.charAt(folder.length));
 }
 
 function refuseDuplicate(first: Definition, { kind, name, code, origin }: Definition): void {

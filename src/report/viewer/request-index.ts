@@ -1,3 +1,4 @@
+import { escapeRegExp } from "./search-query.ts";
 import { firstAfter } from "../model/state-at.ts";
 import type { Column } from "../packed/columns.ts";
 import type { RequestTable } from "../requests/request-table.ts";
@@ -56,7 +57,7 @@ export class RequestIndex {
 
   #compile(word: string): (first: number, end: number) => boolean {
     const isWanted = word.length === 1 || !word.startsWith("-");
-    const pattern = new RegExp(word.slice(Number(!isWanted)).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "i");
+    const pattern = new RegExp(escapeRegExp(word.slice(Number(!isWanted))), "i");
     const { text, answer, node, place } = this.table.spans;
     // For each text: 0 not tested, 1 matches, 2 does not.
     const known = new Uint8Array(this.#texts.length);

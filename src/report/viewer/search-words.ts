@@ -2,7 +2,7 @@ import type { Column } from "../packed/columns.ts";
 import type { ReportModel } from "../model/model.ts";
 import { listWords } from "../../text/words.ts";
 import { EVENT_KINDS, type Found } from "./search-events.ts";
-import { wrong, type QueryPart, type QueryProblem, type QueryWord } from "./search-query.ts";
+import { escapeRegExp, wrong, type QueryPart, type QueryProblem, type QueryWord } from "./search-query.ts";
 
 const IN_FLIGHT = "in flight";
 /** Names in a message about one that is not known. */
@@ -183,8 +183,7 @@ function isAt(from: Column, to: Column, lane: number): (row: number) => boolean 
  * colon.
  */
 function formatTerm(run: SearchedRun, field: string, value: string): Term {
-  const [name, wanted] = [field, value].map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")) as [string, string];
-  const pattern = new RegExp(`\\b${name}[ =]${wanted}(?![\\w-]|\\.\\w)`);
+  const pattern = new RegExp(`\\b${escapeRegExp(field)}[ =]${escapeRegExp(value)}(?![\\w-]|\\.\\w)`);
   const plain = wordTerm(run, `${field}:${value}`);
   const body = bodyTerm(run, field, value);
   const isCallOf = (what: string): boolean =>

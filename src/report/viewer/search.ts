@@ -3,7 +3,7 @@ import type { ReportModel } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { listWords } from "../../text/words.ts";
 import { EVENT_KINDS, messageFound, otherEvents, type EventKind, type Found } from "./search-events.ts";
-import { parseQuery, type Relation } from "./search-query.ts";
+import { escapeRegExp, parseQuery, type Relation } from "./search-query.ts";
 import { filterOf, type Filter, type BodyFields, type OwnWords, type FieldTerm } from "./search-words.ts";
 
 /** By default, no more than this are listed of each kind of record; all are counted. */
@@ -203,7 +203,7 @@ function findValue(
   model: ReportModel,
   { field, isIn, value }: FieldTerm,
 ): { isThere: boolean; values: readonly string[] } {
-  const pattern = new RegExp(`\\b${field.replace(/[.-]/g, "\\$&")}[ =]([^\\s,;]+)`);
+  const pattern = new RegExp(`\\b${escapeRegExp(field)}[ =]([^\\s,;]+)`);
   const values = new Set<string>();
   for (const { kind, what } of otherEvents(model)) {
     const text = what.toLowerCase();

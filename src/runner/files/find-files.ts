@@ -30,7 +30,7 @@ export function findFiles(paths: readonly string[]): FoundFiles {
   const named = new Set<string>();
   const others = new Set<string>();
   const problems: Problem[] = [];
-  for (const path of paths.map(presentPath)) {
+  for (const path of paths) {
     // A shell expands `scenarios/*` to these files too.
     if (isAcceptedFile(path) && paths.length > 1) continue;
     const found = statSync(path, { throwIfNoEntry: false });
@@ -53,17 +53,6 @@ export function findFiles(paths: readonly string[]): FoundFiles {
   // A folder with the name of a scenario holds its data, as that of a kept finding does.
   const isSkipped = (file: string): boolean => !named.has(file) && !scenarios.has(`${dirname(file)}.yaml`);
   return { scenarios: [...scenarios], named, others: [...others].filter(isSkipped) };
-}
-
-/** Folders of this package's scenarios by their earlier names. */
-const RENAMED = [[/(?<![^/])scenarios\/seed(?![^/])/, "scenarios/examples"]] as const;
-
-/** Current name of a path, if the written one no longer exists. */
-export function presentPath(path: string): string {
-  if (statSync(path, { throwIfNoEntry: false }) !== undefined) return path;
-  const present = RENAMED.reduce((text, [was, is]) => text.replace(was, is), path.replaceAll("\\", "/"));
-  const [folder = ""] = /^.*scenarios\/examples/.exec(present) ?? [];
-  return folder !== "" && statSync(folder, { throwIfNoEntry: false }) !== undefined ? present : path;
 }
 
 function matches(pattern: string): string[] {

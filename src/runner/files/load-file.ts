@@ -9,7 +9,6 @@ import type { Problem } from "../../lab/scenario/problems.ts";
 import { runUsed, type PackageModules } from "../../lab/scenario/run-code.ts";
 import { importPackage, packageModules } from "../package-files.ts";
 import { filesBehind } from "./files-behind.ts";
-import { presentPath } from "./find-files.ts";
 
 interface LoadOptions {
   /** True if the file may be a program instead of a scenario. */
@@ -19,7 +18,7 @@ interface LoadOptions {
 }
 
 export function loadWithPackage(path: string, options: LoadOptions): Promise<LoadedScenario[]> {
-  return loadScenarioFile({ path: presentPath(path), givesScenario, loadPacks, findCatalog, ...options, ...PACKAGE });
+  return loadScenarioFile({ path, givesScenario, loadPacks, findCatalog, ...options, ...PACKAGE });
 }
 
 /** The scenario under `--strict`, in which any warning leaves a run inconclusive. */

@@ -149,8 +149,6 @@ export type Ends = (() => unknown) | readonly (() => unknown)[] | undefined;
 export interface FaultDefinition<Spec> {
   /** Name in scenarios: `disk-full`. */
   readonly kind: string;
-  /** Version that added a built-in kind, if after 0.2. Projects may have defined that name before. */
-  readonly since?: string;
   /** Affected part of the system; provides the defaults of the definition. */
   readonly family: FamilyName;
   /** One or two sentences for people: what it does, and what its end does. */

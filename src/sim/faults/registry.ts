@@ -65,14 +65,13 @@ export type AnyKind = FaultKind<never>;
 export class FaultKinds {
   /** The package's own kinds, in the order in which seeds generate them. */
   readonly builtIn: readonly AnyKind[];
-  /** The package's own kinds first. A project's kind hides a built-in one of its name. */
+  /** The package's own kinds first. */
   readonly all: readonly AnyKind[];
   readonly #byName: ReadonlyMap<string, AnyKind>;
 
   constructor({ ofPacks = [], ofProject = [] }: Partial<Record<"ofPacks" | "ofProject", readonly object[]>> = {}) {
-    const added = ofProject as readonly AnyKind[];
     this.builtIn = [...FIRST, ...ofPacks, ...LATER] as readonly AnyKind[];
-    this.all = [...this.builtIn.filter(({ kind }) => !added.some((one) => one.kind === kind)), ...added];
+    this.all = [...this.builtIn, ...(ofProject as readonly AnyKind[])];
     this.#byName = new Map(this.all.map((one) => [one.kind, one]));
   }
 

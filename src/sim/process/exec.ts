@@ -2,6 +2,7 @@
 //
 // Each leaves the points `exec.start`, `exec.output` for every line, and `exec.end`.
 import { stripVTControlCharacters } from "node:util";
+import { inSingleQuotes, isPlainWord } from "../../text/shell-words.ts";
 import type { Exec, ExecRequest, MachineAccess, Word } from "../../system/ports/exec.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
@@ -81,9 +82,8 @@ export function runOnNode(
 export function formatCommand(words: readonly Word[]): string {
   const format = (word: Word): string => {
     if (typeof word !== "string") return `${"eachPeer" in word ? word.eachPeer : word.eachMember}…`;
-    return /^[\w./:=,@%+{}-]+$/.test(word)
-      ? word
-      : `'${word.replace(/\s*\n\s*/g, " ").replaceAll("'", String.raw`'\''`)}'`;
+    // Braces mark placeholders, which need no quotes.
+    return isPlainWord(word.replace(/[{}]/g, "_")) ? word : inSingleQuotes(word.replace(/\s*\n\s*/g, " "));
   };
   return truncate(words.map(format).join(" "), QUOTE_MAX);
 }

@@ -4,7 +4,7 @@ import type { DeliveredRecord, SentRecord, TraceRecord } from "../record.ts";
 import type { CallEvent } from "./call.ts";
 import { Conversation, type ReadMessages } from "./conversation.ts";
 import type { StreamMessage } from "./message.ts";
-import { Stream, type Segment } from "./stream.ts";
+import { Stream, type Segment, TCP_TRIGGERS } from "./stream.ts";
 
 /** A message as far as the records show it. */
 export interface SentMessage extends StreamMessage {
@@ -31,15 +31,7 @@ export type SegmentListener = (record: SentRecord, direction: Direction, read: R
 
 /** Derives the messages of a run from its records, during the run or from a kept trace. */
 export class MessageTracker implements TraceListener {
-  readonly triggers = [
-    "sent:tcp.connect",
-    "sent:tcp.data",
-    "sent:tcp.end",
-    "sent:tcp.reset",
-    "delivered:tcp.data",
-    "delivered:tcp.end",
-    "delivered:tcp.reset",
-  ];
+  readonly triggers = TCP_TRIGGERS;
   onSegment: SegmentListener | undefined;
   readonly #decoders: readonly Decoder[];
   /** Of the connections that have messages, or may yet have them. */

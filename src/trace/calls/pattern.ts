@@ -1,3 +1,4 @@
+import escapeRegExp from "escape-string-regexp";
 import { findStepType, type Step } from "./step.ts";
 
 /** Selects calls: `[FROM ->] TO OPERATION`, with `*` as a wildcard. */
@@ -75,7 +76,7 @@ export function createNodeMatcher(name: string, names: NodeNames): (node: string
 
 /** A part between two stars takes its first match for good. Otherwise the time to fail doubles with each star. */
 function toSource(text: string): string {
-  const parts = text.replace(/[\\^$.+?()[\]{}|]/g, "\\$&").split(/\*+/);
+  const parts = text.split(/\*+/).map(escapeRegExp);
   const toPart = (part: string, i: number): string =>
     i === parts.length - 1 ? `.*${part}` : `(?=(.*?${part}))(?:\\${i})`;
   return parts.map((part, i) => (i === 0 ? part : toPart(part, i))).join("");

@@ -1,3 +1,14 @@
+/** The records from which the streams of a connection are read. */
+export const TCP_TRIGGERS: readonly string[] = [
+  "sent:tcp.connect",
+  "sent:tcp.data",
+  "sent:tcp.end",
+  "sent:tcp.reset",
+  "delivered:tcp.data",
+  "delivered:tcp.end",
+  "delivered:tcp.reset",
+];
+
 /** The fields of a TCP segment that locate its data. */
 export interface Segment {
   readonly sport: number;

@@ -4,7 +4,7 @@ import type { DeliveredRecord, Micros, PointRecord, SentRecord, TraceRecord } fr
 import { type Call, type CallEvent, type CallPhase, type CallRequest, nameConnection } from "./call.ts";
 import { Conversation } from "./conversation.ts";
 import { describeStatus } from "./http-status.ts";
-import { Stream, type Segment } from "./stream.ts";
+import { Stream, type Segment, TCP_TRIGGERS } from "./stream.ts";
 
 type OpenCall = { -readonly [Key in keyof Call]: Call[Key] };
 
@@ -43,17 +43,7 @@ interface Connection {
  * of `holder` and `holderPort` has, or the transaction `holderTransaction`.
  */
 export class CallTracker implements TraceListener {
-  readonly triggers = [
-    "sent:tcp.connect",
-    "sent:tcp.data",
-    "sent:tcp.end",
-    "sent:tcp.reset",
-    "delivered:tcp.data",
-    "delivered:tcp.end",
-    "delivered:tcp.reset",
-    "point:call.*",
-    "point:request.end",
-  ];
+  readonly triggers = [...TCP_TRIGGERS, "point:call.*", "point:request.end"];
   readonly #decoders: readonly Decoder[];
   /** By the caller's port, which few connections share. */
   readonly #connections = new Map<number, Connection[]>();

@@ -25,20 +25,6 @@ describe("the files a verb takes", () => {
   });
 });
 
-describe("the folder of example scenarios", () => {
-  it.each(["scenarios/seed/split-2-3.yaml", "./scenarios/seed/split-*.yaml"])(
-    "is found by its earlier name in %s",
-    (path) => {
-      expect(scenarioFiles([path])).toEqual([PATH]);
-    },
-  );
-
-  it("is looked for by no other name", () => {
-    expect(() => scenarioFiles(["my-scenarios/seed/split-2-3.yaml"])).toThrow("SCENARIO_NOT_FOUND");
-    expect(scenarioFiles(["scenarios/seed"])).toEqual(scenarioFiles(["scenarios/examples"]));
-  });
-});
-
 describe("--checks", () => {
   it("judges other rules than the scenario's own, and the replay line says so", async () => {
     const [own] = await loadScenarios([PATH]);

@@ -14,7 +14,6 @@ const beacon = defineProgram(PROGRAM);
 
 export const FAULT = {
   kind: "wobble",
-  since: "1.0",
   family: "processes",
   about: "Lets a node wobble.",
   touches: "A node.",

@@ -119,10 +119,7 @@ describe.runIf(IS_SUPPORTED)("a server with threads", () => {
   it.each([
     [{ kind: "shared-disk", node: "db", of: "app", at: "1s" }, /cannot act on db/],
     [{ kind: "shared-disk", node: "primary", of: "app", at: "1s" }, /cannot act on db, which "primary" may mean/],
-    [
-      { kind: "probe-server-stalls", node: "app", at: "1s" },
-      /acts only on the program probe-server, which app does not run/,
-    ],
+    [{ kind: "mysql-stalls", node: "app", at: "1s" }, /acts only on the program mysql, which app does not run/],
   ])("refuses the fault %j", async (fault, message) => {
     await expect(run("read", { faults: [fault] })).rejects.toThrow(message);
   });

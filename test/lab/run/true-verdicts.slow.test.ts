@@ -34,18 +34,6 @@ describe("limits", () => {
     const { result } = await runScenario(loaded, { seed: "1" });
     expect(result).toMatchObject({ exitCode: 3, error: { message: expect.stringContaining("limits.events") } });
   });
-
-  it("keep the option names of version 0.2", async () => {
-    const calls: string[] = [];
-    await runScenario(await load({ "app.mjs": `(await import("node:inspector")).waitForDebugger();` }), {
-      seed: "1",
-      patience: 2,
-      sliceEvents: 1,
-      betweenSlices: () => Promise.resolve(void calls.push("between")),
-      onEscape: ({ api }) => calls.push(api),
-    });
-    expect(new Set(calls)).toEqual(new Set(["node:inspector.waitForDebugger", "between"]));
-  });
 });
 
 describe("a pattern with nested repetition", () => {

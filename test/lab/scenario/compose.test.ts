@@ -2,8 +2,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { splitWords } from "../../../src/text/shell-words.ts";
 import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
-import { splitWords } from "../../../src/lab/scenario/compose/service-node.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
 
@@ -211,7 +211,6 @@ volumes: { v: { name: one }, w: { name: one }, own: }`,
     ],
     ["healthcheck: { tset: ls }", 'Did you mean "test"?'],
     ["volumes: [{ type: volume, target: /v, readonly: true }]", 'Did you mean "read_only"?'],
-    ["mem_limt: 1g", 'Did you mean "mem_limit"?'],
     ["deploy: { resources: { limits: { memory: 1g } } }", "no effect: deploy.resources.limits (a)"],
     ["cap_drop: [ALL]", "no effect: cap_drop (a)"],
     ["dns: 192.0.2.1", "no effect: dns (a)"],
@@ -223,6 +222,10 @@ volumes: { v: { name: one }, w: { name: one }, own: }`,
       `volumes: { old: { external: true } }\nservices: { a: { image: a, ${keys} }, b: { image: a } }`,
     );
     expect(warnings).toEqual([expect.stringContaining(words)]);
+  });
+
+  it("refuses a misspelt limit of a resource, as any other unknown key", async () => {
+    await expect(load("services: { a: { image: a, mem_limt: 1g } }")).rejects.toThrow(/mem_limt[^]*mem_limit/);
   });
 
   it("warns of an operation whose letters are swapped", async () => {

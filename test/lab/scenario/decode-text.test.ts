@@ -9,9 +9,7 @@ describe("the text of a file", () => {
     ["UTF-8", Buffer.from(TEXT)],
     ["UTF-8 with its mark", Buffer.from(`\uFEFF${TEXT}`)],
     ["UTF-16 with its mark", Buffer.from(`\uFEFF${TEXT}`, "utf16le")],
-    ["UTF-16 without a mark", utf16],
     ["UTF-16, big end first", Buffer.from(`\uFEFF${TEXT}`, "utf16le").swap16()],
-    ["the same without a mark", Buffer.from(utf16).swap16()],
   ])("is read from %s", (_, bytes) => {
     expect(decodeText(bytes, "split.yaml")).toBe(TEXT);
   });
@@ -22,16 +20,27 @@ describe("the text of a file", () => {
     expect(decodeText(Buffer.from("a\r\nb"), "split.yaml")).toBe("a\r\nb");
   });
 
-  it("is refused in an old code page, with the place and the letter", () => {
+  it("is refused in an old code page, with the place", () => {
     expect(() => decodeText(Buffer.from(TEXT, "latin1"), "split.yaml")).toThrow(
       "split.yaml:2:9 SCENARIO_ENCODING: The file is not encoded as UTF-8.\n" +
-        '  Expected text encoded as UTF-8; got the byte 0xFC, which is "ü" in Windows-1252.',
+        "  Expected UTF-8, or UTF-16 with a byte-order mark; got bytes that are not UTF-8.",
     );
   });
 
   it("is refused in UTF-32, and where UTF-16 is cut off", () => {
     const wide = Buffer.concat(Array.from("name: a", (letter) => Buffer.from([letter.charCodeAt(0), 0, 0, 0])));
-    expect(() => decodeText(wide, "a.yaml")).toThrow("a.yaml:1:1 SCENARIO_ENCODING: The file is not encoded as UTF-8.");
-    expect(() => decodeText(utf16.subarray(0, 25), "a.yaml")).toThrow("got UTF-16LE");
+    expect(() => decodeText(wide, "a.yaml")).toThrow("a.yaml:1:2 SCENARIO_ENCODING: The file is not encoded as UTF-8.");
+    const cutOff = Buffer.from(`\uFEFF${TEXT}`, "utf16le").subarray(0, 25);
+    expect(() => decodeText(cutOff, "a.yaml")).toThrow("got bytes that are not UTF-16LE");
+  });
+
+  it.each(["SCENARIO", "CONFIG", "DATA"] as const)("is refused in UTF-16 without a mark: %s", (kind) => {
+    for (const bytes of [utf16, Buffer.from(utf16).swap16()])
+      expect(() => decodeText(bytes, "a", kind)).toThrow("got a zero character");
+  });
+
+  it("keeps a zero character in a value of a data file", () => {
+    const script = "-- dump\nINSERT INTO t VALUES ('\0');\n";
+    expect(decodeText(Buffer.from(script), "init.sql", "DATA")).toBe(script);
   });
 });

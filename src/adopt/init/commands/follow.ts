@@ -4,7 +4,7 @@ import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
 import { isFile, isFolder, readPackage, readText } from "../files.ts";
 import { changeFolder, locate, locateDotEnv, locateProgram, type ShellContext } from "./shell-context.ts";
 import { listScriptCommands, type ScriptCommand } from "./shell-script.ts";
-import { joinWords } from "./shell-words.ts";
+import { joinWords } from "../../../text/shell-words.ts";
 import {
   findDrizzleMigrations,
   findNestEntry,

@@ -1,9 +1,10 @@
 // Decides which commands of a shell script run. Nothing is executed: tests of variables and files are evaluated, and
 // every other condition is unknown.
 import { existsSync } from "node:fs";
+import escapeRegExp from "escape-string-regexp";
 import { interpolate } from "../../../lab/scenario/compose/interpolate.ts";
 import { changeFolder, locate, type ShellContext } from "./shell-context.ts";
-import { parseShell, type ShellCommand } from "./shell-words.ts";
+import { parseShell, type ShellCommand } from "../../../text/shell-words.ts";
 
 export interface ScriptCommand {
   readonly words: readonly string[];
@@ -205,7 +206,10 @@ function enterBranch(block: Block | undefined, words: string[], after: string): 
   const matches = (pattern: string): Truth => {
     if (pattern === "*") return true;
     if (/[$`]/.test(subject) || /[$[]/.test(pattern)) return undefined;
-    const source = pattern.replace(/[^\w*?]/g, "\\$&").replace(/[*?]/g, (sign) => (sign === "*" ? ".*" : "."));
+    const source = pattern
+      .split("*")
+      .map((part) => part.split("?").map(escapeRegExp).join("."))
+      .join(".*");
     return new RegExp(`^${source}$`, "s").test(subject);
   };
   beginBranch(block, patterns.splice(0).map(matches).reduce(or));

@@ -1,7 +1,7 @@
 import { join, posix, resolve } from "node:path";
 import { DockerfileParser, Env, From, Arg, type Instruction } from "dockerfile-ast";
 import { listCopiedPaths, type Copy } from "../commands/shell-context.ts";
-import { splitCommands } from "../commands/shell-words.ts";
+import { splitCommands } from "../../../text/shell-words.ts";
 import { isFile, readText } from "../files.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { interpolate } from "../../../lab/scenario/compose/interpolate.ts";

@@ -4,7 +4,7 @@ import { findInstalled } from "../../../hosts/command/installed.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { isTrue } from "../../../lab/scenario/compose/service.ts";
 import { readHealthTest } from "../../../lab/scenario/ready-schema.ts";
-import { splitCommands } from "../commands/shell-words.ts";
+import { splitCommands } from "../../../text/shell-words.ts";
 import type { ContainerImage } from "./dockerfile.ts";
 import { maskArguments } from "./variables.ts";
 

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { followCommand, followShellScript, type CommandEffect } from "../commands/follow.ts";
 import { listCopiedPaths, locateDotEnv, locateProgram, type ShellContext } from "../commands/shell-context.ts";
-import { splitCommands } from "../commands/shell-words.ts";
+import { splitCommands } from "../../../text/shell-words.ts";
 import { createEnvironment, readLayer, type VariableLayer } from "../environment.ts";
 import { findPackageFolder, formatPath, isExampleEnv, isFile, listDependencies } from "../files.ts";
 import { findMain, type ServiceDraft } from "../processes.ts";

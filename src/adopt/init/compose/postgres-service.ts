@@ -1,4 +1,4 @@
-import { splitCommands } from "../commands/shell-words.ts";
+import { splitCommands } from "../../../text/shell-words.ts";
 import { STORES } from "../stores/addresses.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import type { ContainerImage } from "./dockerfile.ts";

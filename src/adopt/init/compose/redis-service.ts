@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { splitLine } from "../../../system/programs/redis/resp/command-parser.ts";
 import { findSettingProblem } from "../../../system/programs/redis/settings/validation.ts";
 import { listCopiedPaths, type Copy } from "../commands/shell-context.ts";
-import { splitCommands } from "../commands/shell-words.ts";
+import { splitCommands } from "../../../text/shell-words.ts";
 import { isFile, readText } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";

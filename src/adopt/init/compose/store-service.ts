@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { createCatalog } from "../../../lab/catalog/catalog.ts";
-import { splitCommands } from "../commands/shell-words.ts";
+import { splitCommands } from "../../../text/shell-words.ts";
 import { isFolder, readText } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";

@@ -9,7 +9,7 @@
 import { basename, join, posix } from "node:path";
 import { findInstalled, SYSTEM_PATH } from "../../../hosts/command/installed.ts";
 import { listCopiedPaths } from "../commands/shell-context.ts";
-import { joinWords } from "../commands/shell-words.ts";
+import { joinWords } from "../../../text/shell-words.ts";
 import { maskArguments } from "../compose/variables.ts";
 import { createEnvironment } from "../environment.ts";
 import { formatPath, isFile } from "../files.ts";

@@ -1,22 +1,15 @@
 // The files of a container on a command node. That node has a copy of one folder of the project at /app, wherever the image has it.
 import { existsSync } from "node:fs";
-import { basename, isAbsolute, join, posix, relative } from "node:path";
+import { basename, join, posix } from "node:path";
 import { globSync } from "tinyglobby";
+import escapeRegExp from "escape-string-regexp";
+import { isBelow, isInside } from "../../../data/folders.ts";
 import type { Copy } from "../commands/shell-context.ts";
 import { formatPath, isFile, isFolder } from "../files.ts";
 
 const APP = "/app";
 /** Only the build of an image reads these. */
 const OF_BUILD = /^(requirements.*\.txt|go\.(mod|sum)|.*\.lock|Pipfile|Dockerfile|LICENSE.*|README.*)$/;
-
-export function isInside(path: string, folder: string): boolean {
-  const below = relative(folder, path);
-  return !below.startsWith("..") && !isAbsolute(below);
-}
-
-function isBelow(path: string, folder: string): boolean {
-  return !posix.relative(folder, path).startsWith("..");
-}
 
 export class ContainerFiles {
   /** The folder of this machine that becomes /app. */
@@ -50,7 +43,7 @@ export class ContainerFiles {
   /** Leads the paths in an argument or a variable to /app, where the program may also write. */
   translate(text: string): string {
     if (this.#target === "/") return text;
-    const target = this.#target.replace(/[^\w/]/g, "\\$&");
+    const target = escapeRegExp(this.#target);
     return text.replace(new RegExp(`(?<=^|[\\s=:,]|:///?)${target}(?=$|[/\\s:,])(?<!://[^/]*)`, "g"), APP);
   }
 

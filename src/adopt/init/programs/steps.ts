@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import { AS_USER, dropFlags, readScript, WAITER, WRAPPERS } from "../commands/follow.ts";
 import { listCopiedPaths, locateProgram, PATH, type ShellContext } from "../commands/shell-context.ts";
 import { listScriptCommands } from "../commands/shell-script.ts";
-import { parseShell } from "../commands/shell-words.ts";
+import { parseShell } from "../../../text/shell-words.ts";
 
 /** One program with its arguments. Its paths are those of the container. */
 export interface ProgramStep {

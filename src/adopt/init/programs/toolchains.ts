@@ -1,9 +1,9 @@
 // What the tools of other languages leave in a project, and the commands that make it.
 import { closeSync, openSync, readdirSync, readSync } from "node:fs";
 import { basename, join, posix } from "node:path";
+import { isInside } from "../../../data/folders.ts";
 import { shellWord } from "../../../results/replay-line.ts";
 import { formatPath, isFile, isFolder, listAncestors, readCode } from "../files.ts";
-import { isInside } from "./container-files.ts";
 
 /** The usual places of a compiled program. */
 const OUTPUT_FOLDERS = [".", "bin", "build", "dist", "out", "target/release", "target/debug"];

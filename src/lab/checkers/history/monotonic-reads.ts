@@ -2,13 +2,7 @@ import { formatSeconds } from "../../../text/units.ts";
 import { defineChecker } from "../checker.ts";
 import { NEVER_READS_BACKWARDS } from "./backward-reads.ts";
 import { historyView } from "./recorded-operations.ts";
-import {
-  needsSessions,
-  SESSION_TRIGGERS,
-  SessionRegistry,
-  SESSION_CALLS,
-  NO_ANNOUNCED_LOSS,
-} from "./session-registry.ts";
+import { SESSION_RULE, SessionRegistry } from "./session-registry.ts";
 
 export const monotonicReads = defineChecker("monotonic-reads", {
   invariant: "I21",
@@ -17,11 +11,7 @@ export const monotonicReads = defineChecker("monotonic-reads", {
   headline: "A session read an older value than before",
   rule: "A session never reads an older value of a key than it has read before.",
   details: ["If a failover lost the newer value, the session receives an error (409)."],
-  assumptions: [NO_ANNOUNCED_LOSS],
-  needs: SESSION_CALLS,
-  live: "safety",
-  triggers: SESSION_TRIGGERS,
-  premises: needsSessions,
+  ...SESSION_RULE,
   forRegisters: NEVER_READS_BACKWARDS,
   create(context) {
     const book = new SessionRegistry(context.views.of(historyView));

@@ -2,13 +2,7 @@ import { formatSeconds } from "../../../text/units.ts";
 import { defineChecker } from "../checker.ts";
 import { SEES_OWN_WRITES } from "./overwritten-reads.ts";
 import { historyView } from "./recorded-operations.ts";
-import {
-  needsSessions,
-  SESSION_TRIGGERS,
-  SessionRegistry,
-  SESSION_CALLS,
-  NO_ANNOUNCED_LOSS,
-} from "./session-registry.ts";
+import { SESSION_RULE, SessionRegistry } from "./session-registry.ts";
 
 /**
  * A write with an unknown outcome (`info`) requires nothing. A session that received a reply about a loss (409) starts
@@ -21,11 +15,7 @@ export const readYourWrites = defineChecker("read-your-writes", {
   headline: "A session did not see its own write",
   rule: "After an acknowledged write, a session reads that value or a later one, at any node.",
   details: ["The session may receive an explicit error instead: 409, 503 or 504."],
-  assumptions: [NO_ANNOUNCED_LOSS],
-  needs: SESSION_CALLS,
-  live: "safety",
-  triggers: SESSION_TRIGGERS,
-  premises: needsSessions,
+  ...SESSION_RULE,
   forRegisters: SEES_OWN_WRITES,
   create(context) {
     const book = new SessionRegistry(context.views.of(historyView));

@@ -19,19 +19,28 @@ export interface SessionCall {
 }
 
 /** Records that the rules about sessions are judged on. */
-export const SESSION_TRIGGERS: readonly string[] = ["invoke:put", "invoke:get", "complete", "state:process"];
+const SESSION_TRIGGERS: readonly string[] = ["invoke:put", "invoke:get", "complete", "state:process"];
 
 /** Operations of sessions. */
-export const SESSION_CALLS: readonly string[] = ["invoke:put", "invoke:get"];
+const SESSION_CALLS: readonly string[] = ["invoke:put", "invoke:get"];
 
 /** For how long a session's cookie is good: five minutes, by a clock that may be fast. */
 const COOKIE_TIME: Micros = 270_000_000;
 
-export const NO_ANNOUNCED_LOSS: Assumption = {
+const NO_ANNOUNCED_LOSS: Assumption = {
   text: "A session has not been told, by the status 409, that a failover lost its data. After that it starts again.",
   brokenBy: ["announced-loss"],
   isExpected: true,
 };
+
+/** What the definitions of the rules about sessions have in common. */
+export const SESSION_RULE = {
+  assumptions: [NO_ANNOUNCED_LOSS],
+  needs: SESSION_CALLS,
+  live: "safety",
+  triggers: SESSION_TRIGGERS,
+  premises: needsSessions,
+} as const;
 
 /** A version of a key that a session must not be shown anything older than. */
 export interface Floor {
@@ -129,6 +138,6 @@ function written({ value }: InvokeRecord): Plain {
 }
 
 /** Premise of rules about sessions, for any program that answers them. */
-export function needsSessions({ nodes }: RunFacts): string | undefined {
+function needsSessions({ nodes }: RunFacts): string | undefined {
   return nodes.some((node) => recordsAs(node, "sessions")) ? undefined : "no client has a session";
 }

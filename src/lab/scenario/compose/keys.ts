@@ -3,7 +3,6 @@ import { nearest } from "../../../text/nearest.ts";
 import type { Service } from "./compose-file.ts";
 import { isMapping } from "./service.ts";
 import type { Services } from "./services.ts";
-import { suggest } from "./spelling.ts";
 
 const HONOURED = [
   [
@@ -62,8 +61,6 @@ const REFUSED = [
 ].flat();
 
 const KNOWN = [...HONOURED, ...WITHOUT_EFFECT, ...IGNORED.flatMap(({ keys }) => keys), ...REFUSED];
-/** Earlier releases accepted every key that begins so. */
-const RESOURCES = /^(?:cpu|mem|oom_)/;
 /** The simulated machine has a large value for each of these already. */
 const LIMITS = /^(?:net\.core\.somaxconn|net\.ipv4\.(?:tcp_max_syn_backlog|ip_unprivileged_port_start)|vm\..*|fs\..*)$/;
 
@@ -75,8 +72,7 @@ export function checkKeys(name: string, services: Services): void {
     if (REFUSED.includes(key)) refuse(`the key ${key}`);
     if (KNOWN.includes(key) || OWN.includes(key) || key.startsWith("x-")) continue;
     const fact = `has the key ${key}, which Compose does not know`;
-    if (RESOURCES.test(key)) services.warn(name, `${fact}.${suggest(key, KNOWN)}`);
-    else services.refuse(name, fact, nearest(key, KNOWN) ?? "a key of the Compose specification");
+    services.refuse(name, fact, nearest(key, KNOWN) ?? "a key of the Compose specification");
   }
   const { network_mode: mode = "bridge", platform = "linux/amd64", sysctls = {}, networks = {} } = service;
   if (!["bridge", "default"].includes(mode))

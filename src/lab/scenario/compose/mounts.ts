@@ -2,6 +2,7 @@
 // A mounted file or folder becomes a copy with the same modes. `hosts/command/shared-volumes.ts` watches those that several nodes have.
 import { closeSync, openSync, readdirSync, statSync } from "node:fs";
 import { posix, relative } from "node:path";
+import { isBelow } from "../../../data/folders.ts";
 import { quotePlaceholders } from "../../../sim/node/loader/environment.ts";
 import { asWritten } from "../run-files.ts";
 import { isForeignPath } from "./files.ts";
@@ -169,7 +170,7 @@ function nameIfShared(volume: Volume, services: Services): string | undefined {
   const mounts = [...services.all.values()].flatMap((service) =>
     (service.volumes ?? []).flatMap((other) => {
       const own = findOrigin(other);
-      if (own === undefined || !(isWithin(own, origin) || isWithin(origin, own))) return [];
+      if (own === undefined || !(isBelow(own, origin) || isBelow(origin, own))) return [];
       return { ...other, origin: own, count: countReplicas(service), folder: service.folder };
     }),
   );
@@ -180,10 +181,6 @@ function nameIfShared(volume: Volume, services: Services): string | undefined {
   // Names of folders begin with a dot, and those of nested folders with the name of the outer one.
   const top = isForeignPath(origin) ? `./${outermost.origin}` : posix.relative(outermost.folder, outermost.origin);
   return (top === "" ? "." : asWritten(top)) + origin.slice(outermost.origin.length);
-}
-
-function isWithin(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(`${folder}/`);
 }
 
 function formatSource(path: string): string {

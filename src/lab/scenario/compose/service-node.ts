@@ -1,5 +1,6 @@
 // The keys of the node for one service.
 import { relative, resolve } from "node:path";
+import { splitWords } from "../../../text/shell-words.ts";
 import { quotePlaceholders } from "../../../sim/node/loader/environment.ts";
 import { isImagePath } from "../image-reference.ts";
 import { limitInterval, readHealthTest } from "../ready-schema.ts";
@@ -26,7 +27,6 @@ const UNITS: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 const DURATION_PART = /(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/g;
-const WORD_PART = /\s+|'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^\s'"\\;&|<>]+)|(.)/gs;
 
 export function createNode(name: string, services: Services): Record<string, unknown> {
   const service = services.get(name);
@@ -102,7 +102,7 @@ function findRestart(name: string, services: Services): { restart?: string; maxR
   return {};
 }
 
-/** Reads a duration of Go, such as `1m30s`, to whole ms. An invalid one gets a warning, because earlier releases ran such files. */
+/** Reads a duration of Go, such as `1m30s`, to whole ms. An invalid one gets a warning, and the default applies. */
 function readDuration(
   text: string | null | undefined,
   { name, key }: { name: string; key: string },
@@ -195,23 +195,6 @@ function findHealthCheck(name: string, services: Services): object | undefined {
   // Without a test, the times change those of the image's check.
   const every = (exec ?? intervalMs) === undefined ? undefined : `${limitInterval(intervalMs ?? 0)}ms`;
   return withoutEmpty({ every, timeout: timeoutMs && `${timeoutMs}ms` }, { exec });
-}
-
-/**
- * Splits a command as Compose does, without a shell. Compose drops everything from an operator on, which no author means.
- *
- * @returns `undefined` for such an operator, and for an open quote.
- */
-export function splitWords(text: string): string[] | undefined {
-  const words: string[] = [];
-  let isInWord = false;
-  for (const [, single, double, escaped, plain, other] of text.matchAll(WORD_PART)) {
-    if (other !== undefined) return undefined;
-    const part = single ?? double?.replace(/\\(.)/gs, "$1") ?? escaped ?? plain;
-    if (part !== undefined) words.push(isInWord ? `${words.pop() ?? ""}${part}` : part);
-    isInWord = part !== undefined;
-  }
-  return words;
 }
 
 /** @param kept  Keys for which an empty list has a meaning. */

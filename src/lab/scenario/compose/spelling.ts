@@ -1,4 +1,4 @@
-// Finds keys that the Compose specification lacks. Compose refuses them. Here they get a warning, because earlier releases ran such files.
+// Finds keys that the Compose specification lacks. They only get a warning, because a newer Compose may know a key that these lists lack.
 import { nearest } from "../../../text/nearest.ts";
 import { isMapping } from "./service.ts";
 
@@ -45,7 +45,7 @@ export function listUnknownKeys(data: unknown, file: string): string[] {
 }
 
 /** A further sentence, or nothing. */
-export function suggest(key: string, known: readonly string[]): string {
+function suggest(key: string, known: readonly string[]): string {
   const meant = nearest(key, known);
   return meant === undefined ? "" : ` Did you mean "${meant}"?`;
 }

@@ -78,10 +78,6 @@ export class Cluster {
   readonly isDeclared: boolean;
   /** Present if the settings are those that the members announced. */
   readonly evidence: Evidence | undefined;
-  /** The earlier name of `has("database")`. */
-  readonly runsHaNode: boolean;
-  /** The earlier name of `has("raft")`: this package's Raft, which promises more than the paper does. */
-  readonly runsOwnRaft: boolean;
   /** Nodes whose clocks time the members' leases. */
   readonly leaseStores: ReadonlySet<string>;
   /** All faults of the run. */
@@ -112,8 +108,6 @@ export class Cluster {
     this.#components = new Set(components.filter((component) => component !== "raft" || isOwnRaft));
     this.isDeclared = components.length > 0 || members.every((node) => node.components !== undefined);
     this.evidence = run.evidence;
-    this.runsHaNode = this.has("database");
-    this.runsOwnRaft = this.has("raft");
     this.faults = run.faults;
     this.leaseStores = new Set(members.flatMap(leaseStoreOf));
     this.ids = members.map((node) => node.id);

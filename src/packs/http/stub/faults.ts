@@ -14,7 +14,6 @@ const selection = {
 };
 
 const common = {
-  since: "0.3",
   family: "services",
   on: { program: "http-stub" },
   ends: ({ does }: FaultNarration) => `${does("answers", "answer")} normally again.`,

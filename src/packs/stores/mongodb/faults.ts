@@ -10,7 +10,6 @@ export const mongodbStalls = defineStalls("mongodb");
 
 export const mongodbStepDown = defineFault({
   kind: "mongodb-step-down",
-  since: "0.4",
   family: "services",
   about: "Makes the primary of a replica set step down, as `rs.stepDown()` does. Its open transactions are aborted.",
   touches: "A member that was the primary.",

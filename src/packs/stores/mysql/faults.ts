@@ -3,12 +3,10 @@ import { defineTerminate } from "../sql/terminate.ts";
 import { defineStalls } from "../../../hosts/threaded/stalls.ts";
 
 export const mysqlTerminate = defineTerminate("mysql", {
-  since: "0.4",
   command: "KILL CONNECTION",
   action: "kill the connection",
 });
 export const mariadbTerminate = defineTerminate("mariadb", {
-  since: "0.4",
   command: "KILL CONNECTION",
   action: "kill the connection",
 });

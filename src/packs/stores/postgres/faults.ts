@@ -5,7 +5,6 @@ import { defineDemote } from "../sql/demote.ts";
 import { defineTerminate } from "../sql/terminate.ts";
 
 export const postgresTerminate = defineTerminate("postgres", {
-  since: "0.3",
   command: "pg_terminate_backend",
   action: "terminate the backend",
 });
@@ -14,7 +13,6 @@ export const postgresDemote = defineDemote("postgres", "the SQLSTATE 25006");
 
 export const postgresSlow = defineFault({
   kind: "postgres-slow",
-  since: "0.3",
   family: "services",
   harm: "delays",
   about: "Delays each statement by a random time, in which its transaction keeps its locks.",

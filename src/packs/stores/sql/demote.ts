@@ -18,7 +18,6 @@ type Demote<Kind extends string> = DefinedFault<Kind, FaultSchema<Kind, { readon
 export function defineDemote<const Name extends string>(program: Name, error: string): Demote<`${Name}-demote`> {
   return defineFault({
     kind: `${program}-demote` as const,
-    since: "0.10",
     family: "services",
     about: `Fails over as a managed service does, once. Open connections stay on a replica for good, where writes fail with ${error}. New connections reach a primary, and no data is lost.`,
     touches: "A connection that was open.",

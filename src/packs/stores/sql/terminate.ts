@@ -1,8 +1,8 @@
 import { defineFault, type DefinedFault, type FaultSchema } from "../../../sim/faults/define-fault.ts";
-import { nodesOf, type FaultKind } from "../../../sim/faults/fault.ts";
+import { nodesOf } from "../../../sim/faults/fault.ts";
 import { watchPoints } from "../../../sim/faults/service/services.ts";
 
-interface Words extends Pick<FaultKind<never>, "since"> {
+interface Words {
   /** The server's own way to end a connection. */
   readonly command: string;
   /** The name of the fault in a search. */
@@ -16,11 +16,10 @@ type Terminate<Kind extends string> = DefinedFault<Kind, FaultSchema<Kind, { rea
 /** Defines `PROGRAM-terminate`. The server receives the admin command `PROGRAM.terminate`, and records the point `PROGRAM.terminated`. */
 export function defineTerminate<const Name extends string>(
   program: Name,
-  { since, command, action }: Required<Words>,
+  { command, action }: Words,
 ): Terminate<`${Name}-terminate`> {
   return defineFault({
     kind: `${program}-terminate` as const,
-    since,
     family: "services",
     about: `Ends a random connection, as \`${command}\` does. If the fault starts at a call, it ends the connection of that call.`,
     touches: "A connection that was open.",

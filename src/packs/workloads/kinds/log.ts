@@ -1,4 +1,5 @@
-import { groupBy, type ClientHistory, type ClientOperation } from "../../../history/client-operation.ts";
+import { groupBy } from "../../../data/maps.ts";
+import { type ClientHistory, type ClientOperation } from "../../../history/client-operation.ts";
 import { checkLog } from "../../../history/models/log.ts";
 import type { Random } from "../../../system/ports/random.ts";
 import { durableReadsField } from "../fields.ts";

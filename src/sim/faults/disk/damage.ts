@@ -22,7 +22,6 @@ const VERBS: Readonly<Partial<Record<How, string>>> = {
 
 export const damage = defineFault({
   kind: "damage",
-  since: "0.6",
   family: "disks",
   about:
     "Damages one file of each node, whether it was synced or not. truncate and remove act at the start, and the damage remains. restore copies the file at the start, and puts that older copy back at the end. unreadable makes its reads fail (EIO) while the fault lasts.",

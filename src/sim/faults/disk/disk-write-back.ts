@@ -2,7 +2,6 @@ import { defineFault } from "../define-fault.ts";
 
 export const diskWriteBack = defineFault({
   kind: "disk-write-back",
-  since: "0.6",
   live: true,
   family: "disks",
   harm: "delays",

@@ -11,7 +11,6 @@ const LOST_BYTES_MAX = 10;
 
 export const cutShort = defineFault({
   kind: "cut-short",
-  since: "0.12",
   family: "network",
   about:
     "Delivers the server's next write on open TCP connections without its last bytes, and then resets the connection. The client is left with the first part of an answer or a message. At a call, it acts only on the connection of that call.",

@@ -13,7 +13,6 @@ function formatLookUps({ spec, who, field }: FaultNarration): string {
 
 export const dnsSlow = defineFault({
   kind: "dns-slow",
-  since: "0.3",
   family: "network",
   harm: "delays",
   about: "Delays the answers to the nodes' new DNS look-ups. Open connections are not affected.",
@@ -35,7 +34,6 @@ export const dnsSlow = defineFault({
 
 export const dnsFails = defineFault({
   kind: "dns-fails",
-  since: "0.3",
   family: "network",
   about:
     "Makes the nodes' DNS look-ups fail with EAI_AGAIN, or with ESERVFAIL for dns.resolve. Open connections are not affected.",

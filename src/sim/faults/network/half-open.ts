@@ -5,7 +5,6 @@ import { defineFault } from "../define-fault.ts";
 
 export const halfOpen = defineFault({
   kind: "half-open",
-  since: "0.8",
   family: "network",
   about:
     "Resets one end of TCP connections, once, as a proxy or a change of network does. That process gets ECONNRESET. The other end is not told, and stays open.",

@@ -6,7 +6,6 @@ import { durationSchema } from "../units.ts";
 
 export const idleDrop = defineFault({
   kind: "idle-drop",
-  since: "0.3",
   family: "network",
   about:
     "Forgets TCP connections that were idle for some time, as a NAT or a load balancer does, without notifying either end. A shorter TCP keepalive prevents it. Forgotten connections stay dead after the fault.",

@@ -8,7 +8,6 @@ const TIMEOUT_MAX: Micros = 60_000_000;
 
 export const noAnswer = defineFault({
   kind: "no-answer",
-  since: "0.11",
   family: "network",
   about:
     "Discards whatever the server writes on open TCP connections from now on, as a stuck handler or proxy does. Requests still take effect, TCP keepalive succeeds, and each connection stays open until its client closes it. New connections work. At a call, it acts only on the connection of that call. It counts as ended once the clients have hung up, or after 60 s.",

@@ -8,7 +8,6 @@ import { list } from "../words.ts";
 
 export const refuse = defineFault({
   kind: "refuse",
-  since: "0.10",
   family: "network",
   about:
     "Makes nodes refuse TCP connections (ECONNREFUSED), as a stopped server or a proxy without one does. Their processes go on, and lose no data.",

@@ -3,7 +3,6 @@ import { defineFault } from "../define-fault.ts";
 
 export const reset = defineFault({
   kind: "reset",
-  since: "0.3",
   family: "network",
   about:
     "Resets the TCP connections of links, once, as a proxy or a firewall does. Both processes live on and get ECONNRESET; data in transit is lost.",

@@ -6,7 +6,6 @@ import { formatDuration } from "../../../text/units.ts";
 
 export const exec = defineFault({
   kind: "exec",
-  since: "0.6",
   live: true,
   family: "processes",
   about:

@@ -19,7 +19,6 @@ const DRAWS = "It needs the group's own command, so the search of a cluster make
 
 export const join = defineFault({
   kind: "join",
-  since: "0.6",
   live: true,
   family: "processes",
   about:
@@ -41,7 +40,6 @@ export const join = defineFault({
 
 export const leave = defineFault({
   kind: "leave",
-  since: "0.6",
   live: true,
   family: "processes",
   about:

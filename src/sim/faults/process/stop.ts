@@ -4,7 +4,6 @@ import { graceSchema, takeDown } from "./outage.ts";
 
 export const stop = defineFault({
   kind: "stop",
-  since: "0.3",
   live: true,
   family: "processes",
   about:

@@ -3,7 +3,6 @@ import { durationSchema } from "../units.ts";
 
 export const surge = defineFault({
   kind: "surge",
-  since: "0.11",
   family: "processes",
   about:
     "Starts `NAME-surge`, the extra replica of a group with `surge: true`, as Kubernetes starts a new pod before it stops an old pod. The fault ends when that replica is ready, and the names of the group then lead to it too. The replica runs until a `rolling-restart` names it.",

@@ -5,7 +5,6 @@ import { endAll } from "../fault.ts";
 
 export const suspend = defineFault({
   kind: "suspend",
-  since: "0.8",
   family: "processes",
   about:
     "Suspends machines, as when a laptop sleeps. Their monotonic clocks and timers stand still while their wall clocks and `os.uptime()` go on, and messages to them are lost. At its end, each timer still needs the rest of its time. `command` nodes, images and real servers refuse it.",

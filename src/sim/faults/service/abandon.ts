@@ -5,7 +5,6 @@ import { durationSchema } from "../units.ts";
 
 export const abandon = defineFault({
   kind: "abandon",
-  since: "0.11",
   family: "services",
   about:
     "Lets the clients of each `http` workload send extra requests and hang up before the answers, as users do who reload a slow page. Each extra request repeats the latest request of a step. A GET or HEAD is sent whole. A request with a body breaks off in the middle of that body, and any other request is left out. The usual load goes on.",

@@ -3,7 +3,6 @@ import { sendStandingCommand } from "./services.ts";
 
 export const lull = defineFault({
   kind: "lull",
-  since: "0.10",
   family: "services",
   about:
     "Lets the clients of each `http` workload rest, as at night, so that connections become idle. They begin no round while it lasts, and that time is no [downtime](metrics.md). Other clients go on.",

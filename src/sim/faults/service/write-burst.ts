@@ -4,7 +4,6 @@ import { durationSchema } from "../units.ts";
 
 export const writeBurst = defineFault({
   kind: "write-burst",
-  since: "0.6",
   family: "services",
   about:
     "Lets the clients of a [workload](workloads.md) send many writes to one node, as fast as they can. They wait for each answer for only 5 ms.",

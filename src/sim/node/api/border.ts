@@ -17,6 +17,8 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, posix, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import escapeRegExp from "escape-string-regexp";
+import { isBelow, isInside } from "../../../data/folders.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 
 /** The project's folder on a node, and the folders above it. */
@@ -69,7 +71,7 @@ export class Border {
 
   /** The name under which a node sees an absolute path of the host. */
   toNode(path: string): string {
-    const own = this.#layout.own.find(({ host }) => isInside(host, path));
+    const own = this.#layout.own.find(({ host }) => isInside(path, host));
     if (own !== undefined) return toNodeIn(own, path);
     if (this.#layout === NO_PROJECT) return withSlashes(path);
     const placed = this.#outsiders.get(path) ?? outside(() => this.#place(path));
@@ -79,14 +81,14 @@ export class Border {
 
   /** As {@link toNode}, for a folder that the user has named. One that has nothing to do with the project keeps its name. */
   toNodeIfOwn(path: string): string {
-    return this.#layout.own.some(({ host }) => isInside(host, path)) ? this.toNode(path) : withSlashes(path);
+    return this.#layout.own.some(({ host }) => isInside(path, host)) ? this.toNode(path) : withSlashes(path);
   }
 
   /** The place on the host of a normalized, absolute path of a node. */
   toHost(path: string): string {
     const real = IS_WINDOWS ? DRIVE_PATH.exec(path)?.[1] : undefined;
     if (real !== undefined) return join(real, real.length === 2 ? sep : "");
-    const holds = ({ node }: Mount): boolean => isBelow(node, path);
+    const holds = ({ node }: Mount): boolean => isBelow(path, node);
     const mount = this.#linked.find(holds) ?? this.#layout.own.find(holds) ?? this.#layout.levels.find(holds);
     if (mount === undefined) return path;
     const rest = path.slice(mount.node.length);
@@ -138,7 +140,7 @@ export class Border {
 
   /** True for a folder that exists only to lead to a mount. */
   isMountParent(path: string): boolean {
-    return this.#listMounts().some(({ node }) => node !== path && isBelow(path, node));
+    return this.#listMounts().some(({ node }) => node !== path && isBelow(node, path));
   }
 
   #listMounts(): Mount[] {
@@ -147,7 +149,7 @@ export class Border {
 
   /** Finds a place for a path outside the repository. */
   #place(path: string): string {
-    const holds = ({ host }: Mount): boolean => isInside(host, path);
+    const holds = ({ host }: Mount): boolean => isInside(path, host);
     const known = this.#linked.find(holds);
     if (known !== undefined) return toNodeIn(known, path);
     const modules = /^.*?[\\/]node_modules(?=[\\/])/s.exec(path)?.[0];
@@ -155,7 +157,7 @@ export class Border {
     // The program has named such a file by a relative path, so its distance is the same in every checkout.
     const level = modules === undefined && link === undefined ? this.#layout.levels.find(holds) : undefined;
     if (level !== undefined) return toNodeIn(level, path);
-    const numbered = `${LINKED}/${this.#linked.filter(({ node }) => isBelow(LINKED, node)).length + 1}`;
+    const numbered = `${LINKED}/${this.#linked.filter(({ node }) => isBelow(node, LINKED)).length + 1}`;
     const mount =
       link ??
       (modules === undefined
@@ -181,7 +183,7 @@ export class Border {
 
 /** True if a path of a node lies in the project or in a folder above it, so that a relative path to it fits the host too. */
 export function isNearProject(path: string): boolean {
-  return isBelow(LEVELS[3], path);
+  return isBelow(path, LEVELS[3]);
 }
 
 /** Makes the paths in a text relative to a node's working directory. They then fit the host too, and are the same on every host. */
@@ -202,19 +204,6 @@ export function toFilePath(url: string | URL): string {
 /** `url.pathToFileURL` of a node. */
 export function toFileUrl(path: string): URL {
   return pathToFileURL(path, POSIX);
-}
-
-/** True if a path of a node is this folder, or lies in it. */
-export function isBelow(folder: string, path: string): boolean {
-  return folder === "/" || (path.startsWith(folder) && (path.length === folder.length || path[folder.length] === "/"));
-}
-
-/** {@link isBelow} for paths of the host. */
-export function isInside(folder: string, path: string): boolean {
-  if (!IS_WINDOWS) return isBelow(folder, path);
-  // Editors and shells disagree about the case of a drive's letter.
-  const fold = (text: string): string => withSlashes(text).toLowerCase().replace(/\/$/, "");
-  return isBelow(fold(folder), fold(path));
 }
 
 /** On the host: the nearest folder with a Git repository, else the outermost with a `package.json`, else the folder itself. */
@@ -242,12 +231,12 @@ function readLayout(folder: string): Layout {
   const repository = findRepository(project);
   const modules = resolveLinks(join(project, "node_modules"));
   const own = [
-    ...(modules === undefined || isInside(project, modules)
+    ...(modules === undefined || isInside(modules, project)
       ? []
       : [{ host: modules, node: `${PROJECT}/node_modules` }]),
     { host: project, node: PROJECT },
     ...(given === project ? [] : [{ host: given, node: PROJECT }]),
-    ...levels.slice(1).filter(({ host }) => isInside(repository, host)),
+    ...levels.slice(1).filter(({ host }) => isInside(host, repository)),
   ];
   const aliases = new Map([
     ...levels.slice(0, -1).map(({ host, node }) => [posix.join(node, "..", basename(host)), node] as const),
@@ -260,7 +249,7 @@ function readLayout(folder: string): Layout {
 function findProject(given: string): string {
   const folder = given.replace(/[\\/]node_modules(?:[\\/].*)?$/s, "") || given;
   const repository = findRepository(folder);
-  const folders = listFoldersUp(folder).filter((here) => isInside(repository, here));
+  const folders = listFoldersUp(folder).filter((here) => isInside(here, repository));
   const isWorkspace = (here: string): boolean =>
     readManifest(here)?.workspaces !== undefined || existsSync(join(here, "pnpm-workspace.yaml"));
   const project = folders.find(isWorkspace) ?? folders.find((here) => existsSync(join(here, "package.json"))) ?? folder;
@@ -311,6 +300,6 @@ function readSuffix(url: string): string {
 function replaceFolders(text: string, folders: ReadonlyMap<string, string>): string {
   const names = [...folders.keys()].filter((name) => text.includes(name)).sort((a, b) => b.length - a.length);
   if (names.length === 0) return text;
-  const choices = names.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|");
+  const choices = names.map(escapeRegExp).join("|");
   return text.replace(new RegExp(`(?<![\\w/.-])(?:${choices})(?![\\w-])`, "g"), (name) => folders.get(name) ?? name);
 }

@@ -1,5 +1,6 @@
 import { constants } from "node:os";
 import { createHistogram, type IntervalHistogram } from "node:perf_hooks";
+import { INTL_FORMATS } from "../patches/global-rows.ts";
 import { PLATFORM } from "./linux.ts";
 import type { NodeProcess } from "./node-process.ts";
 import { passThrough, type Shim, type Shims } from "./shim.ts";
@@ -256,16 +257,6 @@ export function weakReferences(): Shims {
 /** Locale of every node, where a call names none of its own. */
 const LOCALE = "en-US";
 
-const FORMATS = [
-  "NumberFormat",
-  "Collator",
-  "PluralRules",
-  "RelativeTimeFormat",
-  "ListFormat",
-  "Segmenter",
-  "DurationFormat",
-  "DisplayNames",
-];
 /** Methods that take a locale, with the index of that argument. */
 const METHODS: Readonly<Record<string, number>> = {
   "String.prototype.localeCompare": 1,
@@ -298,7 +289,7 @@ export function locale(process: NodeProcess): Shims {
   const table: Record<string, Shim> = {};
   for (const [name, place] of Object.entries(METHODS))
     table[name] = (args, original, self) => Reflect.apply(original, self, withLocale(args, place));
-  for (const name of FORMATS) {
+  for (const name of INTL_FORMATS) {
     const make: Shim = (args, original) => original(...withLocale(args, 0));
     table[`Intl.${name}`] = table[`new Intl.${name}`] = make;
   }

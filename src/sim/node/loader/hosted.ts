@@ -33,8 +33,6 @@ export interface HostedProgram extends Program {
   readonly observe?: Observe;
   /** Returns a copy that reports each loaded file. */
   withLoadListener(onFile: FileListener): Program;
-  /** The earlier name of {@link HostedProgram.withLoadListener}. */
-  heardBy(onFile: FileListener): Program;
 }
 
 /**
@@ -74,7 +72,6 @@ export function hosted<Exports = never>(options: HostedOptions<Exports>): Hosted
     file,
     ...(observe === undefined ? {} : { observe }),
     withLoadListener,
-    heardBy: withLoadListener,
   };
 }
 

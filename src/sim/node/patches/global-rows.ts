@@ -121,7 +121,7 @@ function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): 
   const date = "Date.prototype";
   return [
     of(Intl, "Intl", ["DateTimeFormat"], inZone),
-    of(Intl, "Intl", INTL, inLocale(0)),
+    of(Intl, "Intl", INTL_FORMATS, inLocale(0)),
     of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["formatToParts"], inLocale(0)),
     {
       ...of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["format"]),
@@ -142,7 +142,8 @@ function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): 
   ];
 }
 
-const INTL = [
+/** The classes of `Intl` that depend on the locale alone. Each is trapped here, and gets the locale of a node from a shim. */
+export const INTL_FORMATS = [
   "NumberFormat",
   "Collator",
   "PluralRules",

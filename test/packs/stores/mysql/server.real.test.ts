@@ -1,7 +1,7 @@
 // Log-ins, calls and faults. MySQL takes seconds to boot, so its tests all have one config.
+import { hash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { loadScenarios } from "../../../../src/cli/scenario-files.ts";
-import { sha256 } from "../../../../src/hosts/cache.ts";
 import { decodeRecord } from "../../../../src/trace/decoder.ts";
 import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
 import { allRight, BURST, explain, grade } from "../../../service/tasks/explain.ts";
@@ -285,7 +285,7 @@ it.runIf(HAS_MYSQL)("gives each node of MySQL a UUID of its own", async () => {
   const checks = ["db1", "db2"].map((node) => ({
     sql: "SELECT @@server_uuid",
     node,
-    equals: sha256(node).replace(UUID_PARTS, "$1-$2-$3-$4-$5"),
+    equals: hash("sha256", node).replace(UUID_PARTS, "$1-$2-$3-$4-$5"),
   }));
   const { result } = await runInput({ name: "uuids", nodes, finally: checks });
   expect(result.outcome).toBe("holds");

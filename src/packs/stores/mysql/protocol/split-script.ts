@@ -1,3 +1,4 @@
+import escapeRegExp from "escape-string-regexp";
 import { findClosing, OPENING } from "./dialect.ts";
 
 /** The first line of a dump of MariaDB, a command for its client. */
@@ -39,7 +40,7 @@ export function* splitScript(script: string): Generator<ScriptStep> {
 
 /** Groups: the end of a statement. Any other match opens a quoted text or a comment. */
 function createMarks(delimiter: string): RegExp {
-  return new RegExp(String.raw`(${delimiter.replace(/\W/g, "\\$&")}|\\[gG])|${OPENING.source}`, "g");
+  return new RegExp(String.raw`(${escapeRegExp(delimiter)}|\\[gG])|${OPENING.source}`, "g");
 }
 
 function findDelimiter(script: string, marks: RegExp, from: number): { readonly start: number; readonly end: number } {

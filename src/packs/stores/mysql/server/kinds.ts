@@ -1,5 +1,6 @@
 // The command lines and installers of the two servers.
-import { sha256 } from "../../../../hosts/cache.ts";
+// oxlint-disable-next-line no-restricted-imports -- A hash is the same on every machine.
+import { hash } from "node:crypto";
 import {
   BASE_FOLDER,
   DATA_FOLDER,
@@ -101,7 +102,7 @@ export const mariadbKind = defineKind({
 
 /** All nodes start from one empty database, whose UUID they would share. A replica refuses a source with its own. */
 function formatUuidFile(node: string): string {
-  const uuid = sha256(node).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
+  const uuid = hash("sha256", node).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
   return `[auto]\nserver-uuid=${uuid}\n`;
 }
 

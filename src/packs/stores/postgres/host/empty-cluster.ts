@@ -1,6 +1,7 @@
+import { hash } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { loadEmptyDatabase, sha256 } from "../../../../hosts/cache.ts";
+import { loadEmptyDatabase } from "../../../../hosts/cache.ts";
 import type { DataDirectory, Snapshot } from "../../../../hosts/data-directory.ts";
 import { POSTGRES, runTool, type PostgresInstallation } from "./programs.ts";
 import { LOCKSTEP, nameBuild } from "../../../../hosts/native-build.ts";
@@ -46,9 +47,9 @@ function runInitdb(installation: PostgresInstallation, data: DataDirectory): voi
 function shareEqualFiles(snapshot: Snapshot): Snapshot {
   const byHash = new Map<string, Buffer>();
   const share = (content: Buffer): Buffer => {
-    const hash = sha256(content);
-    if (!byHash.has(hash)) byHash.set(hash, content);
-    return byHash.get(hash) as Buffer;
+    const digest = hash("sha256", content);
+    if (!byHash.has(digest)) byHash.set(digest, content);
+    return byHash.get(digest) as Buffer;
   };
   return new Map([...snapshot].map(([name, content]) => [name, Buffer.isBuffer(content) ? share(content) : content]));
 }

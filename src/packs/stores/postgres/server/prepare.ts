@@ -1,8 +1,9 @@
 // Prepares the files with which every run starts: user, database and `init`. That happens once in a process, outside of any run, on a
 // clock and with random numbers of its own. All seeds therefore start from the same rows.
+// oxlint-disable-next-line no-restricted-imports -- A hash is the same on every machine.
+import { hash } from "node:crypto";
 import { truncate } from "../../../../trace/decoder.ts";
 import { DEFAULT_PORT, findAccount, type PostgresConfig } from "../config.ts";
-import { sha256 } from "../../../../hosts/cache.ts";
 import type { Snapshot } from "../../../../hosts/data-directory.ts";
 import { loadEmptyCluster } from "../host/empty-cluster.ts";
 import type { InitScript } from "../../../../hosts/init-scripts.ts";
@@ -36,7 +37,7 @@ const prepared = new Map<string, Snapshot>();
 /** @throws {ScenarioError} for a setting or a statement that the server rejects. */
 export function prepareDatabase(recipe: Recipe): Snapshot {
   const { installation, config, scripts, epochMs } = recipe;
-  const key = sha256(JSON.stringify([installation.bin, config, scripts, epochMs]));
+  const key = hash("sha256", JSON.stringify([installation.bin, config, scripts, epochMs]));
   const snapshot = prepared.get(key) ?? build(recipe);
   prepared.delete(key);
   prepared.set(key, snapshot);

@@ -2,7 +2,6 @@ import { defineFault } from "../../../../sim/faults/define-fault.ts";
 
 export const redisFlush = defineFault({
   kind: "redis-flush",
-  since: "0.8",
   family: "services",
   about:
     "Deletes all keys of a Redis server, as `FLUSHALL` does when somebody clears a cache. The process, its run id and its connections stay.",

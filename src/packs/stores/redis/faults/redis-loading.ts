@@ -3,7 +3,6 @@ import { orderNodes } from "../../../../sim/faults/service/services.ts";
 
 export const redisLoading = defineFault({
   kind: "redis-loading",
-  since: "0.10",
   family: "services",
   about:
     "Makes a Redis server answer as one that still reads its data after a start. It accepts connections, `INFO` has `loading:1`, and commands on data fail with `LOADING`. It outlasts a restart.",

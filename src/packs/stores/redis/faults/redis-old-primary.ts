@@ -6,7 +6,6 @@ import { listWords } from "../../../../text/words.ts";
 
 export const redisOldPrimary = defineFault({
   kind: "redis-old-primary",
-  since: "0.8",
   family: "services",
   about:
     "Sends a client back to the primary that the last failover replaced, as a stale DNS answer or a proxy does. That server still has its data of then, and accepts writes. The client's connections end when the fault starts and ends. If there was no failover yet, the fault begins with one.",

@@ -3,7 +3,6 @@ import { watchPoints } from "../../../../sim/faults/service/services.ts";
 
 export const sentinelFailover = defineFault({
   kind: "sentinel-failover",
-  since: "0.4",
   family: "services",
   about:
     "Sends `SENTINEL FAILOVER` to the first running Sentinel, which promotes a replica without a vote. The old primary accepts writes for some more seconds, and loses them.",

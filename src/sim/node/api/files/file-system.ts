@@ -1,3 +1,4 @@
+import { isBelow } from "../../../../data/folders.ts";
 import type { Attributes, FileKind } from "../../../disk/attributes.ts";
 import type { SimFile } from "../../../disk/sim-file.ts";
 import type { Volume, VolumeDisk } from "../../../disk/volume.ts";
@@ -5,7 +6,6 @@ import type { NodeProcess } from "../node-process.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { Errno } from "./errors.ts";
 import { FileTree, type Place } from "./file-tree.ts";
-import { isBelow } from "../border.ts";
 import { inspectPlace } from "./stats.ts";
 
 export const READ = 4;
@@ -98,7 +98,7 @@ export class FileSystem {
     const source = this.get(from, false);
     const place = this.tree.locate(to, false);
     if (source.path === place.path || (source.file !== undefined && source.file === place.file)) return;
-    if (source.kind === "directory" && isBelow(source.path, place.path)) throw new Errno("EINVAL");
+    if (source.kind === "directory" && isBelow(place.path, source.path)) throw new Errno("EINVAL");
     if (source.kind !== "directory" && place.kind === "directory") throw new Errno("EISDIR");
     this.#checkParent(source);
     this.#checkParent(place);

@@ -1,7 +1,7 @@
 import { dirname } from "node:path/posix";
+import { isBelow } from "../../../../data/folders.ts";
 import type { SimFile } from "../../../disk/sim-file.ts";
 import type { Volume } from "../../../disk/volume.ts";
-import { isBelow } from "../border.ts";
 import type { NodeProcess } from "../node-process.ts";
 import { Errno } from "./errors.ts";
 import { DIRECTORY, RealFiles, type RealEntry } from "./real-files.ts";
@@ -146,8 +146,8 @@ export class FileTree {
     const root = this.#root;
     const { project } = this.real;
     if (path === root) return "";
-    if (root === "/" && isBelow(project, path)) return `@project${path.slice(project.length)}`;
-    return isBelow(root, path) ? path.slice(root.length).replace(/^\//, "") : `@${path === "/" ? "" : path}`;
+    if (root === "/" && isBelow(path, project)) return `@project${path.slice(project.length)}`;
+    return isBelow(path, root) ? path.slice(root.length).replace(/^\//, "") : `@${path === "/" ? "" : path}`;
   }
 }
 

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { isAbsolute, sep } from "node:path";
-import { findRepository, isBelow, isInside, type Border } from "../border.ts";
+import { isBelow, isInside } from "../../../../data/folders.ts";
+import { findRepository, type Border } from "../border.ts";
 import type { NodeProcess, Outside } from "../node-process.ts";
 import { noteRealFile } from "./file-watch.ts";
 
@@ -98,15 +99,15 @@ export class RealFiles {
 
   isVisible(path: string): boolean {
     const file = this.#border.toHost(path);
-    return this.#visible.some((folder) => isInside(folder, file)) || /\/node_modules(?:\/|$)/.test(path);
+    return this.#visible.some((folder) => isInside(file, folder)) || /\/node_modules(?:\/|$)/.test(path);
   }
 
   #stat(path: string): RealEntry | undefined {
     if (DEVICES.has(path)) return { kind: "device", size: 0 };
     // Folders above the project exist, and are empty, so that a run does not depend on its neighbours.
-    if (GIVEN.has(path) || isBelow(path, this.#root) || this.#border.isMountParent(path)) return DIRECTORY;
+    if (GIVEN.has(path) || isBelow(this.#root, path) || this.#border.isMountParent(path)) return DIRECTORY;
     const file = this.#border.toHost(path);
-    if (this.#visible.some((folder) => isInside(file, folder))) return DIRECTORY;
+    if (this.#visible.some((folder) => isInside(folder, file))) return DIRECTORY;
     if (!this.isVisible(path)) return undefined;
     noteRealFile("find", file);
     const stats = this.#try(() => fs.statSync(file, { throwIfNoEntry: false }));

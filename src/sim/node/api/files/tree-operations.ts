@@ -1,4 +1,5 @@
 import { dirname, isAbsolute, join, resolve } from "node:path/posix";
+import { isBelow } from "../../../../data/folders.ts";
 import { parseBoolean, parseFunction, parseInteger, parseObject, withCode } from "../argument-errors.ts";
 import { parseBits, parseFlags, parsePath } from "./arguments.ts";
 import { checkError, Errno } from "./errors.ts";
@@ -6,7 +7,6 @@ import type { FileSystem } from "./file-system.ts";
 import type { Place } from "./file-tree.ts";
 import type { OpenFiles } from "./open-files.ts";
 import { namingOperations, readingOperations } from "./path-operations.ts";
-import { isBelow } from "../border.ts";
 import { inspectPlace } from "./stats.ts";
 import { call, type Steps } from "./steps.ts";
 
@@ -172,7 +172,7 @@ function checkCopy(
       "Cannot overwrite directory with non-directory",
       `cannot overwrite ${dest} with ${path}`,
     );
-  if (isDirectory && isBelow(source.path, dest))
+  if (isDirectory && isBelow(dest, source.path))
     fail("CP_EINVAL", "EINVAL", "Invalid src or dest", `cannot copy ${path} to a subdirectory of self ${dest}`);
   if (isDirectory && !recursive) fail("EISDIR", "EISDIR", "Path is a directory", `${path} is a directory (not copied)`);
   if (source.kind === "socket")

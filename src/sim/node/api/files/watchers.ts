@@ -1,6 +1,7 @@
 import { EventEmitter, on } from "node:events";
 import type { Stats } from "node:fs";
 import { basename, dirname, resolve } from "node:path/posix";
+import { isBelow } from "../../../../data/folders.ts";
 import { parseBoolean, parseFunction, parseInteger, parseObject } from "../argument-errors.ts";
 import type { EventLoop, LoopSource, LoopTimer } from "../event-loop.ts";
 import { encodeName, parseOptions, parsePath, type Options } from "./arguments.ts";
@@ -8,7 +9,6 @@ import type { ChangeListener, ChangeType } from "./change-feed.ts";
 import { asFileError, checkAborted } from "./errors.ts";
 import type { FileSystem } from "./file-system.ts";
 import type { Place } from "./file-tree.ts";
-import { isBelow } from "../border.ts";
 import { createStats } from "./stats.ts";
 
 /** Time until the event loop reads a notification, µs. */
@@ -74,7 +74,7 @@ export class FSWatcher extends Watcher {
 
   readonly #onChange: ChangeListener = (type, path) => {
     const watched = this.#place.path;
-    const isInside = this.#options["recursive"] === true ? isBelow(watched, path) : dirname(path) === watched;
+    const isInside = this.#options["recursive"] === true ? isBelow(path, watched) : dirname(path) === watched;
     if (path !== watched && !isInside) return;
     if (path === watched && type === "rename") this.#system.changes.listeners.delete(this.#onChange);
     const name = path === watched ? basename(path) : path.slice(watched.length).replace(/^\//, "");

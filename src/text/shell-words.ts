@@ -25,6 +25,8 @@ const TOKEN = new RegExp(
 );
 /** The text of a here-document, after the rest of its first line. */
 const HERE_DOCUMENT = /<<-?\s*(["']?)(\w+)\1([^\n]*)\n[^]*?^\s*\2$/gm;
+/** A part of a word where no shell runs. The last group is an operator or an open quote. */
+const WORD_PART = /\s+|'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^\s'"\\;&|<>]+)|(.)/gs;
 
 /** Splits the text of a shell into its commands, and those into words. Nothing is expanded, and redirections are no words. */
 export function parseShell(text: string): ShellCommand[] {
@@ -42,7 +44,7 @@ export function parseShell(text: string): ShellCommand[] {
       output = undefined;
       words = [];
       before = operator;
-    } else if (part !== undefined) words.push(isInWord ? `${words.pop() ?? ""}${part}` : part);
+    } else if (part !== undefined) addPart(words, part, isInWord);
     isInWord = part !== undefined;
   }
   return words.length === 0 ? commands : [...commands, { words, before, after: "", output }];
@@ -53,7 +55,37 @@ export function splitCommands(line: string): string[][] {
   return parseShell(line).map(({ words }) => [...words]);
 }
 
+/**
+ * Splits one command where no shell runs, as Compose does. Only quotes and backslashes have a meaning.
+ *
+ * @returns `undefined` for an operator or a redirection, which would need a shell, and for an open quote.
+ */
+export function splitWords(text: string): string[] | undefined {
+  const words: string[] = [];
+  let isInWord = false;
+  for (const [, single, double, escaped, plain, other] of text.matchAll(WORD_PART)) {
+    if (other !== undefined) return undefined;
+    const part = single ?? double?.replace(/\\(.)/gs, "$1") ?? escaped ?? plain;
+    if (part !== undefined) addPart(words, part, isInWord);
+    isInWord = part !== undefined;
+  }
+  return words;
+}
+
+function addPart(words: string[], part: string, isInWord: boolean): void {
+  words.push(isInWord ? `${words.pop() ?? ""}${part}` : part);
+}
+
 /** A line that a shell splits into these words again. */
 export function joinWords(words: readonly string[]): string {
-  return words.map((word) => (/^[\w./:=@,+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
+  return words.map((word) => (isPlainWord(word) ? word : inSingleQuotes(word))).join(" ");
+}
+
+/** True if a shell gives no character of the word a meaning. */
+export function isPlainWord(word: string): boolean {
+  return /^[\w./:=@%,+-]+$/.test(word);
+}
+
+export function inSingleQuotes(word: string): string {
+  return `'${word.replaceAll("'", "'\\''")}'`;
 }
