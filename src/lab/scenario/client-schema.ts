@@ -109,7 +109,7 @@ const workloadFields = z.strictObject({
     .literal(WORKLOAD_REVISIONS, { error: "1 or 2" })
     .optional()
     .describe(
-      "Keeps the requests that [a generated workload](../upgrading.md#saved-findings) sends for a seed the same across releases; 1 is the load of 0.6. Default 2, or 1 in a scenario with `found`.",
+      "Keeps the requests that [a generated workload](regression-cases.md#saved-findings) sends for a seed the same across releases. Default 2, or 1 in a scenario with `found`.",
     ),
   config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload."),
 });
