@@ -114,6 +114,9 @@ describe("YAML", () => {
         const nodes = [
           ...base.nodes,
           ...(text.includes("kind: mongodb-") ? [{ program: "mongodb", name: "mongo" }] : []),
+          ...(text.includes("kind: ofd-") ? [{ program: "ofd", name: "tax" }] : []),
+          ...(text.includes("kind: stub-") ? [{ program: "http-stub", name: "stub" }] : []),
+          ...(text.includes("kind: postgres-") ? [{ program: "postgres", name: "pg" }] : []),
           ...(text.includes("kind: redis-old-primary") ? [{ program: "redis", name: "locks" }] : []),
         ];
         const around = Array.isArray(value) ? { ...base, nodes, faults: value as unknown[] } : { ...base, ...value };
