@@ -12,6 +12,9 @@
 /* The largest payload of UDP over IPv4. */
 #define PAYLOAD_MAX 65507
 
+/* In the place of an order's error, this says that the datagram was sent to every machine. */
+#define BROADCAST_MARK UINT32_MAX
+
 static const char ROOM_KEY;
 
 /* Precedes each datagram in a socket's input. The name of a Unix sender lies between the two. */
@@ -51,13 +54,22 @@ static bool takes_from(const struct file *socket, struct endpoint from) {
   return !socket->is_connected || (socket->remote.address == from.address && socket->remote.port == from.port);
 }
 
+static void offer(struct file *socket, struct endpoint from, const void *bytes, size_t length) {
+  if (takes_from(socket, from) && count_bytes(&socket->input) <= measure_buffer(socket, SO_RCVBUF, SOCKET_BYTES))
+    queue_datagram(socket, from, bytes, length);
+}
+
 /* Returns false if the port is closed. */
 static bool deliver(struct endpoint from, struct endpoint to, const void *bytes, size_t length) {
   struct file *socket = find_bound_socket(DATAGRAM, to);
-  if (socket && takes_from(socket, from) &&
-      count_bytes(&socket->input) <= measure_buffer(socket, SO_RCVBUF, SOCKET_BYTES))
-    queue_datagram(socket, from, bytes, length);
+  if (socket) offer(socket, from, bytes, length);
   return socket != NULL;
+}
+
+/* Each socket of the port gets a broadcast or a multicast, unless it is bound to a unicast address. */
+static void deliver_to_all(struct endpoint from, uint16_t port, const void *bytes, size_t length) {
+  FOR_EACH_FILE(socket)
+    if (is_bound(socket, DATAGRAM, (struct endpoint){INADDR_BROADCAST, port})) offer(socket, from, bytes, length);
 }
 
 static void note_closed_port(struct file *socket) {
@@ -151,8 +163,7 @@ static long send_to_port(struct file *socket, const struct msghdr *message, cons
   choose_port(socket);
   if (is_group_address(to.address)) {
     struct endpoint from = {settings.address, socket->local.port};
-    if (read_option(socket, IPPROTO_IP, IP_MULTICAST_LOOP))
-      deliver(from, (struct endpoint){settings.address, to.port}, payload->bytes, length);
+    if (read_option(socket, IPPROTO_IP, IP_MULTICAST_LOOP)) deliver_to_all(from, to.port, payload->bytes, length);
     to.address = INADDR_BROADCAST;
   }
   if (is_own_address(to.address)) {
@@ -194,7 +205,9 @@ void obey_datagram_order(struct message order, const char *bytes) {
   append_bytes(&payload, bytes, order.length);
   if (order.type == FRAGMENT_IN) return;
   struct endpoint to = {settings.address, order.id};
-  if (order.a != 0) note_closed_port(find_bound_socket(DATAGRAM, to));
+  if (order.a == BROADCAST_MARK)
+    deliver_to_all((struct endpoint){order.x, order.y}, to.port, payload.bytes, count_bytes(&payload));
+  else if (order.a != 0) note_closed_port(find_bound_socket(DATAGRAM, to));
   else deliver((struct endpoint){order.x, order.y}, to, payload.bytes, count_bytes(&payload));
   drop_bytes(&payload, count_bytes(&payload));
 }

@@ -181,7 +181,7 @@ static bool overlaps(uint32_t first, uint32_t second) {
   return first == second || first == INADDR_ANY || second == INADDR_ANY;
 }
 
-static bool is_bound(const struct file *socket, enum kind kind, struct endpoint endpoint) {
+bool is_bound(const struct file *socket, enum kind kind, struct endpoint endpoint) {
   if (socket->kind != kind || !is_internet(socket) || socket->local.port != endpoint.port) return false;
   return overlaps(socket->local.address, endpoint.address) && !is_only_ipv6(socket);
 }

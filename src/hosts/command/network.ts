@@ -1,5 +1,5 @@
 // Joins the sockets of a guest to the TCP and the UDP of its node.
-import { udp, type UdpPort } from "../../sim/node/api/dgram/udp-stack.ts";
+import { ANY, udp, type UdpPort } from "../../sim/node/api/dgram/udp-stack.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
 import type { Listener } from "../../sim/tcp/listener.ts";
 import { Hosts } from "../../sim/tcp/hosts.ts";
@@ -14,6 +14,8 @@ import { answerQuery, DNS_PORT, NAME_SERVER } from "./name-server.ts";
 const LOCAL_PORT_PATIENCE_MS = 2_000;
 /** The guest gives every multicast and broadcast this address. */
 const EVERY_MACHINE = "255.255.255.255";
+/** In the place of a datagram's error, this tells the guest that the datagram was sent to every machine. */
+const BROADCAST_MARK = 0xffff_ffff;
 
 export interface NetworkHost extends ConnectionHost {
   readonly machine: Machine;
@@ -201,7 +203,7 @@ export class GuestNetwork {
 
   #bind(number: number): () => void {
     const stack = this.#host.machine.service(udp);
-    const port = stack.bind(number);
+    const port = stack.bind({ port: number, address: ANY });
     if (typeof port === "string") return () => undefined;
     port.onReady = () => this.#receiveDatagram(port);
     return () => stack.close(port);
@@ -218,6 +220,7 @@ export class GuestNetwork {
     this.#deliver({
       type: "datagram",
       id,
+      a: datagram.isBroadcast === true ? BROADCAST_MARK : 0,
       x: this.#findAddress(from),
       y: BigInt(datagram.port),
       bytes: data.slice(ahead),
@@ -229,7 +232,8 @@ export class GuestNetwork {
     const address = formatAddress(x);
     const datagram = { sport: id, dport: Number(y), data: bytes };
     if (address === EVERY_MACHINE) {
-      for (const node of machine.names) if (node !== env.id) machine.service(udp).send(node, datagram);
+      for (const node of machine.names)
+        if (node !== env.id) machine.service(udp).send(node, { ...datagram, isBroadcast: true });
       return;
     }
     const node = this.#hosts.machineAt(address);

@@ -294,10 +294,10 @@ export const scenarioSchema = z
       ),
     limits: limitsSchema.optional(),
     kernelRevision: z
-      .literal([1, 2, 3], { error: "1, 2 or 3" })
+      .literal([1, 2, 3, 4], { error: "1, 2, 3 or 4" })
       .optional()
       .describe(
-        "Keeps the [process ids and times of folders](kernel.md#process-ids) and the [TCP](limits.md#connections) of an earlier release. A finding states it. Default: 3, or 1 with `found`.",
+        "Keeps the [process ids and times of folders](kernel.md#process-ids), the [TCP](limits.md#connections) and the [order of overdue timers](limits.md#time-that-varies-by-seed) of an earlier release. A finding states it. Default: 4, or 1 with `found`.",
       ),
     found: foundSchema
       .optional()

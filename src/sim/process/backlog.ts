@@ -15,6 +15,8 @@ export interface BacklogOptions {
   /** The kernel's handler that calls {@link Backlog.next} for the node with this index. */
   readonly handler: number;
   readonly index: number;
+  /** The scenario's `kernelRevision`. Default: the latest. */
+  readonly kernelRevision?: number | undefined;
 }
 
 /** Events that wait for a paused or slow process, in order. While the process runs, each has a kernel event. */
@@ -92,8 +94,10 @@ export class Backlog {
   /** Moves the timers that expired during the stall before its I/O, as one turn of libuv's loop does. */
   #endStall(): void {
     const arrived = this.#waiting.splice(this.#ordered);
-    for (const due of arrived) if (due.precedesIo === true) this.#waiting.push(due);
-    for (const due of arrived) if (due.precedesIo !== true) this.#waiting.push(due);
+    const timers = arrived.filter(({ loop }) => loop !== undefined);
+    const hasLists = timers.length > 2 && (this.#options.kernelRevision ?? Infinity) >= 4;
+    for (const due of hasLists ? orderByList(timers) : timers) this.#waiting.push(due);
+    for (const due of arrived) if (due.loop === undefined) this.#waiting.push(due);
     this.#ordered = this.#waiting.length;
     this.#isChained = false;
     this.#freeCpu();
@@ -119,4 +123,24 @@ export class Backlog {
     }
     kernel.schedule(at, handler, index, this.#generation);
   }
+}
+
+/**
+ * Node.js keeps one list of timers for each delay, and runs all overdue timers of a list before it turns to the next
+ * (`lib/internal/timers.js`). So after a pause, a renewal of 1 s can overtake an expiry of 1.1 s that was due earlier.
+ *
+ * @param timers  In the order of their deadlines.
+ */
+function orderByList(timers: readonly Due[]): Due[] {
+  const lists: Due[][] = [];
+  const listsByLoop = new Map<Due["loop"], Map<Due["delayUs"], Due[]>>();
+  for (const timer of timers) {
+    const listsByDelay = listsByLoop.get(timer.loop) ?? new Map<Due["delayUs"], Due[]>();
+    listsByLoop.set(timer.loop, listsByDelay);
+    const list = listsByDelay.get(timer.delayUs) ?? [];
+    listsByDelay.set(timer.delayUs, list);
+    if (list.length === 0) lists.push(list);
+    list.push(timer);
+  }
+  return lists.flat();
 }

@@ -15,8 +15,10 @@ export interface Due {
   run(): void;
   /** Called instead of `run` if the process ended first. */
   drop?(): void;
-  /** {@link ProcessTimer.precedesIo} */
-  readonly precedesIo?: boolean;
+  /** {@link ProcessTimer.loop} */
+  readonly loop?: object | undefined;
+  /** The delay with which a timer was armed. */
+  readonly delayUs?: Micros;
 }
 
 /** Functions of a process that its timers use. */
@@ -93,7 +95,8 @@ export class SimTimers implements Timers {
  * when it fires early. An earlier one schedules a new event, and the old one is ignored because of its generation.
  */
 class SimTimer implements ProcessTimer, Due {
-  precedesIo = false;
+  loop: object | undefined = undefined;
+  delayUs: Micros = 0;
   /** On the machine's own clock, µs since boot. */
   deadline = 0;
   command = 0;
@@ -135,6 +138,7 @@ class SimTimer implements ProcessTimer, Due {
     const { clock, busyUntil } = owner.host;
     // An immediate runs before the timers that expire while its process is busy.
     this.deadline = clock.localMicros(busyUntil > kernel.now && delayUs > 0 ? busyUntil : kernel.now) + delayUs;
+    this.delayUs = delayUs;
     this.command = owner.armings++;
     this.#isArmed = true;
     this.#cause = kernel.trace.cause;

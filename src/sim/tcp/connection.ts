@@ -10,8 +10,13 @@ import { hasData, type DataSegment, type Segment } from "./segment.ts";
 const ACK_DELAY_MS = 40;
 /** Linux's defaults of `tcp_syn_retries`, `tcp_synack_retries`, `tcp_retries2` and `tcp_orphan_retries`. */
 const RETRIES = { SYN_SENT: 6, SYN_RECEIVED: 5, ESTABLISHED: 15, orphan: 8 } as const;
-/** Initial SYN timeout, which doubles: retransmissions at 1, 3, 7, 15, 31 and 63 s, and ETIMEDOUT at 127 s. */
+/** Initial timeout of a SYN or a SYN-ACK, which doubles. */
 const SYN_TIMEOUT_MS = 1_000;
+/**
+ * `tcp_syn_linear_timeouts`: further retransmissions of a SYN, before its timeout begins to double. So a client repeats it at 1, 2, 3, 4,
+ * 5, 7, 11, 19, 35 and 67 s, and gets ETIMEDOUT at 131 s.
+ */
+const SYN_LINEAR_TIMEOUTS = 4;
 
 /** The errno that ended a connection. */
 export type Failure = "ECONNREFUSED" | "ECONNRESET" | "EPIPE" | "ETIMEDOUT";
@@ -75,6 +80,7 @@ export class Connection implements Endpoint {
   /** Retransmissions of the SYN or SYN-ACK, and the start of the handshake in ms. */
   #synRetries = 0;
   #synSentAt = 0;
+  readonly #linearTimeouts: number;
   /** True if no process holds the socket any more. */
   #isOrphan = false;
   #isMute = false;
@@ -92,6 +98,7 @@ export class Connection implements Endpoint {
     this.isClient = state === "SYN_SENT";
     this.#host = host;
     const { timers, clock, kernelRevision } = host.env;
+    this.#linearTimeouts = this.isClient && (kernelRevision ?? Infinity) >= 4 ? SYN_LINEAR_TIMEOUTS : 0;
     this.#retransmitTimer = timers.create("tcp retransmission", () => {
       this.#onRetransmitTimeout();
     });
@@ -358,14 +365,14 @@ export class Connection implements Endpoint {
       const retries = this.#isOrphan ? RETRIES.orphan : RETRIES.ESTABLISHED;
       if (userTimeoutMs === 0 ? timeouts >= retries : userTimeoutLeftMs === 0) this.#fail("ETIMEDOUT");
       else this.#sendBuffer.onTimeout();
-    } else if (++this.#synRetries > RETRIES[state]) this.#fail("ETIMEDOUT");
+    } else if (++this.#synRetries > RETRIES[state] + this.#linearTimeouts) this.#fail("ETIMEDOUT");
     else this.#sendSyn();
   }
 
   #sendSyn(): void {
     if (this.#synRetries === 0) this.#synSentAt = this.#host.env.clock.monotonic();
     this.#sendControl(this.state === "SYN_SENT" ? "tcp.connect" : "tcp.accept");
-    this.#retransmitTimer.arm(SYN_TIMEOUT_MS << this.#synRetries);
+    this.#retransmitTimer.arm(SYN_TIMEOUT_MS << Math.max(0, this.#synRetries - this.#linearTimeouts));
   }
 
   #resetErrno(): Failure {

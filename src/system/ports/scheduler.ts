@@ -22,8 +22,8 @@ export interface Scheduler {
 
 /** A timer of a simulated process. */
 export interface ProcessTimer extends Timer {
-  /** True if it runs before I/O that arrived during the same stall, like the timers of libuv. */
-  precedesIo: boolean;
+  /** For a timer of Node.js: its event loop. Such a timer runs before I/O that arrived during the same stall. */
+  loop: object | undefined;
   /** As `arm`, in integer µs. */
   armMicros(delayUs: number): void;
 }

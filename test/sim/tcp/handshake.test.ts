@@ -57,12 +57,12 @@ describe("a TCP connection begins", () => {
     expect(late.peer.log).toEqual(["32 ECONNREFUSED"]);
   });
 
-  it("after tries at 0, 1, 3, 7, 15, 31 and 63 s, or never after 127 s", async () => {
+  it("after tries at 0, 1, 2, 3, 4, 5, 7, 11, 19, 35 and 67 s, or never after 131 s", async () => {
     const world = new TcpWorld().at(5, () => world.cluster.crash(SERVER));
     const client = world.connectAt(10);
     await world.run(200_000);
-    expect(client.peer.log).toEqual(["127010 ETIMEDOUT"]);
-    const tries = [10, 1_010, 3_010, 7_010, 15_010, 31_010, 63_010];
+    expect(client.peer.log).toEqual(["131010 ETIMEDOUT"]);
+    const tries = [10, 1_010, 2_010, 3_010, 4_010, 5_010, 7_010, 11_010, 19_010, 35_010, 67_010];
     expect(world.segments).toEqual(tries.map((ms) => `${String(ms)} client tcp.connect`));
   });
 
@@ -76,8 +76,8 @@ describe("a TCP connection begins", () => {
     await world.run(1_900);
     expect(world.served).toEqual([]);
     await world.run(9_000);
-    expect(client.peer.log).toEqual(["3012 open"]);
-    expect(world.served.map(({ log }) => log)).toEqual([["3013 open", "3013 hello"]]);
+    expect(client.peer.log).toEqual(["2012 open"]);
+    expect(world.served.map(({ log }) => log)).toEqual([["2013 open", "2013 hello"]]);
   });
 
   it("late when the server's process takes none and its queue is full", async () => {
@@ -85,7 +85,7 @@ describe("a TCP connection begins", () => {
     const clients = [10, 20, 30].map((ms) => world.connectAt(ms));
     await world.run(9_000);
     // Two wait in the queue. The third is not answered until there is room, at its next try.
-    expect(clients.map(({ peer }) => peer.log)).toEqual([["12 open"], ["22 open"], ["3032 open"]]);
+    expect(clients.map(({ peer }) => peer.log)).toEqual([["12 open"], ["22 open"], ["2032 open"]]);
   });
 
   it("anew after a reboot, also from a port that the other end takes for open", async () => {

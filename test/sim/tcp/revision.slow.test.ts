@@ -31,3 +31,35 @@ it.each<[string, number, (input: ScenarioInput) => ScenarioInput]>([
   const first = records.find((record) => record?.kind === "delivered" && record.time > 2e6);
   expect(Math.floor((first?.time ?? 0) / 1e6)).toBe(seconds);
 });
+
+it.each([
+  [3, "renew-1 expire renew-2, connected at 7 s"],
+  [4, "renew-1 renew-2 expire, connected at 4 s"],
+] as const)("orders overdue timers and repeats a SYN as revision %i does", async (kernelRevision, expected) => {
+  const folder = programFiles({
+    "server.js": `require("net").createServer().listen(80);`,
+    "client.js": `const seen = [], note = (name) => () => seen.push(name), start = Date.now();
+      setTimeout(note("renew-1"), 1000);
+      setTimeout(() => setTimeout(note("expire"), 1100), 100);
+      setTimeout(() => setTimeout(note("renew-2"), 1000), 400);
+      require("net").connect(80, "server", () => console.log(seen.join(" ") + ", connected at", Math.floor((Date.now() - start) / 1000), "s"));`,
+  });
+  const { trace } = await runScenario(
+    {
+      name: "stalls",
+      kernelRevision,
+      nodes: ["server", "client"].map((name) => ({ name, run: join(folder, `${name}.js`) })),
+      faults: [
+        { kind: "partition", shape: "isolate", node: "server", at: "0s", for: "3500ms" },
+        { kind: "pause", node: "client", at: "700ms", for: "1200ms" },
+      ],
+      duration: "10s",
+    },
+    { seed: "1", keepTrace: true },
+  );
+  const records = Array.from({ length: trace?.count ?? 0 }, (_, id) => trace?.record(id));
+  const printed = records.flatMap((record) =>
+    record?.kind === "point" && record.name === "stdout" ? [record.fields["text"]] : [],
+  );
+  expect(printed).toEqual([expected]);
+});

@@ -116,7 +116,7 @@ export class LoopTimer implements Timer, LoopSource {
       loop.remove(this);
       callback();
     }) as ProcessTimer;
-    this.#timer.precedesIo = precedesIo;
+    this.#timer.loop = precedesIo ? loop : undefined;
   }
 
   get isArmed(): boolean {

@@ -1,5 +1,6 @@
-import { constants } from "node:os";
+import { constants, type NetworkInterfaceInfoIPv4 } from "node:os";
 import { createHistogram, type IntervalHistogram } from "node:perf_hooks";
+import { Hosts } from "../../tcp/hosts.ts";
 import { INTL_FORMATS } from "../patches/global-rows.ts";
 import { PLATFORM } from "./linux.ts";
 import type { NodeProcess } from "./node-process.ts";
@@ -26,6 +27,13 @@ const LOOPBACK = {
   cidr: "127.0.0.1/8",
 };
 
+/** The interface to the other nodes. As for a command, its hardware address is 02:42 and the four bytes of the address. */
+function describeInterface(address: string): NetworkInterfaceInfoIPv4 {
+  const bytes = address.split(".").map((byte) => Number(byte).toString(16).padStart(2, "0"));
+  const mac = ["02", "42", ...bytes].join(":");
+  return { address, netmask: "255.0.0.0", family: "IPv4", mac, internal: false, cidr: `${address}/8` };
+}
+
 /** `node:os` and `navigator`. */
 export function machineFacts({ env, time }: NodeProcess): Shims {
   const core = (): object => ({
@@ -43,7 +51,10 @@ export function machineFacts({ env, time }: NodeProcess): Shims {
     "node:os.uptime": () => time.uptimeUs() / 1_000_000,
     "node:os.release": () => "6.1.0",
     "node:os.version": () => "#1 SMP",
-    "node:os.networkInterfaces": () => ({ lo: [{ ...LOOPBACK }] }),
+    "node:os.networkInterfaces": () => {
+      const address = Hosts.of(env.machine?.names ?? [env.id]).addressOf(env.id) as string;
+      return { lo: [{ ...LOOPBACK }], eth0: [describeInterface(address)] };
+    },
     "node:os.homedir": () => USER.homedir,
     "node:os.tmpdir": () => "/tmp",
     "node:os.userInfo": () => ({ ...USER }),

@@ -4,11 +4,11 @@ import { isIP } from "node:net";
 import type { Machine } from "../../../../system/ports/machine.ts";
 import { correctErrno, correctErrorsOf, HAS_OTHER_ERRNO, toStatus } from "../linux.ts";
 import { type AddressInfo, addressInto, Handle, notSimulated } from "../net/handle.ts";
-import { Network } from "../net/network.ts";
+import { isLoopback, Network, normalizeAddress } from "../net/network.ts";
 import { findSymbol } from "../net/native-socket.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shims } from "../shim.ts";
-import { udp, type UdpPort, type UdpStack } from "./udp-stack.ts";
+import { ANY, BROADCASTS, BUFFER_BYTES, udp, type UdpPort, type UdpStack } from "./udp-stack.ts";
 
 /** Where Node.js keeps the handle of a `dgram.Socket`. */
 interface SocketState {
@@ -73,9 +73,10 @@ function correctSocketErrors(socket: Socket): void {
 
 /** Maximum payload of a datagram over IPv4. */
 const DATA_MAX = 65_507;
-const BUFFER = 212_992;
-/** The limited broadcast, and that of the simulated network 10.0.0.0/8. */
-const BROADCASTS = ["255.255.255.255", "10.255.255.255"];
+/** Linux's `SOCK_MIN_RCVBUF` and `SOCK_MIN_SNDBUF`. */
+const BUFFER_BYTES_MIN = { receive: 2_304, send: 4_608 };
+/** libuv's flags of `bind`. */
+const UV_UDP = { IPV6ONLY: 1, REUSEADDR: 4, REUSEPORT: 256 };
 
 type OnMessage = (count: number, handle: DatagramHandle, data?: Buffer, from?: AddressInfo) => void;
 
@@ -91,7 +92,8 @@ class DatagramHandle extends Handle {
   readonly #isIpv6: boolean;
   #open: UdpPort | undefined;
   #mayBroadcast = false;
-  #address = "0.0.0.0";
+  #address = ANY;
+  #sendBufferBytes = BUFFER_BYTES;
   #peer: { readonly address: string; readonly port: number } | undefined;
 
   constructor(network: Network, machine: Machine, isIpv6: boolean) {
@@ -107,10 +109,15 @@ class DatagramHandle extends Handle {
   }
 
   /** @param port  Node.js passes on whatever the program gave it, even a callback. */
-  bind(address: string, port: unknown): number {
+  bind(address: string, port: unknown, flags = 0): number {
     if (this.#network.machineAt(address) !== this.#network.id && !BROADCASTS.includes(address))
       return toStatus("EADDRNOTAVAIL");
-    const open = this.#udp.bind(Number(port) || 0);
+    const open = this.#udp.bind({
+      port: Number(port) || 0,
+      address: address === ANY || address === "::" ? ANY : this.#unlessOwn(normalizeAddress(address)),
+      isShared: (flags & (UV_UDP.REUSEADDR | UV_UDP.REUSEPORT)) !== 0,
+      isOnlyIpv6: (flags & UV_UDP.IPV6ONLY) !== 0,
+    });
     if (typeof open === "string") return toStatus(open);
     this.#open = open;
     this.#network.loop.add(this);
@@ -139,11 +146,21 @@ class DatagramHandle extends Handle {
       .join("");
     if (data.length > DATA_MAX) return toStatus("EMSGSIZE");
     const to = this.#peer ?? { address: String(address), port: Number(port) };
-    const datagram = { sport: this.#open?.port ?? 0, dport: to.port, data, ...(this.#peer && { isConnected: true }) };
+    if (!this.#hasRouteTo(to.address)) return toStatus("EINVAL");
+    const source = this.#findSource(to.address);
+    const datagram = {
+      sport: this.#open?.port ?? 0,
+      dport: to.port,
+      data,
+      ...(this.#peer && { isConnected: true }),
+      ...(isLoopback(source) && { source }),
+      ...(isLoopback(to.address) && { target: normalizeAddress(to.address) }),
+    };
     const isBroadcast = BROADCASTS.includes(to.address);
     if (isBroadcast && !this.#mayBroadcast) return toStatus("EACCES");
-    // As on Linux, a broadcast also reaches its sender.
-    const receivers = isBroadcast ? this.#machine.names : [this.#network.machineAt(to.address)];
+    // As on Linux, a broadcast also reaches its sender. One from a loopback address reaches no other machine.
+    const everyone = isLoopback(source) ? [this.#network.id] : this.#machine.names;
+    const receivers = isBroadcast ? everyone : [this.#network.machineAt(to.address)];
     this.#network.inTurn(() => {
       for (const receiver of receivers) this.#udp.send(receiver, { ...datagram, ...(isBroadcast && { isBroadcast }) });
     });
@@ -151,11 +168,15 @@ class DatagramHandle extends Handle {
   }
 
   connect(address: string, port: number): number {
+    if (!this.#hasRouteTo(address)) return toStatus("EINVAL");
     this.#peer = { address, port };
+    const machine = this.#network.machineAt(address);
+    if (this.#open !== undefined) this.#open.isFromPeer = (sent) => sent.from === machine && sent.port === port;
     return 0;
   }
   disconnect(): number {
     this.#peer = undefined;
+    if (this.#open !== undefined) this.#open.isFromPeer = undefined;
     return 0;
   }
 
@@ -166,14 +187,28 @@ class DatagramHandle extends Handle {
   }
 
   getsockname(out: AddressInfo): number {
-    return this.#open === undefined ? toStatus("EBADF") : addressInto(out, this.#address, this.#open.port);
+    if (this.#open === undefined) return toStatus("EBADF");
+    if (this.#peer === undefined) return addressInto(out, this.#address, this.#open.port);
+    // Programs learn their own address from a connect that sends nothing.
+    return this.#describe(out, this.#findSource(this.#peer.address), this.#open.port);
   }
   getpeername(out: AddressInfo): number {
     return this.#peer === undefined ? toStatus("ENOTCONN") : addressInto(out, this.#peer.address, this.#peer.port);
   }
 
-  bufferSize(): number {
-    return BUFFER;
+  /** @param size  0 only reads the size. Linux doubles any other, for its bookkeeping. @param failure  Node.js makes its error from this. */
+  bufferSize(size: number, isReceive: boolean, failure: object): number | undefined {
+    const open = this.#open;
+    if (open === undefined) {
+      const syscall = isReceive ? "uv_recv_buffer_size" : "uv_send_buffer_size";
+      Object.assign(failure, { errno: toStatus("EBADF"), code: "EBADF", message: "bad file descriptor", syscall });
+      return undefined;
+    }
+    if (size === 0) return isReceive ? open.bufferBytes : this.#sendBufferBytes;
+    const doubled = 2 * Math.min(size, BUFFER_BYTES);
+    if (isReceive) open.bufferBytes = Math.max(doubled, BUFFER_BYTES_MIN.receive);
+    else this.#sendBufferBytes = Math.max(doubled, BUFFER_BYTES_MIN.send);
+    return size;
   }
   getSendQueueSize(): number {
     return 0;
@@ -182,11 +217,13 @@ class DatagramHandle extends Handle {
     return 0;
   }
   setBroadcast(flag: number): number {
+    if (this.#open === undefined) return toStatus("EBADF");
     this.#mayBroadcast = flag !== 0;
     return 0;
   }
   setTTL(ttl: number): number {
-    return ttl >= 1 && ttl <= 255 ? 0 : toStatus("EINVAL");
+    if (ttl < 1 || ttl > 255) return toStatus("EINVAL");
+    return this.#open === undefined ? toStatus("EBADF") : 0;
   }
   addMembership(): number {
     throw notSimulated("node:dgram.Socket.addMembership", "a multicast group", "Send to each machine by its name.");
@@ -196,12 +233,33 @@ class DatagramHandle extends Handle {
     const datagram = open.take();
     if (datagram === undefined) return;
     if (datagram === "ECONNREFUSED") return this.onmessage?.(toStatus(datagram), this);
-    const { from, port, data, isBroadcast } = datagram;
-    if (this.#peer !== undefined && (this.#peer.port !== port || this.#network.machineAt(this.#peer.address) !== from))
-      return;
+    const { from, port, data, source } = datagram;
     const sender: AddressInfo = {};
-    if (from === this.#network.id && !isBroadcast) addressInto(sender, this.#isIpv6 ? "::1" : "127.0.0.1", port);
-    else addressInto(sender, this.#network.hosts.addressOf(from) ?? from, port, this.#isIpv6);
+    this.#describe(sender, source ?? this.#network.hosts.addressOf(from) ?? from, port);
     this.onmessage?.(data.length, this, Buffer.from(data, "latin1"), sender);
+  }
+
+  /** An IPv6 socket shows IPv4 addresses as mapped ones. */
+  #describe(out: AddressInfo, address: string, port: number): number {
+    return addressInto(out, address, port, this.#isIpv6 && !address.includes(":"));
+  }
+
+  #unlessOwn(address: string): string | undefined {
+    return address === this.#network.address ? undefined : address;
+  }
+
+  /** The address that the receiver sees: the bound one, or else that of the interface which leads to the target. */
+  #findSource(target: string): string {
+    const bound = this.#open?.binding.address;
+    if (bound === undefined) return this.#network.address;
+    if (bound !== ANY && isLoopback(bound)) return bound;
+    if (!isLoopback(target)) return this.#network.address;
+    return normalizeAddress(target) === "::1" ? "::1" : "127.0.0.1";
+  }
+
+  /** Nothing from a loopback address leaves its machine. */
+  #hasRouteTo(target: string): boolean {
+    const isLocal = this.#network.machineAt(target) === this.#network.id || target === "255.255.255.255";
+    return isLocal || !isLoopback(this.#findSource(target));
   }
 }

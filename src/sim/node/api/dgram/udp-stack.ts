@@ -8,36 +8,69 @@ import type { NodeId } from "../../../../system/ports/node-id.ts";
 import type { Message } from "../../../../system/ports/transport.ts";
 import { EphemeralPorts } from "../../../tcp/ephemeral-ports.ts";
 
-/** Buffer for a process that does not read (`rmem_default` of Linux), and the minimum size counted for a datagram. */
-const BUFFER = 212_992;
-const DATAGRAM_MIN = 768;
+/** Default size of a socket's buffers (`rmem_default` and `wmem_default` of Linux). */
+export const BUFFER_BYTES = 212_992;
+/** The wildcard address, which stands for every address of the machine. */
+export const ANY = "0.0.0.0";
+/** The limited broadcast, and that of the simulated network 10.0.0.0/8. */
+export const BROADCASTS = ["255.255.255.255", "10.255.255.255"];
 
 export interface Datagram {
   readonly from: NodeId;
   readonly port: number;
   /** Its bytes as latin1 text, one character a byte. */
   readonly data: string;
+  /** The sender's address, if it is not that of its machine. */
+  readonly source?: string | undefined;
+  readonly isBroadcast?: boolean | undefined;
+}
+
+export interface OutgoingDatagram {
+  readonly sport: number;
+  readonly dport: number;
+  readonly data: string;
+  /** The addresses of both ends, where they are loopback addresses. */
+  readonly source?: string;
+  readonly target?: string;
+  readonly isConnected?: boolean;
   readonly isBroadcast?: boolean;
 }
 
-/** A bound port with its receive queue. */
+export interface Binding {
+  /** 0 for an ephemeral port. */
+  readonly port: number;
+  /** {@link ANY}, a loopback or broadcast address, or `undefined` for the machine's own address. */
+  readonly address: string | undefined;
+  /** `SO_REUSEADDR` or `SO_REUSEPORT`: other sockets with that option may bind the same port and address. */
+  readonly isShared?: boolean;
+  /** True for a socket that IPv4 does not reach. */
+  readonly isOnlyIpv6?: boolean;
+}
+
+/** A bound socket with its receive queue. */
 export class UdpPort {
   readonly port: number;
+  readonly binding: Binding;
   /** Called in an event of the process when a datagram is queued. */
   onReady: (() => void) | undefined;
+  /** Of a connected socket: true for the datagrams of its peer. */
+  isFromPeer: ((datagram: Datagram) => boolean) | undefined;
   /** True after a peer reported a closed port, until the process has seen it. */
   isRefused = false;
+  /** `SO_RCVBUF`. */
+  bufferBytes = BUFFER_BYTES;
   readonly #queue: Datagram[] = [];
   #bytes = 0;
 
-  constructor(port: number) {
-    this.port = port;
+  constructor(binding: Binding) {
+    this.port = binding.port;
+    this.binding = binding;
   }
 
-  /** @returns false if the buffer is full and the datagram is dropped. */
+  /** @returns false if the buffer is full and the datagram is dropped. An empty buffer takes any datagram. */
   put(datagram: Datagram): boolean {
     const bytes = costOf(datagram);
-    if (this.#bytes + bytes > BUFFER) return false;
+    if (this.#bytes > 0 && this.#bytes + bytes > this.bufferBytes) return false;
     this.#bytes += bytes;
     this.#queue.push(datagram);
     return true;
@@ -54,14 +87,33 @@ export class UdpPort {
   }
 }
 
+/** Linux allocates the data with its headers in a block of 576 bytes or a power of two, and also counts the `sk_buff`. */
+const ALLOCATION = { headers: 380, smallest: 576, descriptor: 256 };
+
+/** The share of the buffer that a datagram takes. The default buffer holds 256 datagrams of 100 bytes, and 92 of 1,000. */
 function costOf({ data }: Datagram): number {
-  return Math.max(DATAGRAM_MIN, data.length);
+  const needed = data.length + ALLOCATION.headers;
+  const block = needed <= ALLOCATION.smallest ? ALLOCATION.smallest : 1 << (32 - Math.clz32(needed - 1));
+  return block + ALLOCATION.descriptor;
 }
 
-/** UDP of one machine: the network's own datagrams, with ports. */
+/** True if the socket receives what is sent to this address; `undefined` is the machine's own. */
+function covers({ address, isOnlyIpv6 = false }: Binding, target: string | undefined): boolean {
+  return address === ANY ? !isOnlyIpv6 || target === "::1" : address === target;
+}
+
+function conflicts(first: Binding, second: Binding): boolean {
+  if (first.isShared === true && second.isShared === true) return false;
+  const isSame = first.address === second.address && first.isOnlyIpv6 === second.isOnlyIpv6;
+  if (isSame || first.address === second.address) return isSame;
+  return covers(first, second.address) || covers(second, first.address);
+}
+
+/** UDP of one machine: the network's own datagrams, with ports. Binding follows ip(7) and socket(7). */
 export class UdpStack implements MachineService {
   readonly env: MachineEnv;
-  readonly #open = new Map<number, UdpPort>();
+  /** The sockets of each port, the newest first. */
+  readonly #open = new Map<number, readonly UdpPort[]>();
   readonly #ports: EphemeralPorts;
 
   constructor(env: MachineEnv) {
@@ -69,48 +121,62 @@ export class UdpStack implements MachineService {
     this.#ports = new EphemeralPorts(env.random);
   }
 
-  /** @param port  0 for an ephemeral port. */
-  bind(port: number): UdpPort | "EADDRINUSE" {
-    const given = port === 0 ? this.#ports.next((port) => !this.#open.has(port)) : port;
-    if (given === undefined || this.#open.has(given)) return "EADDRINUSE";
-    const opened = new UdpPort(given);
-    this.#open.set(given, opened);
+  bind(binding: Binding): UdpPort | "EADDRINUSE" {
+    const port = binding.port === 0 ? this.#ports.next((free) => !this.#open.has(free)) : binding.port;
+    if (port === undefined) return "EADDRINUSE";
+    const others = this.#open.get(port) ?? [];
+    if (others.some((other) => conflicts(other.binding, binding))) return "EADDRINUSE";
+    const opened = new UdpPort({ ...binding, port });
+    this.#open.set(port, [opened, ...others]);
     return opened;
   }
 
-  close({ port }: UdpPort): void {
-    this.#open.delete(port);
+  close(socket: UdpPort): void {
+    const rest = this.#open.get(socket.port)?.filter((other) => other !== socket) ?? [];
+    if (rest.length === 0) this.#open.delete(socket.port);
+    else this.#open.set(socket.port, rest);
   }
 
   /** Only a connected socket learns of a closed port, so only its datagrams get the answer of ICMP. */
-  send(
-    to: NodeId,
-    datagram: { sport: number; dport: number; data: string; isConnected?: boolean; isBroadcast?: boolean },
-  ): void {
+  send(to: NodeId, datagram: OutgoingDatagram): void {
     this.env.send(to, { type: UDP_DATAGRAM, ...datagram });
   }
 
   /** {@link MachineService} */
   receive(from: NodeId, message: Message): void {
-    const sport = message["sport"] as number;
-    const dport = message["dport"] as number;
-    const open = this.#open.get(dport);
-    if (open === undefined) {
-      if (message["isConnected"] === true) this.env.send(from, { type: "udp.unreachable", sport: dport, dport: sport });
-      return;
-    }
-    if (message.type === UDP_DATAGRAM) {
-      const isBroadcast = message["isBroadcast"] === true;
-      if (!open.put({ from, port: sport, data: message["data"] as string, isBroadcast })) return;
-    } else if (open.isRefused) return;
-    else open.isRefused = true;
-    this.env.wake(() => open.onReady?.());
+    const sent = message as Message & OutgoingDatagram;
+    const { sport, dport } = sent;
+    const datagram = { from, port: sport, data: sent.data, source: sent.source, isBroadcast: sent.isBroadcast };
+    const sockets = this.#open.get(dport)?.filter(({ isFromPeer }) => isFromPeer?.(datagram) ?? true) ?? [];
+    if (message.type !== UDP_DATAGRAM) return this.#noteRefusal(sockets);
+    const receivers = findReceivers(sockets, sent);
+    if (receivers.length === 0 && sent.isConnected === true)
+      this.env.send(from, { type: "udp.unreachable", sport: dport, dport: sport });
+    for (const socket of receivers) if (socket.put(datagram)) this.env.wake(() => socket.onReady?.());
+  }
+
+  #noteRefusal(sockets: readonly UdpPort[]): void {
+    const socket = sockets.find(({ isFromPeer }) => isFromPeer !== undefined) ?? sockets[0];
+    if (socket === undefined || socket.isRefused) return;
+    socket.isRefused = true;
+    this.env.wake(() => socket.onReady?.());
   }
 
   /** {@link MachineService} */
   onProcessEnd(): void {
     this.#open.clear();
   }
+}
+
+/** Every socket gets a broadcast, unless it is bound to a unicast address. Any other datagram goes to the socket that fits best. */
+function findReceivers(sockets: readonly UdpPort[], { target, isBroadcast }: OutgoingDatagram): readonly UdpPort[] {
+  if (isBroadcast === true) return sockets.filter(({ binding }) => BROADCASTS.some((all) => covers(binding, all)));
+  const fitting = sockets.filter(({ binding }) => covers(binding, target));
+  const best =
+    fitting.find(({ isFromPeer }) => isFromPeer !== undefined) ??
+    fitting.find(({ binding }) => binding.address !== ANY) ??
+    fitting[0];
+  return best === undefined ? [] : [best];
 }
 
 /** The key with which a program gets its machine's UDP stack from `Machine.service`. */

@@ -14,6 +14,8 @@ import { createStats } from "./stats.ts";
 /** Time until the event loop reads a notification, µs. */
 const NOTIFY_US = 50;
 const POLL_MS = 5_007;
+/** A file that loses its last name reports IN_ATTRIB for its count of links, then IN_DELETE_SELF and IN_IGNORED. */
+const DELETION: readonly ChangeType[] = ["change", "rename", "rename"];
 
 /** Common part of watchers: a handle that keeps the process alive until it is closed. */
 class Watcher extends EventEmitter implements LoopSource {
@@ -78,10 +80,16 @@ export class FSWatcher extends Watcher {
     if (path !== watched && !isInside) return;
     if (path === watched && type === "rename") this.#system.changes.listeners.delete(this.#onChange);
     const name = path === watched ? basename(path) : path.slice(watched.length).replace(/^\//, "");
+    const isDeleted =
+      path === watched && type === "rename" && this.#place.kind === "file" && this.#place.file?.links === 0;
+    for (const reported of isDeleted ? DELETION : [type]) this.#queue(reported, name);
+  };
+
+  #queue(type: ChangeType, name: string): void {
     const last = this.#unread.at(-1);
     if (type === "rename" || last?.[0] !== type || last[1] !== name) this.#unread.push([type, name]);
     if (!this.#timer.isArmed) this.#timer.armMicros(NOTIFY_US);
-  };
+  }
 
   #deliver(): void {
     const [type, name] = this.#unread.shift() as readonly [ChangeType, string];

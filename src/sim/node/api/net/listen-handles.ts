@@ -60,9 +60,9 @@ export class PortListenHandle extends ListenHandle {
   listen(backlog: number): number {
     const bound = this.#address;
     if (this.network.machineAt(bound) !== this.network.id) return toStatus("EADDRNOTAVAIL");
-    const isLocal =
-      bound !== "::" && bound !== "0.0.0.0" && isLoopback(bound) && !(this.#port in this.network.tcp.forwarded);
-    const address = isLocal ? normalizeAddress(bound) : undefined;
+    const takesAll = bound === "::" || bound === "0.0.0.0" || this.#port in this.network.tcp.forwarded;
+    const isLocal = !takesAll && isLoopback(bound);
+    const address = takesAll ? undefined : normalizeAddress(bound);
     return this.open({ port: this.#port, backlog, isLocal, address }, bound === "::");
   }
 

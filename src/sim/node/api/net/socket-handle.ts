@@ -1,6 +1,6 @@
 import type { Connection, Failure } from "../../../tcp/connection.ts";
 import { LINUX_KEEP_ALIVE, type KeepAliveOptions } from "../../../tcp/keep-alive.ts";
-import { normalizeAddress, type Network } from "./network.ts";
+import { isLoopback, normalizeAddress, type Network } from "./network.ts";
 import { UNIX } from "./unix-sockets.ts";
 import { deliverInto, findOwner, type NativeSocket, type WriteDone, WRITES } from "./native-socket.ts";
 import { toStatus } from "../linux.ts";
@@ -47,6 +47,8 @@ export class SocketHandle extends Handle {
   #userBuffer: Uint8Array | undefined;
   /** Local port that the program requested. */
   #port = 0;
+  /** True if the program bound it to a loopback address, from which no other machine can be reached. */
+  #isLocal = false;
   /** IPv4 addresses are shown as IPv6. */
   readonly #isMapped: boolean;
   /** Further addresses of the name, each tried when the one before refuses or is silent for `attemptMs`. */
@@ -97,6 +99,7 @@ export class SocketHandle extends Handle {
     if (this.#connecting !== undefined) return toStatus("EALREADY");
     if (this.#connection !== undefined) return toStatus("EISCONN");
     const [peer, peerPort] = address === UNIX ? [this.#network.id, port] : this.#network.route(address, port);
+    if (this.#isLocal && this.#network.machineAt(address) !== this.#network.id) return toStatus("EINVAL");
     const connection = this.#network.tcp.connect(peer, peerPort, this.#port);
     if (typeof connection === "string") return toStatus(connection);
     if (peer === this.#network.id) connection.address = normalizeAddress(address);
@@ -117,8 +120,9 @@ export class SocketHandle extends Handle {
     return this.connect(request, address, port);
   }
 
-  /** Sets the local port. The address is always that of the machine. */
-  bind(_address: string, port: number): number {
+  bind(address: string, port: number): number {
+    if (this.#network.machineAt(address) !== this.#network.id) return toStatus("EADDRNOTAVAIL");
+    this.#isLocal = address !== "0.0.0.0" && address !== "::" && isLoopback(address);
     this.#port = port;
     return 0;
   }

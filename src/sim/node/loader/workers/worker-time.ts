@@ -113,7 +113,7 @@ export class WorkerTime implements Scheduler, Timers {
       get isArmed() {
         return real.isArmed;
       },
-      precedesIo: false,
+      loop: undefined,
     };
     return timer;
   }

@@ -77,6 +77,6 @@ describe("dgram on a node", () => {
     world.at(5, () => world.cluster.pause(world.cluster.node("n1").id));
     world.at(500, () => world.cluster.resume(world.cluster.node("n1").id));
     await world.run(1_000);
-    expect(count).toBe(277);
+    expect(count).toBe(256);
   });
 });

@@ -22,7 +22,7 @@ describe("net on a node fails as it does in life", () => {
     await world.run(200_000);
     expect(world.log).toEqual([
       '0 n1 getaddrinfo ENOTFOUND example.com {"errno":-3008,"code":"ENOTFOUND","syscall":"getaddrinfo","hostname":"example.com"}',
-      '127000 n1 connect ETIMEDOUT 10.9.9.9:80 {"errno":-110,"code":"ETIMEDOUT","syscall":"connect","address":"10.9.9.9","port":80}',
+      '131000 n1 connect ETIMEDOUT 10.9.9.9:80 {"errno":-110,"code":"ETIMEDOUT","syscall":"connect","address":"10.9.9.9","port":80}',
     ]);
   });
 
