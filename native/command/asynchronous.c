@@ -74,10 +74,13 @@ static long carry_out(const struct iocb *request) {
   }
 }
 
+/* RWF_DONTCACHE of Linux 6.14, a hint that a file system may refuse. */
+#define UNCACHED 0x80
+
 /* Another thread may destroy the context or close the eventfd during the wait for the disk, so both are looked up after it. */
 static long submit(aio_context_t id, const struct iocb *request) {
   if (!find_file(request->aio_fildes)) return -EBADF;
-  if (request->aio_rw_flags & RWF_NOWAIT) return -EOPNOTSUPP;
+  if (request->aio_rw_flags & (RWF_NOWAIT | UNCACHED)) return -EOPNOTSUPP;
   if (request->aio_rw_flags & ~(RWF_DSYNC | RWF_SYNC | RWF_HIPRI)) lack("with the flags 0x%x", request->aio_rw_flags);
   struct io_event result = {.data = request->aio_data, .obj = (uintptr_t)request, .res = carry_out(request)};
   struct context *context = find_context(id);

@@ -319,6 +319,15 @@ SYSTEM_CALL(fcntl, int fd, int command, long argument) {
     /* As on a kernel that was built without these. */
     case F_NOTIFY:
     case F_SETLEASE: return refuse(EINVAL, "with {fcntl %d}", command);
+    case F_GETLEASE: return F_UNLCK;
+    case F_SET_RW_HINT:
+      return *(uint64_t *)argument > RWH_WRITE_LIFE_EXTREME
+                 ? -EINVAL
+                 : refuse(0, "with {fcntl %d}, which has no effect", command);
+    case F_GET_RW_HINT: return *(uint64_t *)argument = 0;
+    /* Linux 5.18 removed these two hints. */
+    case F_GET_FILE_RW_HINT:
+    case F_SET_FILE_RW_HINT: return -EINVAL;
     case F_ADD_SEALS:
     case F_GET_SEALS: return file->kind == REAL ? KERNEL(fcntl, file->real_fd, command, argument) : -EINVAL;
     /* nginx names the receiver of signals for input, and never waits for one. */

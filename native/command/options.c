@@ -87,8 +87,28 @@ static const struct option {
 };
 _Static_assert(COUNT(OPTIONS) <= OPTIONS_MAX, "each socket has room for all options");
 
+/* Hints for the speed of a connection, which older headers lack. */
+static const struct {
+  int level, name;
+} HINTS[] = {
+    {SOL_SOCKET, 52 /* SO_ATTACH_REUSEPORT_EBPF */},
+    {SOL_SOCKET, 53 /* SO_CNX_ADVICE */},
+    {SOL_SOCKET, 69 /* SO_PREFER_BUSY_POLL */},
+    {SOL_SOCKET, 70 /* SO_BUSY_POLL_BUDGET */},
+    {SOL_SOCKET, 72 /* SO_BUF_LOCK */},
+    {SOL_SOCKET, 73 /* SO_RESERVE_MEM */},
+    {SOL_SOCKET, 74 /* SO_TXREHASH */},
+    {IPPROTO_TCP, 33 /* TCP_FASTOPEN_KEY */},
+    {IPPROTO_TCP, 34 /* TCP_FASTOPEN_NO_COOKIE */},
+    {IPPROTO_IPV6, 33 /* IPV6_FLOWINFO_SEND */},
+    {IPPROTO_IPV6, 70 /* IPV6_AUTOFLOWLABEL */},
+    {IPPROTO_IPV6, 72 /* IPV6_ADDR_PREFERENCES */},
+};
+
 /* Programs use these for speed and statistics, and go on where a kernel lacks them. */
 static bool is_optional(int level, int name) {
+  for (size_t i = 0; i < COUNT(HINTS); i++)
+    if (HINTS[i].level == level && HINTS[i].name == name) return true;
   switch (level) {
     case SOL_SOCKET:
       return name == SO_INCOMING_NAPI_ID || name == SO_INCOMING_CPU || name == SO_BUSY_POLL || name == SO_ZEROCOPY ||

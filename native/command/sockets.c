@@ -415,7 +415,10 @@ long read_socket(struct file *socket, struct msghdr *message, int flags) {
 }
 
 long write_socket(struct file *socket, const struct msghdr *message, int flags) {
-  if (flags & (MSG_OOB | MSG_FASTOPEN)) lack("with MSG_OOB or MSG_FASTOPEN");
+  if (flags & MSG_OOB) lack("with MSG_OOB");
+  /* As on a machine where net.ipv4.tcp_fastopen is 0. The caller then connects first. Other sockets ignore the flag. */
+  if (flags & MSG_FASTOPEN && socket->kind == STREAM && is_internet(socket))
+    return refuse(EOPNOTSUPP, "with MSG_FASTOPEN");
   if (is_internet(socket)) pass_over_control_messages(message);
   long count = socket->kind == DATAGRAM ? write_datagram(socket, message, flags) : write_stream(socket, message, flags);
   bool signals = count == -EPIPE && !(flags & MSG_NOSIGNAL) && socket->type != SOCK_DGRAM;

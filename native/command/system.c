@@ -50,6 +50,7 @@ REFUSED_CALL(keyctl, EPERM)
 REFUSED_CALL(add_key, EPERM)
 REFUSED_CALL(fanotify_init, EPERM)
 REFUSED_CALL(move_pages, EPERM)
+REFUSED_CALL(migrate_pages, EPERM)
 REFUSED_CALL(mount, EPERM)
 REFUSED_CALL(sethostname, EPERM)
 

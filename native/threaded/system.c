@@ -61,7 +61,11 @@ long emulate_system(struct call *call) {
     case SYS_sched_get_priority_min:
     case SYS_sched_get_priority_max:
     case SYS_getgroups:
+    case SYS_ioprio_get:
+    case SYS_ioprio_set:
+    case SYS_sched_setparam:
     case SYS_mlock:
+    case SYS_mlock2:
     case SYS_munlock:
     case SYS_mlockall:
     case SYS_munlockall: return 0;
@@ -78,6 +82,10 @@ long emulate_system(struct call *call) {
     case SYS_get_mempolicy:
     case SYS_set_mempolicy:
     case SYS_mbind:
+    case SYS_move_pages:
+    case SYS_migrate_pages:
+    case SYS_sched_getattr:
+    case SYS_sched_setattr:
     case SYS_perf_event_open:
     case SYS_copy_file_range: return -ENOSYS;
     default: return UNKNOWN;

@@ -25,6 +25,7 @@ const FAMILIES = [
   "notices",
   "aio",
   "proc",
+  "hints",
 ];
 
 describe.runIf(IS_SUPPORTED)("the kernel of a command", () => {

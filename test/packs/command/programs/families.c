@@ -61,6 +61,26 @@ static void probe_files(void) {
   SHOW(close(fd) + close(fd));
 }
 
+/* A hint may succeed or fail, by the kernel's version and settings, so most of these only have to return. */
+static void probe_hints(void) {
+  int fd = open("log", O_RDWR | O_CREAT, 0644), stream = socket(AF_INET, SOCK_STREAM, 0), one = 1;
+  uint64_t hint = 9;
+  SHOW(fcntl(fd, F_GET_RW_HINT, &hint) + hint);
+  SHOW(fcntl(fd, F_SET_RW_HINT, &(uint64_t){RWH_WRITE_LIFE_SHORT}));
+  SHOW(fcntl(fd, F_SET_RW_HINT, &(uint64_t){99}));
+  SHOW(fcntl(fd, F_GETLEASE));
+  SHOW(posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM));
+  SHOW(fcntl(fd, F_SET_FILE_RW_HINT, &hint) <= 0);
+  SHOW(setsockopt(stream, SOL_SOCKET, 69 /* SO_PREFER_BUSY_POLL */, &one, sizeof one) <= 0);
+  SHOW(setsockopt(stream, IPPROTO_TCP, 34 /* TCP_FASTOPEN_NO_COOKIE */, &one, sizeof one) <= 0);
+  struct sockaddr_in closed = {AF_INET, htons(1), {htonl(INADDR_LOOPBACK)}};
+  SHOW(sendto(stream, "x", 1, MSG_FASTOPEN | MSG_NOSIGNAL, (struct sockaddr *)&closed, sizeof closed) <= 1);
+  SHOW(syscall(256 /* migrate_pages */, 0, 0, NULL, NULL) <= 0);
+  pid_t child = syscall(56 /* clone */, (unsigned)CLONE_IO | SIGCHLD, 0, 0, 0, 0);
+  if (child == 0) _exit(0);
+  SHOW(status_of(child));
+}
+
 static void probe_pipes(void) {
   int ends[2];
   SHOW(pipe2(ends, O_NONBLOCK | O_CLOEXEC));
@@ -411,7 +431,7 @@ int main(int count, char **arguments) {
       {"files", probe_files}, {"pipes", probe_pipes}, {"polling", probe_polling}, {"tcp", probe_tcp}, {"udp", probe_udp},
       {"unix", probe_unix}, {"signals", probe_signals}, {"processes", probe_processes}, {"threads", probe_threads},
       {"fifos", probe_fifos}, {"notices", probe_notices}, {"aio", probe_aio}, {"proc", probe_proc},
-      {"names", probe_names}, {"packets", probe_packets},
+      {"names", probe_names}, {"packets", probe_packets}, {"hints", probe_hints},
   };
   umask(022);
   for (size_t i = 0; count > 1 && i < sizeof families / sizeof *families; i++)
