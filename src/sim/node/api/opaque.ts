@@ -4,6 +4,8 @@ export interface OpaqueOptions {
   readonly advice: string;
   /** While this is true, a call returns another opaque value. */
   readonly allowsCalls?: () => boolean;
+  /** Learns that the program got an invented result: that of such a call, or a number. It may throw. */
+  readonly onGuess?: () => void;
 }
 
 /**
@@ -12,10 +14,15 @@ export interface OpaqueOptions {
  */
 export function createOpaque(name: string, options: OpaqueOptions): object {
   const call = (): object => {
-    if (options.allowsCalls?.() === true) return createOpaque(`${name}()`, options);
-    throw refuse(name, options.advice);
+    if (options.allowsCalls?.() !== true) throw refuse(name, options.advice);
+    options.onGuess?.();
+    return createOpaque(`${name}()`, options);
   };
-  const target = Object.assign(function () {}, { [Symbol.toPrimitive]: () => "" });
+  const toPrimitive = (hint: string): string => {
+    if (hint === "number") options.onGuess?.();
+    return "";
+  };
+  const target = Object.assign(function () {}, { [Symbol.toPrimitive]: toPrimitive });
   return new Proxy(target, {
     get(members, key) {
       if (typeof key === "string" && !(key in members) && !ABSENT.has(key))

@@ -19,7 +19,7 @@ import { findFallback } from "./try-blocks.ts";
 /** Functions of bcrypt that use the thread pool. Each has a variant that ends with `_sync`. */
 const BCRYPT_JOBS = ["gen_salt", "encrypt", "compare"];
 const ADVICE =
-  "Use a package in JavaScript or WebAssembly, because native code cannot be simulated. Or run the node with command: [node, FILE], which is slower, needs Linux, and shows no lines of code behind a call.";
+  "Use a package in JavaScript or WebAssembly, because native code cannot be simulated. Or run the node with command: [node, FILE], which is slower, needs Linux, and shows no lines of code behind a call. If node_modules lies above the scenario, name that folder in its cwd and config.folder.";
 
 const CAUSES_MAX = 8;
 const BUILD_NAME = /[-./](?:linux|linuxmusl|darwin|win32)-[\w-]+/;
@@ -50,6 +50,8 @@ export class Addons {
   /** The files that are loading, outermost first. */
   readonly #loading: string[] = [];
   #isRetrying = false;
+  /** The latest constant or result that a placeholder has invented for a package that was loading. */
+  #lastGuess: { readonly name: string } | undefined;
 
   /** @param isOwnFile  True for the files of the program. */
   constructor(process: NodeProcess, isOwnFile: (path: string) => boolean) {
@@ -73,7 +75,11 @@ export class Addons {
     const allowsCalls = (): boolean => this.#loading.at(-1)?.includes("node_modules") === true;
     if (this.#isRetrying) {
       this.#process.env.machine?.noteAside?.({ type: "addon-replaced", name });
-      return createOpaque(`native add-on ${name}`, { advice: ADVICE, allowsCalls });
+      const onGuess = (): void => {
+        if (!allowsCalls()) throw refuse(`native add-on ${name}`, ADVICE);
+        this.#lastGuess = { name };
+      };
+      return createOpaque(`native add-on ${name}`, { advice: ADVICE, allowsCalls, onGuess });
     }
     this.#failed.add(name);
     throw Object.assign(new Error(`${describeFailure(name)} ${ADVICE}`), { code: "ERR_DLOPEN_FAILED" });
@@ -82,12 +88,16 @@ export class Addons {
   /** Loads a file. If an add-on makes that fail and no caller has a fallback, loads it again with placeholders. */
   withRetry<T>(file: string, load: () => T): T {
     this.#loading.push(file);
+    const earlierGuess = this.#lastGuess;
     try {
       return load();
     } catch (error) {
       const name = this.#findCause(error);
-      if (name === undefined) throw error;
+      // A package that fails right after it got an invented value, as in a check against a constant, has no bug.
+      const guessed = this.#lastGuess !== earlierGuess && file.includes("node_modules") ? this.#lastGuess : undefined;
+      if (name === undefined && guessed === undefined) throw error;
       const catcher = outside(() => findFallback(this.#isOwnFile));
+      if (name === undefined) throw catcher === undefined ? refuse(`native add-on ${guessed?.name}`, ADVICE) : error;
       if (catcher === undefined) return this.#retry(name, load);
       this.#process.env.machine?.noteAside?.({
         type: "addon-refused",

@@ -19,7 +19,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^(?:new )?node:sqlite/, "Keep the data on another node, because node:sqlite opens files of this machine."],
   [
     /^(?:new )?node:(?:inspector|v8|trace_events)|^process\._/,
-    "Run Faultline under the debugger or profiler, because it runs the program in its own process.",
+    "Switch off the package that profiles or debugs the program, or run the node with command: [node, FILE]. To debug it yourself, run Faultline under the debugger.",
   ],
   [/^process\.set\w*(?:uid|gid|groups)/, "Skip this call in simulations, because a simulated process is not root."],
   [/^process\.dlopen/, "Use a package in JavaScript or WebAssembly, because native code cannot be simulated."],

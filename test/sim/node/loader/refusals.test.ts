@@ -58,6 +58,10 @@ describe("a native add-on", () => {
     "node_modules/wrapped/index.js": `
       try { module.exports = require("./b.node"); } catch (cause) { throw new Error("No binding.", { cause }); }`,
     "node_modules/wrapped/b.node": "",
+    "node_modules/checked/index.js": `const addon = require("./c.node");
+      exports.hash = (size) => { require("assert")(size <= addon.BYTES_MAX); return addon.hash(size); };`,
+    "node_modules/checked/c.node": "",
+    "node_modules/early/index.js": `exports.key = require("checked").hash(32);`,
   };
 
   it("fails to load where the program has a fallback", async () => {
@@ -90,6 +94,8 @@ describe("a native add-on", () => {
     [`require("plain").hash()`, "native add-on plain.hash"],
     [`const { Database } = require("wrapped"); try { new Database(); } catch {}`, "native add-on wrapped.Database"],
     [`try { require("wrapped"); } finally {}`, "native add-on wrapped"],
+    [`require("checked").hash(32)`, "native add-on checked"],
+    [`require("early")`, "native add-on checked"],
   ])("ends the run when it is needed: %s", async (source, api) => {
     expect((await failure(source, PACKAGES)).facts["api"]).toBe(api);
   });
