@@ -14,7 +14,7 @@ import { ConfirmProgress, formatConfirmation, toSummary, type Pages } from "../o
 import { onSignals } from "./ending.ts";
 import type { CONFIRM, FlagsOf } from "./flags.ts";
 import { forPeople, pc, stderr, stdout } from "../output/console/output.ts";
-import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
+import { makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { loadStoredRun } from "./stored-run.ts";
 import { join } from "../text/paths.ts";
 
@@ -29,8 +29,7 @@ const EXIT_CODES: Readonly<Record<Answer, number>> = {
 export async function run(flags: FlagsOf<typeof CONFIRM>): Promise<number> {
   const { reports, report, bare: isBare } = await settingsFor({ ...flags, seed: undefined });
   const { loaded, seed } = await loadStoredRun(flags.path, flags.seed);
-  if (report) await makeFolder(reports);
-  if (report) await ignoreRecordedData(reports, [loaded]);
+  if (report) await makeReportsFolder(reports);
   const interruption = onSignals();
   const { signal } = interruption;
   const progress = new ConfirmProgress(flags.for);

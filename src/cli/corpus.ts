@@ -28,7 +28,7 @@ import { RUN_FORMATS } from "../output/run-reporters.ts";
 import { runTests, type TestEnd } from "../suite/run-tests.ts";
 import type { ReadyTest } from "../suite/tests.ts";
 import { assert } from "../system/ports/errors.ts";
-import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
+import { makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { UsageError } from "./usage.ts";
 
@@ -61,7 +61,7 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
     if (fixed !== undefined) marked++;
     const checked = fixed ?? (await checkWithProgress(loaded));
     const { isAsKept, isStale, state } = checked.verdict;
-    const reported = await reportCase(loaded, checked, settings);
+    const reported = await reportCase(checked, settings);
     await reporters.report(reported);
     if (flags.update && isAsKept && state === "open") await updateVersion(loaded);
     return { exitCode: isAsKept || isStale ? reported.result.exitCode : 1, run: reported.result, html: undefined };
@@ -117,7 +117,7 @@ async function markIfFixed(loaded: LoadedScenario, fixedBy: string): Promise<Che
 }
 
 /** A bug that has returned is reported as any failed run is, with its explanation and its report. */
-async function reportCase(loaded: LoadedScenario, checked: CheckedCase, settings: VerbSettings): Promise<ReportedRun> {
+async function reportCase(checked: CheckedCase, settings: VerbSettings): Promise<ReportedRun> {
   const { run: decisive, verdict } = checked;
   if (verdict.state === "open" || decisive.fingerprint === undefined)
     return { result: asRegressionResult(decisive, verdict, settings.strict), kept: verdict };
@@ -125,8 +125,7 @@ async function reportCase(loaded: LoadedScenario, checked: CheckedCase, settings
   const { result, trace } = await explainRun(decisive, { isForPage: settings.report });
   if (!settings.report) return { result, trace, kept: verdict };
   const { reports, bare: isBare } = settings;
-  await makeFolder(reports);
-  await ignoreRecordedData(reports, [loaded]);
+  await makeReportsFolder(reports);
   const { directory, html } = await writing(reports, () => writeRun(reports, result, trace, { isBare }));
   return { result, trace, reportPath: html ?? directory, kept: verdict };
 }

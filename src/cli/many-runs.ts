@@ -29,7 +29,7 @@ import {
   type ReporterChoice,
 } from "../output/names.ts";
 import { reportSweep } from "../output/sweep-reporters.ts";
-import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
+import { makeFolder, makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { loadScenarios, withVariants } from "./scenario-files.ts";
 import { withStrict } from "../runner/files/load-file.ts";
 import { journalIn, writeSweep } from "./sweep-files.ts";
@@ -103,7 +103,6 @@ async function runAndReport(
   const known = scenarios.flatMap(({ scenario }) => [...listMetricUnits(scenario.catalog.names.metrics).keys()]);
   const metrics = parseMetrics(shown, known);
   await prepareFiles(choice);
-  if (report) await ignoreRecordedData(reports, scenarios);
   const startedAt = new Date().toISOString();
   const chosen = await steps.choose(scenarios, settings, last);
   if (typeof chosen === "number") return chosen;
@@ -195,6 +194,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   interruption.signal.addEventListener("abort", () => pool?.interrupt());
   const executor = async (work: SweepWork): Promise<Executor> => {
     const { plan, isBailing } = work;
+    if (report) await makeReportsFolder(settings.reports);
     if (report) await makeFolder(directory);
     const { workers = availableParallelism() } = settings;
     const search = plan.plans === "search" ? { sites: countSites(plan), workers, limitMs } : undefined;

@@ -7,7 +7,7 @@ import { OUTPUT } from "../output/console/output.ts";
 import type { ReporterChoice } from "../output/names.ts";
 import type { ReportedTest } from "../output/reporter.ts";
 import { Reporters } from "../output/reporters.ts";
-import { makeFolder } from "../output/reports-folder.ts";
+import { makeReportsFolder } from "../output/reports-folder.ts";
 import { RUN_FORMATS } from "../output/run-reporters.ts";
 import { judgeSuite } from "../suite/judge-suite.ts";
 import { nameTest } from "../suite/suite.ts";
@@ -36,7 +36,7 @@ export async function mergeRuns(files: readonly string[], choice: ReporterChoice
   checkCode(shards);
   checkCheckouts(shards);
   checkOwnFiles(shards);
-  if (settings.report) await makeFolder(settings.reports);
+  if (settings.report) await makeReportsFolder(settings.reports);
 
   const stored = shards.flatMap(({ tests }) => tests);
   const tests: ReportedTest[] = stored.filter((test) => test.kind !== "suite");

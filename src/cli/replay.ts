@@ -14,7 +14,7 @@ import { consoleReport } from "../output/console/console-report.ts";
 import type { FlagsOf, REPLAY } from "./flags.ts";
 import { forPeople, pc, stdout } from "../output/console/output.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
-import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
+import { makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { loadStoredRun, type StoredRun } from "./stored-run.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
 import { LinePrinter } from "../output/console/printed-lines.ts";
@@ -32,8 +32,7 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const { report, ...settings } = await settingsFor({ ...flags, seed: undefined });
   const reports = flags.reports ?? join(settings.reports, "replay");
   const stored = await loadStoredRun(flags.path, flags.seed);
-  if (report) await makeFolder(reports);
-  if (report) await ignoreRecordedData(reports, [stored.loaded]);
+  if (report) await makeReportsFolder(reports);
   const { loaded, seed } = stored;
   const line = new StatusLine();
   const printer = flags.logs === true ? new LinePrinter(loaded, (text) => line.say(text)) : undefined;

@@ -19,7 +19,7 @@ import { TASK_PROCESS } from "../runner/package-files.ts";
 import { announceFailure, StatusLine } from "../output/console/progress.ts";
 import { prepareFiles, reporterChoice, reportingProblems, withJson, type ReporterChoice } from "../output/names.ts";
 import { Reporters } from "../output/reporters.ts";
-import { ignoreRecordedData, makeFolder, writing } from "../output/reports-folder.ts";
+import { makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { planRuns } from "./plan-runs.ts";
 import type { ReportedTest } from "../output/reporter.ts";
 import { RUN_FORMATS } from "../output/run-reporters.ts";
@@ -93,12 +93,7 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
   const planned = await planRuns(flags, settings);
   if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
-  if (settings.report) await makeFolder(settings.reports);
-  if (settings.report)
-    await ignoreRecordedData(
-      settings.reports,
-      planned.map(({ loaded }) => loaded),
-    );
+  if (settings.report) await makeReportsFolder(settings.reports);
   await prepareFiles(choice);
   const { logs, live } = flags;
   let reporters!: Reporters<ReportedTest>;

@@ -20,7 +20,7 @@ import { onSignals } from "./ending.ts";
 import { describeReliability, measureCase } from "./measure-case.ts";
 import { forPeople, pc, stderr, stdout } from "../output/console/output.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
-import { makeFolder, writing } from "../output/reports-folder.ts";
+import { makeFolder, makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 import { loadStoredRun } from "./stored-run.ts";
 import { findLastingCase, restoreNodes } from "../search/findings/lasting-case.ts";
@@ -63,7 +63,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const dataFolder = join(dirname(out), name);
   if (leavesRecording) checkUnused([out, dataFolder]);
   else if (flags.keep || isInCorpus(out)) checkUnused([out]);
-  await makeFolder(dirname(out));
+  await (flags.keep || flags.out !== undefined ? makeFolder(dirname(out)) : makeReportsFolder(reports));
   const interruption = onSignals();
   const { signal } = interruption;
   const startedAt = Date.now();

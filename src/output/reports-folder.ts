@@ -1,9 +1,9 @@
-import { constants, existsSync } from "node:fs";
-import { access, mkdir, writeFile } from "node:fs/promises";
+import { constants } from "node:fs";
+import { access, mkdir } from "node:fs/promises";
 import { basename, dirname, extname } from "node:path";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { join, relative } from "../text/paths.ts";
+import { ignoreReports } from "../report/ignore-reports.ts";
 
 /** Finds out before the first run, not after it, that its report has no place. */
 export async function makeFolder(
@@ -22,16 +22,10 @@ export async function makeFolder(
   }
 }
 
-/**
- * Reports of a recording's scenarios hold its rows and variables, so git ignores their folder from the first run on. A folder that
- * contains the project is left alone.
- */
-export async function ignoreRecordedData(folder: string, scenarios: readonly LoadedScenario[]): Promise<void> {
-  const isRecorded = scenarios.some(({ scenario }) => /[/"]\.faultline\//.test(JSON.stringify(scenario.nodes)));
-  const file = join(folder, ".gitignore");
-  if (!isRecorded || existsSync(file) || !relative(folder, ".").startsWith("..")) return;
-  await makeFolder(folder);
-  await writing(file, () => writeFile(file, "*\n"));
+/** Makes the folder of the reports, which git ignores from the first run on. */
+export async function makeReportsFolder(path: string): Promise<void> {
+  await makeFolder(path);
+  await writing(path, () => ignoreReports(path));
 }
 
 /** A report that has a place and still cannot be written: the disk is full, the folder went away. Exit 70. */

@@ -38,7 +38,7 @@ interface WriteOptions {
 
 /**
  * Writes result, records and timeline of a run to `<reports>/<scenario>-<seed>/`; each file appears whole or not at all. Only
- * `trace.bin` has the run's secrets.
+ * `trace.bin` has the run's secrets, so only its owner may read it.
  */
 export async function writeRun(
   reports: string,
@@ -55,7 +55,7 @@ export async function writeRun(
   const scenario = result.masked && whole.scenario;
   const keys = listSourceKeys(trace);
   const withheld = scenario === undefined && keys.length === 0 ? undefined : { scenario, keys };
-  await writeWhole(join(directory, "trace.bin"), encodeTrace(trace, withheld));
+  await writeWhole(join(directory, "trace.bin"), encodeTrace(trace, withheld), 0o600);
   const origins = join(directory, "origins.json");
   await (trace.origins === undefined
     ? rm(origins, { force: true })

@@ -3,11 +3,23 @@ import { rename, rm, writeFile } from "node:fs/promises";
 /** Characters of a stream that are collected for one write. */
 const WRITE_LENGTH = 1 << 20;
 
-/** Writes a file that appears whole or not at all. Pieces of text are streamed, so the file may have any length. */
-export async function writeWhole(path: string, content: string | Uint8Array | Iterable<string>): Promise<void> {
+/**
+ * Writes a file that appears whole or not at all. Pieces of text are streamed, so the file may have any length.
+ *
+ * @param mode  The file's permissions, less those of the umask.
+ */
+export async function writeWhole(
+  path: string,
+  content: string | Uint8Array | Iterable<string>,
+  mode = 0o666,
+): Promise<void> {
   const temporary = `${path}.${process.pid}.tmp`;
   try {
-    await writeFile(temporary, typeof content === "string" || content instanceof Uint8Array ? content : batch(content));
+    await writeFile(
+      temporary,
+      typeof content === "string" || content instanceof Uint8Array ? content : batch(content),
+      { mode },
+    );
     await rename(temporary, path);
   } catch (error) {
     await rm(temporary, { force: true });

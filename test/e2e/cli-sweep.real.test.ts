@@ -47,7 +47,7 @@ describe("faultline sweep", () => {
   });
 
   it("tells a stored run that was changed from one that was not", () => {
-    const [stored = ""] = readdirSync(join(folder.path, "again"));
+    const stored = readdirSync(join(folder.path, "again")).find((name) => name !== ".gitignore") ?? "";
     const result = join(folder.path, "again", stored, "result.json");
     writeFileSync(result, readFileSync(result, "utf8").replace(/"digest": "[0-9a-f]{4}/, '"digest": "beef'));
     const { code, stdout } = faultline(folder.path, ["replay", `again/${stored}`, "--no-report"]);

@@ -111,7 +111,7 @@ describe("vitest", () => {
   });
 
   it("gives every failed test a report of its own", () => {
-    expect(readdirSync(join(folder.path, "own"))).toHaveLength(6);
+    expect(readdirSync(join(folder.path, "own")).filter((name) => name !== ".gitignore")).toHaveLength(6);
   });
 
   it("fails a test that ends before its simulation", () => {

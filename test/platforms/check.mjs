@@ -89,7 +89,7 @@ check("a script has the digest of Linux", () => {
   scriptRuns = [linux, other].map(({ host, folder }) => host.node(folder, args, { SEEDS: "3" }));
   for (const ended of scriptRuns) expectEnd(ended, 1, /all steps held/);
   const [own, its] = [linux, other].map(({ folder }) => {
-    const [report] = readdirSync(join(folder, "script-reports"));
+    const report = readdirSync(join(folder, "script-reports")).find((name) => name !== ".gitignore");
     return `${report} ${JSON.parse(readFileSync(join(folder, "script-reports", report, "result.json"), "utf8")).digest}`;
   });
   assert.equal(its, own);

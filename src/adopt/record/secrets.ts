@@ -2,7 +2,8 @@
 import { createHmac } from "node:crypto";
 import { unescape } from "node:querystring";
 import type { Plain } from "../../data/plain.ts";
-import { findTextSecrets, findVariableSecrets, isSecretField } from "../../text/secrets/variables.ts";
+import { findTextSecrets, findVariableSecrets } from "../../text/secrets/variables.ts";
+import { isSecretField } from "../../text/secrets/names.ts";
 import { findToken, splitPair } from "./parse-request.ts";
 import { mapTexts, type Keys } from "./step-keys.ts";
 

@@ -1,4 +1,5 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { ignoreReports } from "../../report/ignore-reports.ts";
 import { writeRun } from "../../report/write-run.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { withCodeFiles } from "../../lab/scenario/code-files.ts";
@@ -58,6 +59,7 @@ export async function writtenRun(
     scenario: input as RunResult["scenario"],
     testCommand: formatTestCommand(test, variable),
   };
+  await ignoreReports(reports);
   const { directory, html } = await writeRun(reports, stored, trace, {
     name: nameReportFolder(test, words),
     isBare: ["true", "1"].includes(process.env["FAULTLINE_BARE"] ?? ""),

@@ -11,6 +11,7 @@ import { nameTest } from "../../suite/suite.ts";
 import { optionsOf, type Declare } from "./declare-test.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
 import { loadSource } from "./scenario-source.ts";
+import { ignoreReports } from "../../report/ignore-reports.ts";
 import { reportsOf } from "./settings.ts";
 
 export interface SimSuiteOptions {
@@ -54,6 +55,7 @@ export function simSuiteBy(test: Declare & { readonly skip: Declare }): SimSuite
       test(nameTest(name, row.planned.name), { timeout }, async (context) => {
         await runRows([row], { workers: 1, onTiming: () => context.signal?.aborted !== true });
         await suite.explain(row);
+        if (reports !== undefined && row.judge().report !== undefined) await ignoreReports(reports);
         const gap = checkRow(suite, row);
         if (gap !== undefined) (context as { skip?: (reason: string) => void }).skip?.(gap);
       });

@@ -1,8 +1,9 @@
 // The secrets that are known before a run: those in its scenario and in the files of `envFile`.
-import { maskSecrets, isSecretName, MASK } from "../../text/secrets/masks.ts";
+import { maskSecrets, MASK } from "../../text/secrets/masks.ts";
+import { isSecretName, isSecretVariable } from "../../text/secrets/names.ts";
 import { maskKey, Secrets } from "../../text/secrets/secrets.ts";
 import { looksLikeKey } from "../../text/secrets/spelling-index.ts";
-import { findVariableSecrets, isSecretVariable } from "../../text/secrets/variables.ts";
+import { findFileSecrets, findVariableSecrets } from "../../text/secrets/variables.ts";
 import { readEnvFile } from "../scenario/env-file.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { findScriptSecrets } from "./script-secrets.ts";
@@ -12,6 +13,8 @@ interface Entry {
   readonly name: string;
   readonly value: string;
   readonly parent: string;
+  /** True for a variable of an `envFile`. */
+  readonly isFromFile?: boolean;
 }
 
 /** Keys and variables whose values appear in ordinary output. */
@@ -72,6 +75,7 @@ export function maskScenario<Data>(scenario: Data, secrets = findScenarioSecrets
 
 function findOwnSecrets(entry: Entry): string[] {
   const { name, value, parent } = entry;
+  if (entry.isFromFile === true) return findFileSecrets(name, value);
   if (parent === "env") return findVariableSecrets(name, value).flatMap((one) => [one, ...one.split(NODE_PLACEHOLDER)]);
   const written = withoutTemplates(entry);
   const isKey =
@@ -109,7 +113,7 @@ function nameItem(list: string, previous: unknown): string {
 
 function readEntries(path: string): Entry[] {
   try {
-    return Object.entries(readEnvFile(path)).map(([name, value]) => ({ name, value, parent: "env" }));
+    return Object.entries(readEnvFile(path)).map(([name, value]) => ({ name, value, parent: "env", isFromFile: true }));
   } catch (error) {
     if (error instanceof ScenarioError) return [];
     throw error;

@@ -4,7 +4,7 @@ import { CallTracker } from "../../trace/calls/tracker.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Plain } from "../../data/plain.ts";
-import { isSecretName } from "../../text/secrets/masks.ts";
+import { isSecretName } from "../../text/secrets/names.ts";
 import type { Secrets } from "../../text/secrets/secrets.ts";
 
 /** Learns the secrets that calls, messages and printed lines name, during a run or from its records. */

@@ -8,7 +8,7 @@ import { isBatchPath } from "../../trace/calls/json-path.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import { isSecretName } from "../../text/secrets/masks.ts";
+import { isSecretName } from "../../text/secrets/names.ts";
 import { findGroup } from "../../lab/checkers/views/calls-view.ts";
 import type { Attempt } from "../calls/effects.ts";
 import type { Reading } from "../../lab/checkers/other-runs.ts";

@@ -2,7 +2,8 @@
 import { join } from "node:path";
 import { relative } from "../../text/paths.ts";
 import type { ShownHunk } from "../../results/regression.ts";
-import { isSecretName, MASK, maskSecrets, maskSource } from "../../text/secrets/masks.ts";
+import { MASK, maskSecrets, maskSource } from "../../text/secrets/masks.ts";
+import { isSecretName } from "../../text/secrets/names.ts";
 import { looksLikeKey } from "../../text/secrets/spelling-index.ts";
 import { visibleText } from "../../text/visible-text.ts";
 import { plural, shorten } from "../../text/words.ts";

@@ -1,7 +1,7 @@
 // Recognises secrets by the names of their fields, at any depth of a message, a state or the value of an operation.
-import { isPasswordName, isPlainValue, isSecretName } from "./masks.ts";
+import { isPlainValue } from "./masks.ts";
+import { isPasswordName, isSecretName } from "./names.ts";
 
-const KEY_NAME = /(access|private|signing|encryption)[_-]?key$|^jwt$|^passcode$/i;
 /** A text field in JSON. The groups are the text before its value, its name and its value. */
 const JSON_FIELD = /("([\w-]{1,80})"\s?:\s?")((?:[^"\\]|\\.){1,4096})(?=")/g;
 /** Names can be data, such as the keys of a store, so the cache has a limit. */
@@ -12,7 +12,7 @@ const secretNames = new Map<string, boolean>();
 export function isSecretKey(name: string): boolean {
   let isSecret = secretNames.get(name);
   if (isSecret === undefined) {
-    isSecret = isSecretName(name) || KEY_NAME.test(name);
+    isSecret = isSecretName(name);
     if (secretNames.size < NAMES_MAX) secretNames.set(name, isSecret);
   }
   return isSecret;

@@ -1,3 +1,6 @@
+import { isSecretName, isSecretParameter, LAST_WORDS, PASSWORD_WORDS, SECRET_WORDS } from "./names.ts";
+import { looksLikeKey } from "./spelling-index.ts";
+
 /** The parts of a run that a report may show. Pages are shared, so secrets are masked in any case. */
 export interface Disclosure {
   /** Omits source code, bodies, parameters and the values of answers. */
@@ -5,23 +8,22 @@ export interface Disclosure {
 }
 
 export const MASK = "•••";
+/** A shorter text with letters and digits is as likely a name, such as `user12`. */
+export const KEY_LENGTH_MIN = 8;
 
-const PASSWORD = "passw(?:or)?d|passphrase|requirepass";
-const WORDS = `${PASSWORD}|secret|token|api[_-]?key|authorization|cookie|credential`;
-const NAME = String.raw`[\w-]{0,40}(?:${WORDS})[\w-]{0,40}`;
-/** These also occur inside other words and in prose, so they count only as a name's last word, and before a quoted value. */
-const SHORT_NAME = String.raw`(?:[\w-]{0,40}[_-]|new|old|user)?(?:pass|pwd)`;
+const NAME = String.raw`[\w-]{0,40}(?:${SECRET_WORDS})[\w-]{0,40}`;
+/** These words also occur in prose, so they count only before a quoted value. */
+const SHORT_NAME = String.raw`(?:[\w-]{0,40}[_-]|new|old|user)?(?:${LAST_WORDS})`;
 const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"?|'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'?`;
 
-const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_|new|old|user)(?:pass|pwd)$`, "i");
-const PASSWORD_NAME = new RegExp(String.raw`(?:${PASSWORD}|passcode|pwd|secret|api[_-]?key)\W*$`, "i");
 /** Kinds of tokens that are secrets even if they are numbers. */
 const CREDENTIAL_TOKEN = /access|auth|api|bearer|bot|csrf|otp|mfa|refresh|reset|secret|session|verif/i;
 /** A stale token is a fencing token, and ends the name of a rule that precedes its warnings. */
 const HEADER = `authorization|cookie|api-key|(?:${CREDENTIAL_TOKEN.source})[a-z]{0,10}-token|(?<!-stale)-token|-secret`;
-const SETTING_NAME =
-  /[_-](ttl|prefix|file|path|dir|name|header|rounds|length|enabled|required|expir\w*|algorithm|ms|seconds|type|status|at|count|limit|timeout|mode|ur[li]|endpoint|host|domain|issuer|audience|(?<!key_|secret_)id)$/i;
-const HINT = new RegExp(`${WORDS}|(?:pass|passcode|pwd)["']?\\s*[:=]|://|Bearer |Basic |IDENTIFIED `, "i");
+const HINT = new RegExp(
+  String.raw`${SECRET_WORDS}|(?:${LAST_WORDS})\\?["']?\s*[:=]|[?&][\w.-]+=|://|Bearer |Basic |IDENTIFIED `,
+  "i",
+);
 
 /** Each pattern has two groups: the text before a secret, and the secret. These are safe in source code, too. */
 const LITERALS = [
@@ -33,28 +35,19 @@ const LITERALS = [
   /\b((?:Bearer|Basic) )((?![a-z]+\b)[\w.~+/=-]{8,})/g,
 ];
 const TEMPLATE = new RegExp(String.raw`(\b${NAME}["']?\s*[:=]\s*\x60)([^\x60$]+)(?=\x60)`, "gi");
-const PARAMETER = new RegExp(String.raw`([?&]${NAME}=)([\w%.~+/-]+)`, "gi");
+const PARAMETER = /([?&][\w.-]{1,80}=)([\w%.~+/-]+)/g;
 const PATTERNS = [
   // JSON inside a JSON string, as loggers print it.
-  new RegExp(String.raw`(\\"${NAME}\\":\s*\\")((?:(?!\\").)+)`, "gi"),
+  new RegExp(String.raw`(\\"(?:${NAME}|${SHORT_NAME})\\":\s*\\")((?:(?!\\").)+)`, "gi"),
   ...LITERALS,
   // A header of STOMP: on its own line, and in a frame that is quoted on one line.
   /^(passcode:)(\S.*)/gm,
   /(passcode:)((?:(?!\\[nr])[^\s"])+)/g,
   new RegExp(String.raw`("${NAME}"\s*:\s*)(\[[^\]]*\]?|[^\s,}\]"{]+)`, "gi"),
   new RegExp(String.raw`((?:${HEADER}): )([^\s"'][^\r\n]*)`, "gi"),
-  new RegExp(String.raw`(\b${NAME}(?:=| = )|(?:${PASSWORD}): |\brequirepass )(?!\$\d)([^\s&;,)"'\x60]+)`, "gi"),
+  new RegExp(String.raw`(\b${NAME}(?:=| = )|(?:${PASSWORD_WORDS}): |\brequirepass )(?!\$\d)([^\s&;,)"'\x60]+)`, "gi"),
+  PARAMETER,
 ];
-
-/** True for a field, a column or a key whose value is a secret. */
-export function isSecretName(name: string): boolean {
-  return SECRET_NAME.test(name) && !isSettingName(name);
-}
-
-/** True for a name that describes a secret or its use, such as `TOKEN_TTL`, `token_type` or `passwordChangedAt`. */
-export function isSettingName(name: string): boolean {
-  return SETTING_NAME.test(name.replace(/([a-z])([A-Z])/g, "$1_$2"));
-}
 
 /** Receives a value and the text before it. @returns true to mask the value. */
 type SecretListener = (value: string, before: string) => boolean;
@@ -77,12 +70,17 @@ function maskMatches(text: string, patterns: readonly RegExp[], onSecret?: Secre
     if (value === "" || isPlainValue(before, value) || onSecret?.(value, before) === false) return whole;
     return `${before}${quote}${MASK}${quote}`;
   };
-  return patterns.reduce((masked, pattern) => masked.replace(pattern, mask), text);
+  const maskParameter = (whole: string, before: string, value: string): string =>
+    isSecretInQuery(before.slice(1, -1), value) ? mask(whole, before, value) : whole;
+  return patterns.reduce(
+    (masked, pattern) => masked.replace(pattern, pattern === PARAMETER ? maskParameter : mask),
+    text,
+  );
 }
 
-/** True for a name whose value is a secret in any form, also as a number or a plain word. */
-export function isPasswordName(name: string): boolean {
-  return PASSWORD_NAME.test(name);
+/** `?key=colour` names an entry of a store, and `?key=Zk3f9Qx2` opens something. */
+function isSecretInQuery(name: string, value: string): boolean {
+  return isSecretName(name) || (isSecretParameter(name) && value.length >= KEY_LENGTH_MIN && looksLikeKey(value));
 }
 
 /** A fencing token, a lock's owner, a count of tokens or the working directory explains a run, and opens nothing. */

@@ -2,7 +2,8 @@
 // it, as in a printed line or a parameter. `mask` is for text, and `maskData` for nested data such as the body of a message.
 import { listBase64, listSpellings, unescapeOnce } from "./encodings.ts";
 import { isSecretKey, isSecretValue } from "./fields.ts";
-import { isPasswordName, isSettingName, MASK, maskSecrets } from "./masks.ts";
+import { MASK, maskSecrets } from "./masks.ts";
+import { isPasswordName, isSettingName } from "./names.ts";
 import { LENGTH_MIN, looksLikeKey, PART_MIN, SpellingIndex, type Range } from "./spelling-index.ts";
 
 /** Default passwords, placeholders and words of reports. They open nothing, and masks in their place would hide ordinary text. */

@@ -1,35 +1,25 @@
 // Recognises the secrets in environment variables, by their names and by their forms.
-import { isSecretName, isSettingName, maskSource } from "./masks.ts";
+import { KEY_LENGTH_MIN, maskSource } from "./masks.ts";
+import { isSecretVariable } from "./names.ts";
 import { looksLikeKey } from "./spelling-index.ts";
 
-const SECRET_NAME =
-  /(?<!BY|COM)PASS(?!ENGER|PORT|IVE|ED|THROUGH)|.PWD|(^|_)(PW|PAT|PIN)$|AUTH(ORIZATION)?$|SECRET|TOKEN|(^|_|API|ACCESS|APP)KEY(S?$|_)|CREDENTIAL|PRIVATE|SALT|PEPPER|DSN|WEBHOOK/i;
-/** The key of an entry in a store is a name. */
-const ENTRY_KEY =
-  /(LOCK|CACHE|QUEUE|STREAM|PARTITION|ROUTING|SORT|PRIMARY|FOREIGN|IDEMPOTENCY|LEADER|COUNTER)_?KEYS?$/i;
 /** A number or a duration is a setting, unless the name ends like this. */
 const ENDS_AS_SECRET = /(PASS(WORD)?|PWD?|PIN|SECRET|TOKEN|KEY)$/i;
 /** Keys with the prefixes of well-known providers, JSON Web Tokens, and long words of letters and digits. */
 const KEY_FORM =
   /^([sr]k[_-]\w|whsec_|gh[opsur]_|github_pat_|glpat-|xox[a-z]-|AKIA|AIza|SG\.|eyJ).{8}|(?<![A-Za-z\d])(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{20}/;
-const FIELD_NAME =
-  /^(x-)?(auth|key|pin|otp|sig|signature|session(-?id)?|jwt)$|(access|private|client)[_-]?key$|-(auth|key|session)$/i;
-/** The fields of forms that ask for a password twice, or in short: `pass1`, `pwd_confirm`, `user[pw]`, `oldPin`. */
-const SHORT_PASSWORD =
-  /(^|[_.[-]|new|old|user|confirm|repeat|current)(pass(code|wd)?|pwd?|pin|t?otp)[_-]?(\d|confirm\w*|again|repeat|new|old|code)?\]?$/i;
 const SECRET_FORM =
   /\beyJ[\w-]+\.[\w-]+\.[\w-]+|\b(?:[sr]k_live_|sk-|whsec_|gh[opsur]_|github_pat_|glpat-|xox[a-z]-|AKIA|AIza|SG\.)(?=[\w.-]*\d)[\w.-]{16,}|(?<=PRIVATE KEY-----\s)[^-]{8,}(?=\s-----END)/g;
 const URL_PARTS = /\b[a-z][a-z\d+.-]*:\/\/(?:([^\s:/@]*)(?::(\S*))?@)?[^\s/?#]*([^\s?#]*)(\S*)/gi;
 
-/** True if the name of a variable says that its value is a secret, or a URL with one. */
-export function isSecretVariable(name: string): boolean {
-  return SECRET_NAME.test(name) && !isSettingName(name.replace(/_?UR[LI]$/i, "")) && !ENTRY_KEY.test(name);
-}
-
-/** True for a header, a parameter or a field of a request whose value opens something. */
-export function isSecretField(name: string): boolean {
-  return isSecretName(name) || FIELD_NAME.test(name) || SHORT_PASSWORD.test(name);
-}
+/** Also a duration, a size or a version. */
+const NUMBER = /^(?=.{1,15}$)[v+-]?\d[\d.]*(?:[A-Za-z]{1,3}|%)?$/;
+const PLAIN_WORD = /^(?:[A-Za-z][a-z]{0,11}|[A-Z]{1,12})$/;
+const PATH = /^(?:\.{0,2}|~)\/[\w./@-]*$/;
+/** A name with a domain or a port, or an IP address. */
+const HOST =
+  /^(?:(?:[a-z\d-]+\.)+(?:[a-z]{2,12}|\d{1,3})(?::\d{1,5})?|[a-z\d-]*:\d{1,5}|\[?[a-f\d]*::[a-f\d:]*\]?(?::\d{1,5})?)$/;
+const HOST_VARIABLE = /(?:HOST(?:NAME)?S?|REGION)$/i;
 
 /** Lists the secrets that any text may hold: tokens, the keys of providers, private keys, and values that follow their names. */
 export function findTextSecrets(text: string): string[] {
@@ -48,7 +38,50 @@ export function findVariableSecrets(name: string, value: string): string[] {
   const words = value.replace(URL_PARTS, " ").split(/\\n|[\s,;:|"']+/);
   if (!isNamed) return [...inUrls, ...words.filter((word) => KEY_FORM.test(word) && !/^[./]/.test(word))];
   // A list of keys, the lines of a PEM file, or the fields of JSON.
-  return [value, value.trim(), ...inUrls, ...words.filter((word) => word.length >= 8 && looksLikeKey(word))];
+  return [
+    value,
+    value.trim(),
+    ...inUrls,
+    ...words.filter((word) => word.length >= KEY_LENGTH_MIN && looksLikeKey(word)),
+  ];
+}
+
+/**
+ * Lists the secrets in a variable of an `envFile`. Such a file is where a project keeps its secrets, so each value is one, together with
+ * its parts, unless it plainly is not. Of a URL, the scheme and the host stay readable.
+ */
+export function findFileSecrets(name: string, value: string): string[] {
+  const known = findVariableSecrets(name, value);
+  const inUrls = [...value.matchAll(URL_PARTS)].flatMap(([, , , path = "", query = ""]) => [
+    ...path.split("/").filter((segment) => !isPlainSegment(segment)),
+    ...query
+      .split(/[?&;#]/)
+      .flatMap((parameter) => parameter.replace(/^[^=]*=/, ""))
+      .filter((part) => !isPlainSegment(part)),
+  ]);
+  const rest = value.replace(URL_PARTS, " ");
+  const isPlain = rest.split(/[\s,]+/).every((item) => isPlainItem(name, item));
+  const parts = isPlain ? [] : [value, value.trim(), ...listParts(rest)];
+  return [...known, ...inUrls.flatMap((part) => [part, decodePercents(part)]), ...parts];
+}
+
+/** True for a number, a word, a host or a path. */
+function isPlainItem(name: string, item: string): boolean {
+  if (item === "" || NUMBER.test(item) || PLAIN_WORD.test(item)) return true;
+  if (PATH.test(item)) return item.split("/").every(isPlainSegment);
+  return (HOST.test(item) || (HOST_VARIABLE.test(name) && /^[a-z\d-]+$/.test(item))) && !KEY_FORM.test(item);
+}
+
+/** True for a part of a path or a query that reads as words, such as `v2`, `shop_dev` or `schema.sql`. */
+function isPlainSegment(segment: string): boolean {
+  if (segment.length < KEY_LENGTH_MIN) return true;
+  return segment.split(/[_.-]/).every((word) => PLAIN_WORD.test(word) || /^[a-z]{0,12}\d{0,4}$/.test(word));
+}
+
+/** The parts that a program may use alone, as of `user:password` or `Name=shop;Key=…`. */
+function listParts(text: string): string[] {
+  const items = text.split(/\\n|[\s,;:|"'{}[\]]+/).map((item) => item.replace(/^[A-Za-z_]+=(?=[^=])/, ""));
+  return items.filter((item) => item.length >= KEY_LENGTH_MIN && !PLAIN_WORD.test(item) && !HOST.test(item));
 }
 
 /** @param isNamed  True for the URL of a webhook or the like, in which any part that is no plain word opens it. */
@@ -63,9 +96,9 @@ function findUrlSecrets(
       (looksLikeKey(part) || /secret|token|[a-z]{15}|\d{8}/i.test(part)) &&
       !/^(tokens?|secrets?|oauth2)$/.test(part));
   const parameters = [...query.matchAll(/[?&;]([^=&;]+)=([^&;#]*)/g)].flatMap(([, name = "", value = ""]) =>
-    isSecretVariable(name) || /^sig(nature)?$/i.test(name) || isKey(value) ? value : [],
+    isSecretVariable(name) || isKey(value) ? value : [],
   );
-  const isUserKey = isKey(user) || (password === "" && user.length >= 8 && looksLikeKey(user));
+  const isUserKey = isKey(user) || (password === "" && user.length >= KEY_LENGTH_MIN && looksLikeKey(user));
   const found = [password, ...(isUserKey ? [user] : []), ...path.split("/").filter(isKey), ...parameters];
   return found.flatMap((part) => [part, decodePercents(part)]);
 }

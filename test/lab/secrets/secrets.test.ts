@@ -6,7 +6,8 @@ import { findScenarioSecrets, maskScenario } from "../../../src/lab/secrets/scen
 import { Statement } from "../../../src/packs/stores/postgres/protocol/statement.ts";
 import { RespCallReader } from "../../../src/packs/stores/redis/call-reader.ts";
 import { Secrets } from "../../../src/text/secrets/secrets.ts";
-import { findVariableSecrets } from "../../../src/text/secrets/variables.ts";
+import { isSecretName, isSecretVariable } from "../../../src/text/secrets/names.ts";
+import { findFileSecrets, findVariableSecrets } from "../../../src/text/secrets/variables.ts";
 
 const maskWith = (env: object, text: string): string =>
   findScenarioSecrets({ name: "ticket-shop", nodes: [{ name: "api", env }] }).maskValues(text);
@@ -34,6 +35,51 @@ describe("the secrets of a variable", () => {
     ["TOKEN_URL", "http://auth/oauth2/token"],
     ["QUEUE", "customer_orders_v2_replica_1"],
   ])("are none in %s=%s", (name, value) => expect(findVariableSecrets(name, value).join("")).toBe(""));
+});
+
+describe("the secrets of a variable of an envFile", () => {
+  it.each([
+    ["LICENSE", "madeUp-05-4a7d", "madeUp-05-4a7d"],
+    ["PHRASE", "correct-horse-battery", "correct-horse-battery"],
+    ["BOT", "123456:madeUp-06", "madeUp-06"],
+    ["STORAGE", "AccountName=shop;Sas=madeUp-02+abc/def==", "madeUp-02+abc/def=="],
+    ["SLACK_URL", "https://hooks.example/services/T0/B0/madeUp-07", "madeUp-07"],
+    ["MAPS_URL", "https://maps.example/find?k=madeUp-08", "madeUp-08"],
+    ["ACCOUNT", '{"id":"madeUp-09"}', "madeUp-09"],
+    ["BLOB", "/wJalrXUtnFEMI/K7MDENG", "/wJalrXUtnFEMI/K7MDENG"],
+    ["CARD", "4111111111111111", "4111111111111111"],
+  ])("include that of %s=%s", (name, value, secret) => expect(findFileSecrets(name, value)).toContain(secret));
+
+  it.each([
+    ["PORT", "3000"],
+    ["TIMEOUT", "2500ms"],
+    ["NODE_ENV", "production"],
+    ["CACHE", "cache.internal:6379"],
+    ["BROKERS", "10.0.0.1:9092,kafka-2:9092"],
+    ["DB_HOST", "postgres-1"],
+    ["UPLOADS", "/var/lib/shop/uploads"],
+    ["API_URL", "http://api:3000/v2/customer_orders?format=json"],
+  ])("are none in %s=%s", (name, value) => expect(findFileSecrets(name, value).join("")).toBe(""));
+});
+
+describe("the name of a secret", () => {
+  it.each(["pw", "sig", "hmac", "creds", "accountKey", "otp"])(
+    "counts in a variable, a field and a query: %s",
+    (name) => {
+      const secrets = new Secrets();
+      expect(isSecretVariable(name.toUpperCase())).toBe(true);
+      expect(secrets.maskData({ [name]: "madeUp-10" })).toEqual({ [name]: "•••" });
+      expect(secrets.mask(`{"${name}":"madeUp-10"}`)).toBe(`{"${name}":"•••"}`);
+      expect(secrets.mask(`GET /maps?q=1&${name}=madeUp-10`)).toBe(`GET /maps?q=1&${name}=•••`);
+    },
+  );
+
+  it("is `key` only where that does not name an entry of a store", () => {
+    const secrets = new Secrets();
+    expect(secrets.mask("GET /maps?key=madeUp-08")).toBe("GET /maps?key=•••");
+    expect(secrets.mask("GET /kv?key=user12")).toBe("GET /kv?key=user12");
+    expect(isSecretName("key")).toBe(false);
+  });
 });
 
 describe("a known secret", () => {

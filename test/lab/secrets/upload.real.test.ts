@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { globSync } from "tinyglobby";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -72,6 +72,29 @@ describe("a service that is careless with its secrets", { timeout: 300_000 }, ()
     for (const shard of [1, 2])
       run(`sweep failing.yaml --seeds 1..2 --shard ${shard}/2 --workers 1 ${reporters("sweep")}`, 1);
     expect(run(`explore careless.ts --seeds 1..4 --workers 1 ${reporters("explore")}`, 1)).toContain("replay");
+  });
+
+  it("has the values of an envFile masked whatever their names, and its records kept from git and other users", () => {
+    folder.write("plain.env", "LICENSE=madeUp-05-4a7d\nBOT=123456:madeUp-06\nMODE=production\n");
+    folder.write(
+      "plain.mjs",
+      `await fetch(\`http://api/bot\${process.env.BOT}/send?key=madeUp-08\`, { method: "POST", body: '{"pw":"madeUp-10"}' });
+       throw new Error(JSON.stringify(process.env));`,
+    );
+    folder.write(
+      "plain.yaml",
+      `name: plain
+nodes:
+  - { name: api, program: http-stub, config: { routes: { POST /*: {} } } }
+  - { name: app, run: ./plain.mjs, envFile: plain.env, after: api }
+duration: 1s`,
+    );
+    const printed = run("run plain.yaml --reports own", 1);
+    const shared = [printed, read("own/plain-1/result.json"), read("own/plain-1/origins.json")].join();
+    expect(shared).not.toContain("madeUp");
+    expect(shared).toContain("production");
+    expect(read("own/.gitignore")).toBe("*\n");
+    expect(statSync(at("own/plain-1/trace.bin")).mode & 0o777).toBe(0o600);
   });
 
   it("has them masked by the doctor", () => {

@@ -155,7 +155,7 @@ describe("simulateProperty", () => {
       fc.asyncModelRun(() => ({ model: {}, real: sim }), drawn);
     const failure = simulateProperty(CLUSTER, commands, script, { reports, runs: 100, onRun });
     await expect(failure).rejects.toThrow(/isolate\(n\d\),isolate\(n\d\),elect[^]*FAULTLINE_EXPLORE=-?\d+ npx vitest/);
-    const [report = "", ...others] = readdirSync(reports);
+    const [report = "", ...others] = readdirSync(reports).filter((name) => name !== ".gitignore");
     const result = JSON.parse(readFileSync(join(reports, report, "result.json"), "utf8")) as RunResult;
     expect(others).toEqual([]);
     expect(result.faults).toHaveLength(2);

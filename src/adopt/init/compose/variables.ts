@@ -1,5 +1,6 @@
 import { MASK, maskSecrets } from "../../../text/secrets/masks.ts";
-import { findVariableSecrets, isSecretVariable } from "../../../text/secrets/variables.ts";
+import { findVariableSecrets } from "../../../text/secrets/variables.ts";
+import { isSecretVariable } from "../../../text/secrets/names.ts";
 
 /** Replaces each secret. Nothing in a simulation reaches a real service, so any value will do. */
 export const PLACEHOLDER = "not-a-secret";
