@@ -29,6 +29,10 @@ const RENEW_EVERY_MS = 1_000;
 const OPEN_WAIT_MS_MAX = 3_000;
 /** Renewals that one `WhenDurable` call waits for: a disk slower than the bound's room is not waited for without end. */
 const RENEWALS_MAX = 8;
+/** The bound is 3 s ahead anyway, so a jump of this size leaves a clock ahead for a few seconds at most. */
+const FORWARD_JUMP_MS_MAX = 5_000;
+/** Several polls of an NTP client, in which it corrects a wrong step. */
+const TRUST_JUMP_AFTER_MS = 300_000;
 
 export interface HlcClockOptions {
   /** Ends every stamp, so no two clocks may share it: `[a-z][a-z0-9-]{0,31}`. Default: the host's name and a random number. */
@@ -40,9 +44,14 @@ export interface HlcClockOptions {
   readonly maxOffsetMs?: number;
   /**
    * A larger forward jump of this node's wall clock is refused: stamps go on by the monotonic clock until the wall clock is back, or
-   * until {@link HlcClock.trustWall}. Integer ms ≥ 1; default no limit.
+   * until the jump is trusted. Integer ms ≥ 1, or `Infinity`; default 5,000, or `maxOffsetMs` if that is larger.
    */
   readonly maxForwardJumpMs?: number;
+  /**
+   * A refused jump is trusted once it has lasted this long, or as soon as a received stamp agrees with it. With `Infinity`, only
+   * {@link HlcClock.trustWall} accepts it. Default 300,000, or `Infinity` if you set `maxForwardJumpMs`.
+   */
+  readonly trustJumpAfterMs?: number;
 }
 
 interface Restored extends Bound {
@@ -76,7 +85,7 @@ export interface HlcStats {
  *
  * `new HlcClock` makes a volatile clock, strict for the life of its process. {@link HlcClock.open} makes a durable one, strict
  * across restarts: no stamp reaches the bound on disk, which is synced before the first stamp and renewed each second, 3 s ahead
- * of physical time. When a stamp would reach the bound (the process was paused, the wall clock jumped forward, the disk hangs),
+ * of physical time. When a stamp would reach the bound (the process was paused, a jump of the wall clock was trusted, the disk hangs),
  * `now` and `receive` throw {@link HlcBoundError} and change nothing; `nowWhenDurable` and `receiveWhenDurable` wait instead.
  *
  * @remarks Send the result of `now` with each message, and pass it to `receive` at the receiver before that creates any other
@@ -93,6 +102,7 @@ export class HlcClock {
   readonly #stampObserver: Observer;
   readonly #observer: Observer;
   readonly #maxOffsetMs: number;
+  readonly #trustJumpAfterMs: number;
   readonly #physical: PhysicalTime;
   readonly #store: StoredBound | undefined;
   #ms: number;
@@ -115,9 +125,11 @@ export class HlcClock {
     this.#stampObserver = options.observer ?? silentObserver;
     this.#observer = observeAs(this.#stampObserver, this.#nodeId);
     this.#maxOffsetMs = options.maxOffsetMs ?? 500;
-    const { maxForwardJumpMs = Infinity } = options;
+    const { maxForwardJumpMs = FORWARD_JUMP_MS_MAX, trustJumpAfterMs = TRUST_JUMP_AFTER_MS } = options;
+    const hasOwnLimit = options.maxForwardJumpMs !== undefined;
+    this.#trustJumpAfterMs = hasOwnLimit ? (options.trustJumpAfterMs ?? Infinity) : trustJumpAfterMs;
     this.#physical = new PhysicalTime({
-      maxForwardJumpMs,
+      maxForwardJumpMs: hasOwnLimit ? maxForwardJumpMs : Math.max(maxForwardJumpMs, this.#maxOffsetMs),
       clock: options.clock,
       observer: this.#observer,
       maxOffsetMs: this.#maxOffsetMs,
@@ -153,7 +165,7 @@ export class HlcClock {
     for (;;) {
       const waitMs = Math.min(bound.boundMs - clock.wall(), until - clock.monotonic());
       if (waitMs <= 0) break;
-      await new Promise<void>((resolve) => timers.create("hlc wait", resolve).arm(waitMs));
+      await new Promise<void>((resolve) => timers.create("hlc wait", resolve).arm(Math.ceil(waitMs)));
     }
     const opened = new HlcClock(options, { store, ...bound });
     await opened.#renew();
@@ -171,7 +183,7 @@ export class HlcClock {
    * @throws {HlcOverflowError} {@link HlcBoundError}
    */
   now(): HlcStamp {
-    const wallMs = this.#readWall();
+    const wallMs = this.#readWallForStamp();
     const ms = Math.max(this.#ms, wallMs);
     return this.#give(ms, ms === this.#ms ? this.#counter + 1 : 0, { via: "now", wallMs });
   }
@@ -185,7 +197,7 @@ export class HlcClock {
    */
   receive(remote: HlcStamp): HlcStamp {
     checkStamp(remote);
-    const wallMs = this.#readWall();
+    const wallMs = this.#readWallForStamp(remote);
     const { referenceMs } = this.#physical;
     const aheadMs = remote.ms - referenceMs;
     if (aheadMs > this.#maxOffsetMs) this.#reject(remote, aheadMs);
@@ -205,14 +217,18 @@ export class HlcClock {
   }
 
   /**
-   * A source for a `HealthMonitor`. It is `unhealthy` while the wall clock is behind an earlier reading, or while a jump is refused.
+   * A source for a `HealthMonitor`. It is `unhealthy` while the wall clock is behind an earlier reading, or while a refused jump waits
+   * for {@link HlcClock.trustWall}. It is `degraded` while a refused jump waits for `trustJumpAfterMs`.
    */
   get health(): { readonly reason: "clock"; level(): HealthLevel } {
     return {
       reason: "clock",
       level: () => {
         this.#readWall();
-        return this.#physical.isStepped || this.#physical.isRefused ? "unhealthy" : "healthy";
+        const { isStepped, refused } = this.#physical;
+        if (isStepped || (refused !== undefined && this.#trustJumpAfterMs === Infinity)) return "unhealthy";
+        // All machines of a cluster may make the same true jump, and one of them must still lead.
+        return refused !== undefined && refused.forMs < this.#trustJumpAfterMs ? "degraded" : "healthy";
       },
     };
   }
@@ -297,6 +313,21 @@ export class HlcClock {
     return this.#physical.isRefused ? { isWallRefused: true } : undefined;
   }
 
+  /** Only a stamp makes the clock trust a jump. A wall clock that is wrong while no stamp is needed never reaches the bound. */
+  #readWallForStamp(remote?: HlcStamp): number {
+    const wallMs = this.#readWall();
+    const { refused } = this.#physical;
+    if (refused === undefined || this.#trustJumpAfterMs === Infinity) return wallMs;
+    // A stamp that also fits the time before the jump says nothing about it.
+    const isConfirmed =
+      remote !== undefined &&
+      remote.ms - wallMs > this.#maxOffsetMs &&
+      Math.abs(remote.ms - refused.wallMs) <= this.#maxOffsetMs;
+    if (!isConfirmed && refused.forMs < this.#trustJumpAfterMs) return wallMs;
+    this.trustWall();
+    return this.#readWall();
+  }
+
   #readWall(): number {
     const wallMs = this.#physical.read();
     if (wallMs > this.#wallMsMax) this.#wallMsMax = wallMs;
@@ -354,6 +385,7 @@ function readOptions<Given extends HlcClockOptions>(given: Given): Given {
     nodeId: toDefault,
     maxOffsetMs: toDefault,
     maxForwardJumpMs: toNumber,
+    trustJumpAfterMs: toNumber,
   });
   check.ports(options, ["observer"]);
   check.methods("clock", options.clock, ["wall", "monotonic"]);
@@ -361,6 +393,7 @@ function readOptions<Given extends HlcClockOptions>(given: Given): Given {
   if (options.nodeId !== undefined) checkStamp({ ms: 0, counter: 0, nodeId: options.nodeId });
   check.integer("maxOffsetMs", options.maxOffsetMs);
   check.positive("maxForwardJumpMs", options.maxForwardJumpMs, { mayBeInfinite: true });
+  check.positive("trustJumpAfterMs", options.trustJumpAfterMs, { mayBeInfinite: true });
   return options as Given;
 }
 

@@ -4,8 +4,8 @@ import type { Observer } from "../../system/ports/observer.ts";
 
 export interface PhysicalTimeOptions extends Pick<NodeEnv, "clock" | "observer"> {
   readonly maxOffsetMs: number;
-  /** A larger jump forward is refused. Default no limit. */
-  readonly maxForwardJumpMs?: number;
+  /** A larger jump forward is refused. */
+  readonly maxForwardJumpMs: number;
   /** A wall reading of an earlier life of this node: true time is past it. 0 for none. */
   readonly lastWallMs: number;
 }
@@ -34,6 +34,8 @@ export class PhysicalTime {
   #backSteps = 0;
   #forwardJumps = 0;
   #isRefused = false;
+  /** When the wall clock made the jump that is refused, on the monotonic clock. */
+  #jumpedAtMs = 0;
   #wallMs = 0;
   #monotonicMs = 0;
 
@@ -42,7 +44,7 @@ export class PhysicalTime {
     this.#observer = options.observer;
     this.#backMs = options.maxOffsetMs / 10;
     this.#forwardMs = options.maxOffsetMs / 2;
-    this.#forwardMsMax = options.maxForwardJumpMs ?? Infinity;
+    this.#forwardMsMax = options.maxForwardJumpMs;
     this.#look();
     this.#last = this.#wallMs - this.#monotonicMs;
     this.#best = Math.max(this.#last, options.lastWallMs - this.#monotonicMs);
@@ -66,6 +68,7 @@ export class PhysicalTime {
       });
     }
     if (this.#isRefused) {
+      if (!wasRefused || Math.abs(jump) > this.#forwardMsMax) this.#jumpedAtMs = this.#monotonicMs;
       this.#toldMs = 0;
       this.#wallMs = this.#monotonicMs + this.#best;
       return this.#wallMs;
@@ -93,6 +96,11 @@ export class PhysicalTime {
   get isRefused(): boolean {
     return this.#isRefused;
   }
+  /** At the last `read`: what the refused wall clock showed, and for how long it had kept that time. */
+  get refused(): { readonly wallMs: number; readonly forMs: number } | undefined {
+    if (!this.#isRefused) return undefined;
+    return { wallMs: this.#monotonicMs + this.#last, forMs: this.#monotonicMs - this.#jumpedAtMs };
+  }
   get backSteps(): number {
     return this.#backSteps;
   }
@@ -108,13 +116,13 @@ export class PhysicalTime {
     this.#isRefused = false;
   }
 
-  /** A process that is stopped between the two readings sees a step back. Only a real one is there at a second look too. */
+  /** A process that is stopped between the two readings sees a step back. Only a real one is there at a second look too. The readings are rounded down, since a stamp may be made from either. */
   #look(): void {
-    this.#wallMs = this.#clock.wall();
-    this.#monotonicMs = this.#clock.monotonic();
+    this.#wallMs = Math.floor(this.#clock.wall());
+    this.#monotonicMs = Math.floor(this.#clock.monotonic());
     if (this.#wallMs - this.#monotonicMs >= this.#last - ROUNDING_MS) return;
-    const wallMs = this.#clock.wall();
-    const monotonicMs = this.#clock.monotonic();
+    const wallMs = Math.floor(this.#clock.wall());
+    const monotonicMs = Math.floor(this.#clock.monotonic());
     if (wallMs - monotonicMs <= this.#wallMs - this.#monotonicMs) return;
     this.#wallMs = wallMs;
     this.#monotonicMs = monotonicMs;

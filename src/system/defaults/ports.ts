@@ -1,4 +1,5 @@
 // The ports of a component that is given none. They use only the API of Node.js, so they work unchanged in a simulated process.
+import type { Clock } from "../ports/clock.ts";
 import type { NodeEnv } from "../ports/node.ts";
 import { ChannelObserver } from "./channel-observer.ts";
 import { SystemClock } from "./system-clock.ts";
@@ -21,12 +22,41 @@ const DEFAULTS: { readonly [Name in keyof Ports]: () => Ports[Name] } = {
   observer: () => new ChannelObserver(),
 };
 
+/** A clock of the user, rounded down. `performance.now` gives fractions, but timers and timestamps need whole milliseconds. */
+class WholeClock implements Clock {
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  wall(): number {
+    return Math.floor(this.#clock.wall());
+  }
+
+  monotonic(): number {
+    return Math.floor(this.#clock.monotonic());
+  }
+}
+
+/** An object that is no clock at all is left for the checks of options to refuse. */
+function isForeignClock(clock: Partial<Clock> | undefined): clock is Clock {
+  if (clock instanceof SystemClock || clock instanceof WholeClock || clock?.monotonicMicros !== undefined) return false;
+  return typeof clock?.wall === "function" && typeof clock.monotonic === "function";
+}
+
 /** Adds those of the named ports that are missing. Complete options are returned as they are. */
 export function addPorts<Given extends Partial<Pick<Ports, Name>>, Name extends keyof Ports>(
   given: Given,
   names: readonly Name[],
 ): Given & Pick<Ports, Name> {
-  const added = names.filter((name) => given[name] === undefined).map((name) => [name, DEFAULTS[name]()]);
+  const added: [string, unknown][] = names
+    .filter((name) => given[name] === undefined)
+    .map((name) => [name, DEFAULTS[name]()]);
+  const { clock, timers } = given as Partial<Ports>;
+  // A component that takes no timers only compares its readings.
+  if (timers === undefined && (names as readonly string[]).includes("timers") && isForeignClock(clock))
+    added.push(["clock", new WholeClock(clock)]);
   // The options may be an instance of a class, whose methods a copy would lose.
   const complete: unknown = added.length === 0 ? given : { ...given, ...Object.fromEntries(added) };
   return complete as Given & Pick<Ports, Name>;

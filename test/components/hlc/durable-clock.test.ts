@@ -130,11 +130,11 @@ describe("a durable clock", () => {
         timer.arm(500);
       }),
     });
-    world.at(400, () => world.cluster.node("n1").clock.addOffset(world.kernel.now, 10_000_000));
+    world.at(400, () => world.cluster.node("n1").clock.addOffset(world.kernel.now, 4_000_000));
     await world.run(900);
     expect(seen[0]).toBe("bound");
-    expect(Number(seen[1])).toBeGreaterThan(10_500);
-    expect(Number(seen[1])).toBeLessThan(10_520);
+    expect(Number(seen[1])).toBeGreaterThan(4_500);
+    expect(Number(seen[1])).toBeLessThan(4_520);
   });
 
   it("receives a stamp beyond its bound once that is renewed", async () => {

@@ -206,6 +206,69 @@ describe("the wall clock's steps", () => {
     expect(hlc.stats).toMatchObject({ forwardJumps: 1, backSteps: 0 });
   });
 
+  describe("a large jump forward", () => {
+    const DAY = 86_400_000;
+
+    it("is ignored by default, and leaves no trace once it is corrected", () => {
+      const { hands, hlc } = make();
+      hands.step(DAY).pass(1_000.5);
+      expect(hlc.now().ms).toBe(T + 1_000);
+      expect(hlc.health.level()).toBe("degraded");
+      hands.step(-DAY).pass(999.5);
+      expect(hlc.now().ms).toBe(T + 2_000);
+      expect(hlc.health.level()).toBe("healthy");
+    });
+
+    it("is followed once it has lasted for five minutes", () => {
+      const { hands, hlc } = make();
+      hands.step(DAY);
+      hlc.now();
+      hands.pass(299_999);
+      expect(hlc.now().ms).toBe(T + 299_999);
+      hands.pass(1);
+      expect(hlc.now().ms).toBe(T + DAY + 300_000);
+    });
+
+    it("must last for five minutes again after a further jump", () => {
+      const { hands, hlc } = make();
+      hands.step(DAY);
+      hlc.now();
+      hands.pass(200_000).step(DAY);
+      hlc.now();
+      hands.pass(200_000);
+      expect(hlc.now().ms).toBe(T + 400_000);
+    });
+
+    it("is followed at once if a peer's stamp agrees with it, and not for any other stamp", () => {
+      const { hands, hlc } = make();
+      hands.step(DAY);
+      expect(hlc.receive(from(T)).ms).toBe(T);
+      expect(() => hlc.receive(from(T + DAY / 2))).toThrow(HlcOffsetError);
+      expect(hlc.receive(from(T + DAY - 100)).ms).toBe(T + DAY);
+    });
+
+    it("is not trusted while no stamp is made, however long it lasts", () => {
+      const { hands, hlc } = make();
+      hands.step(DAY);
+      hlc.health.level();
+      hands.pass(600_000);
+      expect(hlc.health.level()).toBe("healthy");
+      hands.step(-DAY);
+      expect(hlc.now().ms).toBe(T + 600_000);
+    });
+
+    it("waits for trustWall if maxForwardJumpMs is set", () => {
+      const { hands, hlc } = make({ maxForwardJumpMs: 1_000 });
+      hands.step(DAY);
+      hlc.now();
+      hands.pass(600_000);
+      expect(() => hlc.receive(from(T + DAY + 600_000))).toThrow(HlcOffsetError);
+      expect(hlc.health.level()).toBe("unhealthy");
+      hlc.trustWall();
+      expect(hlc.now().ms).toBe(T + DAY + 600_000);
+    });
+  });
+
   it("after its own step back it still takes its healthy peers' stamps, and no others", () => {
     const { hands, hlc } = make();
     hlc.now();
