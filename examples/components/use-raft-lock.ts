@@ -16,7 +16,6 @@ const members = await Promise.all(
       ...ports,
       id: net.id,
       peers: ids.filter((id) => id !== net.id),
-      incarnation: 1,
       disk,
       send: (to, message) => net.send(to, message),
       apply: (entry) => table.apply(entry),

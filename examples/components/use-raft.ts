@@ -8,7 +8,6 @@ const raft = new RaftNode({
   id: nodeId("n1"),
   peers: [],
   send: () => undefined,
-  incarnation: 1,
   clock: new SystemClock(),
   timers,
   random: new SystemRandom(),

@@ -28,6 +28,8 @@ export interface ElectionHost {
   hasLease(): boolean;
   /** True if this node is a voter that may lead, and the application permits a campaign now. */
   mayCampaign(): boolean;
+  /** The election timer ran out, but this node may not campaign. */
+  onCampaignSkipped(): void;
   send(to: NodeId, message: Message): void;
   /** Sends an answer once everything it rests on is durable. */
   reply(to: NodeId, message: PreVoteReply | VoteReply): void;
@@ -114,6 +116,7 @@ export class Election {
       if (this.#state.role !== "follower") this.#setRole("follower");
       this.#state.leader = this.#state.hearsLeader ? this.#state.leader : "";
       this.#state.observeRole();
+      this.#host.onCampaignSkipped();
       return;
     }
     this.#askWhether();

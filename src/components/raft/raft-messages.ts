@@ -120,7 +120,15 @@ export type TimeoutNow = Message & {
   readonly transfer: number;
 };
 
+/** From a member without a log: how far is yours? The answer has the same fields. Changes no term. */
+export type CensusMessage = Message & {
+  readonly type: "raft.census" | "raft.census-reply";
+  readonly term: number;
+  readonly lastIndex: number;
+};
+
 export type RaftMessage =
+  | CensusMessage
   | PreVote
   | PreVoteReply
   | Vote

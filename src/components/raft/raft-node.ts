@@ -8,12 +8,14 @@ import type { Observer } from "../../system/ports/observer.ts";
 import type { Random } from "../../system/ports/random.ts";
 import type { Timers } from "../../system/ports/timers.ts";
 import type { Message, Plain } from "../../system/ports/transport.ts";
+import { Census, type CensusResult } from "./census.ts";
 import { describeGroup } from "./describe-group.ts";
 import { Election, type ElectionHost } from "./election.ts";
 import type { LeadershipHost } from "./leadership-host.ts";
 import { Leadership, type Command, type ProposalOutcome } from "./leadership.ts";
 import { Following, type FollowingHost } from "./following.ts";
 import {
+  countedOf,
   findMember,
   foundingConfig,
   policyOf,
@@ -25,7 +27,7 @@ import { MemberState, type RaftRole } from "./member-state.ts";
 import { isQuorum, type QuorumPolicy } from "./quorum-policy.ts";
 import { raftConfig, type RaftConfig } from "./raft-config.ts";
 import type { LogEntry } from "./raft-log.ts";
-import type { RaftMessage } from "./raft-messages.ts";
+import type { CensusMessage, RaftMessage } from "./raft-messages.ts";
 import type { ChangeOutcome } from "./reconfiguration.ts";
 import { ReplicatedLog } from "./replicated-log.ts";
 import type { StateMachinePort } from "./state-machine-port.ts";
@@ -39,7 +41,7 @@ export interface RaftOptions extends StateMachinePort {
   readonly id: NodeId;
   /** The other members. */
   readonly peers: readonly NodeId[];
-  /** The number of this start of the member. Above 1, a missing log counts as a lost disk. Default 1. */
+  /** The number of this start of the member. Above 1, a missing log counts as a lost disk without asking the peers. Default 1. */
   readonly incarnation: number;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -59,7 +61,10 @@ export interface RaftOptions extends StateMachinePort {
    * and a disk with data but without a log is a founder's, not a new one. Called by {@link RaftNode.open}.
    */
   dataEpoch?(): number;
-  /** True if this node may have been a member on a disk that is gone. Default: inferred from its incarnation. */
+  /**
+   * What a missing log means. With `false` the member is a founder and votes at once, so pass that only for the first start of a group.
+   * With `true` it may have been a member on a disk that is gone. Default: it asks its peers.
+   */
   readonly hasLostDisk?: boolean | undefined;
   /** True if this node may campaign now; false while it is unhealthy or in hold-down. Default: always. */
   mayCampaign?(): boolean;
@@ -100,6 +105,10 @@ export class RaftNode {
   #policy: QuorumPolicy;
   /** Name of the disk this node's promises are on. */
   #disk = "";
+  /** Present until it is known that this member has a log, or what the lack of one means. */
+  #census: Census | undefined;
+  /** True if the election timer ran out during the census. */
+  #isCampaignDue = false;
   #isOpen = false;
 
   constructor(given: RaftNodeOptions) {
@@ -137,6 +146,12 @@ export class RaftNode {
     this.#election = new Election(this.#electionHost());
     this.#following = new Following(this.#followingHost());
     this.#host = this.#leadershipHost();
+    this.#census = new Census({
+      founders: countedOf(founding).flatMap(({ id }) => (id === this.id ? [] : [id])),
+      observer: options.observer,
+      ask: (founder) => this.#sendCensus(founder, "raft.census"),
+      onResult: (result) => this.#onCensus(result),
+    });
     options.observer.nextInstance?.("role");
     options.observer.point("raft.start", describeGroup(options, this.config));
   }
@@ -167,6 +182,19 @@ export class RaftNode {
     if (this.#log.configIndex > 0) this.#log.observeConfig();
     this.#state.observeRole();
     this.#election.open(isRestart);
+    const isBlank = this.#disk === "" && this.term === 0 && this.lastIndex === 0;
+    if (isBlank && this.#options.hasLostDisk !== false) this.#census?.start();
+    else this.#census = undefined;
+  }
+
+  /** The peers that this member must still hear from before it votes, because it has no log. Usually none. */
+  get awaitedPeers(): readonly NodeId[] {
+    return this.#isOpen ? (this.#census?.awaited ?? []) : [];
+  }
+
+  /** Reports a peer's present term, if your own heartbeats carry it. A member without a log then need not ask a peer in term 0. */
+  notePeerTerm(peer: NodeId, term: number): void {
+    if (term === 0) this.#census?.noteEmpty(peer, term);
   }
 
   /** Current voters, including this node if it is one; while the group changes, those of both sides. */
@@ -334,7 +362,13 @@ export class RaftNode {
   receive(from: NodeId, raw: Message): void {
     if (!this.#isOpen) return;
     const message = raw as RaftMessage;
+    if (message.type === "raft.census") this.#sendCensus(from, "raft.census-reply");
+    this.#census?.receive(from, message);
+    if (this.#census !== undefined) return;
     switch (message.type) {
+      case "raft.census":
+      case "raft.census-reply":
+        return;
       case "raft.pre-vote":
         this.#election.onPreVote(from, message);
         return;
@@ -372,6 +406,29 @@ export class RaftNode {
   }
 
   // ---- state ----------------------------------------------------------------------------------------------------
+
+  #sendCensus(to: NodeId, type: CensusMessage["type"]): void {
+    this.#send(to, { type, term: this.term, lastIndex: this.lastIndex } satisfies CensusMessage);
+  }
+
+  #onCensus(result: CensusResult): void {
+    this.#census = undefined;
+    if (result.kind === "running-group") {
+      // Under a new name it counts for nothing, until a leader has given it the log and made it a voter again.
+      this.#disk = this.#drawDisk();
+      this.#log.saveDisk(this.#disk);
+      // This was a restart after all.
+      this.#options.observer.point("raft.recover", { index: 0, term: 0 });
+      this.#election.open(true);
+      return;
+    }
+    if (result.term > 0) {
+      // Its vote in that term counts as spent.
+      this.#state.setTerm(result.term, this.id);
+      this.#state.observeRole();
+    }
+    if (this.#isCampaignDue) this.#election.request();
+  }
 
   /** Adopts a higher term as a follower without a leader. @returns true if the term was higher. */
   #adoptHigher(term: number): boolean {
@@ -414,6 +471,7 @@ export class RaftNode {
 
   /** True if this node, with the identity of its disk, is a voter that may lead, and its log has complete entries. */
   #mayLead(): boolean {
+    if (this.#census !== undefined) return false;
     return findMember(this.#log.config, { id: this.id, disk: this.#disk })?.kind === "voter" && !this.#log.hasMarks;
   }
 
@@ -445,6 +503,10 @@ export class RaftNode {
       policy: () => this.#policy,
       hasLease: () => this.hasLease,
       mayCampaign: () => this.#mayLead() && this.#options.mayCampaign?.() !== false,
+      onCampaignSkipped: () => {
+        this.#isCampaignDue = true;
+        this.#census?.ask();
+      },
       send: this.#send,
       reply: (to, message) => {
         this.#following.reply(to, message);

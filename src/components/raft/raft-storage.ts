@@ -128,6 +128,11 @@ export class RaftStorage {
     this.#vote = { term, votedFor };
     this.#save(["vote", term, votedFor]);
   }
+  /** Names a disk that has no promises yet. */
+  saveDisk(name: string): void {
+    this.#name = name;
+    this.#save(["disk", name]);
+  }
   /** @returns the CRC-32 of the entry as stored, as a signed integer: its identity in the records. */
   saveEntry(entry: LogEntry): number {
     const known = this.#encoded?.find(entry);

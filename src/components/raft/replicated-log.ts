@@ -147,6 +147,9 @@ export class ReplicatedLog {
   saveVote(term: number, votedFor: string): void {
     this.#storage.saveVote(term, votedFor);
   }
+  saveDisk(name: string): void {
+    this.#storage.saveDisk(name);
+  }
 
   /** A leader's own entry. `then` runs when it is durable. */
   append(entry: LogEntry, then: () => void): void {

@@ -93,7 +93,7 @@ describe("elections", () => {
   });
 
   it("§5.2: gives no second vote in a term after a power loss", async () => {
-    const world = raftWorld();
+    const world = raftWorld({ member: { hasLostDisk: false } });
     for (const a of world.ids) for (const b of world.ids) if (a !== b) world.cut(a, b);
     const request = { type: "raft.vote", term: 5, lastIndex: 0, lastTerm: 0 };
     await world.advance(100);

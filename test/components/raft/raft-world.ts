@@ -3,7 +3,7 @@ import { Kernel } from "../../../src/sim/kernel/kernel.ts";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
 import { KvStore } from "../../../src/components/replication/kv-store.ts";
 import type { FoundingGroup, GroupChange } from "../../../src/components/raft/group-config.ts";
-import { RaftNode } from "../../../src/components/raft/raft-node.ts";
+import { RaftNode, type RaftNodeOptions } from "../../../src/components/raft/raft-node.ts";
 import { nodeId, type NodeId, type Program } from "../../../src/system/ports/node.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
@@ -50,6 +50,8 @@ export function raftWorld(
     syncUs?: number;
     lossPpm?: number;
     group?: FoundingGroup;
+    /** Options of every member beside its ports. */
+    member?: Pick<RaftNodeOptions, "incarnation" | "hasLostDisk">;
     snapshotEntries?: number;
     /** What a node sends and its network swallows. */
     isSwallowed?: (from: NodeId, message: Message) => boolean;
@@ -76,6 +78,7 @@ export function raftWorld(
       const store = new KvStore({ observer: env.observer });
       const raft = new RaftNode({
         ...env,
+        ...options.member,
         ...(options.group === undefined ? {} : { group: options.group }),
         send: (to, message) => {
           if (options.isSwallowed?.(env.id, message) !== true) env.transport.send(to, message);

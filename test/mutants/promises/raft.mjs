@@ -512,8 +512,8 @@ export const raft = [
     scenario: "ha-quorum",
     change: [
       "components/raft/raft-node.ts",
-      '(isLost ? this.#drawDisk() : "")',
-      '(isLost && !bug(true) ? this.#drawDisk() : "")',
+      "this.#disk = this.#drawDisk();",
+      'this.#disk = bug(true) ? "" : this.#drawDisk();',
     ],
   },
 ];

@@ -45,7 +45,7 @@ export const DATABASE = [
 export { clusterOf };
 
 /** A node's log holds another configuration than the founding one, or held one; a member has lost its disk, and with it its vote. */
-const GROUP_CHANGES = ["point:raft.config", "point:disk.lost"];
+const GROUP_CHANGES = ["point:raft.config", "point:disk.lost", "point:raft.census"];
 
 /** Defines a rule that judges each cluster by itself, and in it each instance of the components. Without `needs` it needs a replicated database. */
 export function defineClusterRule(name: string, options: ClusterRuleOptions): Checker {

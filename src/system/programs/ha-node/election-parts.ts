@@ -130,12 +130,12 @@ function raftOptions(
   env: NodeEnv,
   config: ResolvedHaNodeConfig,
   node: Link<ElectionHost>,
-): Omit<RaftOptions, keyof StateMachinePort> {
-  const { id, peers, incarnation, clock, timers, random, disk, observer, transport } = env;
+): Omit<RaftOptions, keyof StateMachinePort | "incarnation"> {
+  // No incarnation: a real node counts its starts on the disk that it may lose.
+  const { id, peers, clock, timers, random, disk, observer, transport } = env;
   return {
     id,
     peers,
-    incarnation,
     clock,
     timers,
     random,

@@ -20,7 +20,20 @@ export type Election = Pick<
   | "transferTo"
   | "reconfigure"
 > &
-  Partial<Pick<RaftNode, "receive" | "flush" | "demote" | "holdDown" | "recheck" | "measureDisk" | "voters">> & {
+  Partial<
+    Pick<
+      RaftNode,
+      | "receive"
+      | "flush"
+      | "demote"
+      | "holdDown"
+      | "recheck"
+      | "measureDisk"
+      | "voters"
+      | "awaitedPeers"
+      | "notePeerTerm"
+    >
+  > & {
     /** Reason why the last request for a lease failed. */
     readonly refusal?: string | undefined;
   };

@@ -55,6 +55,7 @@ export class PeerWatch {
       },
       onClaim: (peer, claim) => {
         health.heard(peer, claim);
+        election.notePeerTerm?.(peer, claim["term"] as number);
         claims.heard(peer, { term: claim["term"] as number, leads: claim["leads"] as boolean });
       },
     });

@@ -75,6 +75,9 @@ function describeVacancy({ env, config, election, peers }: NodeParts): string {
     const advice = "If another cluster uses this leaseKey, or used it before, give this cluster its own.";
     return `${lease} (${election.refusal ?? "not asked yet"}). ${advice}`;
   }
+  const { awaitedPeers = [] } = election;
+  if (awaitedPeers.length > 0)
+    return `This node has no log, and votes only once it has heard from a leader or from all founders. No answer from ${awaitedPeers.join(", ")}.`;
   const away = env.peers.filter((peer) => !peers.isReachable(peer));
   const problem = "This node has no primary, and waits for a majority of the voters.";
   if (away.length > 0) return `${problem} No answer from ${away.join(", ")}.`;

@@ -269,9 +269,8 @@ export class CopyKeeper {
     if (this.#running !== undefined) {
       const { facts } = this.#running.session;
       const isInStep = facts.isPrimary || (facts.leader !== "" && facts.replication?.lagMs === 0);
-      // From now on Raft has a log, and infers the loss of that one.
-      if (facts.coordinator !== undefined && copy.record.hasLostDisk !== undefined)
-        copy.update({ hasLostDisk: undefined });
+      // From now on Raft has a term in its log, and finds out by itself if that log is lost.
+      if (facts.leader !== "" && copy.record.hasLostDisk !== undefined) copy.update({ hasLostDisk: undefined });
       if (isInStep && copy.record.isCatchingUp === true) copy.update({ isCatchingUp: false });
       return;
     }

@@ -10,7 +10,7 @@ import { textOf } from "../../../../lab/checkers/views/fields.ts";
  * the group, never more.
  */
 export class GroupView implements TraceListener {
-  readonly triggers = ["point:raft.config", "point:disk.lost"];
+  readonly triggers = ["point:raft.config", "point:disk.lost", "point:raft.census"];
   readonly #cluster: Cluster;
   readonly #configs: ConfigView;
   #newest: ConfigInForce;
@@ -71,6 +71,11 @@ export class GroupView implements TraceListener {
     if (member < 0 || record.kind !== "point") return;
     if (record.name === "disk.lost") {
       if (record.fields["what"] === "wipe") this.#onWipe(member);
+      return;
+    }
+    if (record.name === "raft.census") {
+      // A founder that missed the whole first term cannot tell that from a wipe, and begins again too.
+      if (record.fields["result"] === "running-group" && this.isVoter(member)) this.#onWipe(member);
       return;
     }
     const config = this.#configs.of(member);

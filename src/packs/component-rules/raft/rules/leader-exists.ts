@@ -45,8 +45,9 @@ export const leaderExists = defineClusterRule("leader-exists", {
   title: "A connected quorum has a leader",
   headline: "A connected majority elected no leader",
   rule: "Once a majority of the nodes is running and can reach each other, there is a leader within ten election timeouts.",
+  details: ["A member that has no log and has met no leader counts only while it can reach all voters."],
   takesBound: true,
-  triggers: ["state:role", "point:raft.config", "point:disk.lost"],
+  triggers: ["state:role", "point:raft.config", "point:disk.lost", "point:raft.census"],
   premises: (run, cluster) =>
     livenessPrecondition(run, cluster) ?? (cluster.isWeighted ? "the voters have weights" : undefined),
   create: (context) => new LeaderExists(context),
@@ -66,6 +67,8 @@ class LeaderExists implements CheckerFold {
   #quorumSince: Micros = Infinity;
   /** Since when the window has had no leader; `Infinity` while it has one. */
   #leaderlessSince: Micros = Infinity;
+  /** Members without a log, which vote only once they have heard from all founders. */
+  readonly #inCensus = new Set<number>();
   #lastRole = -1;
   #hasHadLeader = false;
 
@@ -84,9 +87,13 @@ class LeaderExists implements CheckerFold {
   }
 
   on(record: TraceRecord): void {
-    if (this.#context.cluster.number(record.node) < 0) return;
+    const member = this.#context.cluster.number(record.node);
+    if (member < 0) return;
     if (record.kind === "state") this.#lastRole = record.id;
-    else if (this.#group.version === this.#version) return;
+    else if (record.kind === "point" && record.name === "raft.census") {
+      if (record.fields["result"] === "waiting") this.#inCensus.add(member);
+      else this.#inCensus.delete(member);
+    } else if (this.#group.version === this.#version) return;
     this.#update(record.time);
   }
 
@@ -147,7 +154,15 @@ class LeaderExists implements CheckerFold {
     return undefined;
   }
 
+  #reachesAllVoters(member: number): boolean {
+    const isReached = (peer: number): boolean => this.#world.isRunning(peer) && this.#world.isLinked(member, peer);
+    return this.#context.cluster.ids.every(
+      (_, peer) => peer === member || !this.#group.isVoter(peer) || isReached(peer),
+    );
+  }
+
   #isUsable(member: number): boolean {
+    if (this.#inCensus.has(member) && !this.#reachesAllVoters(member)) return false;
     return this.#group.isVoter(member) && this.#world.isRunning(member) && this.#world.calmSince(member) !== Infinity;
   }
 

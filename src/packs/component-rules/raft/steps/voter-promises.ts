@@ -50,6 +50,8 @@ export class VoterPromises implements TraceListener {
   readonly #leases;
   readonly #world;
   readonly #voters: Voter[];
+  /** Before any leader has been heard, a restart forgets no promise. */
+  #hasHeardLeader = false;
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -69,11 +71,13 @@ export class VoterPromises implements TraceListener {
     } else if (record.kind === "delivered") this.#onRequest(member, voter, record);
     else if (record.kind === "sent" && record.message.type === "raft.pre-vote") this.#onCampaign(member, record);
     else if (record.kind === "sent") this.#onAnswer(voter, record);
-    else if (record.kind === "state" && isRestart(record)) this.#voters[member] = newVoter(record.time);
+    else if (record.kind === "state" && isRestart(record))
+      this.#voters[member] = newVoter(this.#hasHeardLeader ? record.time : -Infinity);
   }
 
   #onHeard({ member, time }: RowHead, { term, revoked, sentAtMs }: Heard): void {
     const voter = this.#voters[member] as Voter;
+    this.#hasHeardLeader = true;
     const ownTerm = this.#claims.term[member] as number;
     // A member that has no term yet is still reading its disk.
     if (ownTerm < 0 || term < ownTerm) return;
