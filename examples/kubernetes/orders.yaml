@@ -28,6 +28,7 @@ spec:
                 name: PEERS,
                 value: "orders-0=orders-0.orders:7000 orders-1=orders-1.orders:7000 orders-2=orders-2.orders:7000",
               }
+            - { name: PEER_SECRET, valueFrom: { secretKeyRef: { name: orders, key: peer-secret } } }
             - { name: DATA_DIR, value: /data/node }
           ports: [{ name: cluster, containerPort: 7000 }]
           volumeMounts: [{ name: data, mountPath: /data }]

@@ -8,6 +8,7 @@ await runLive({
   config: { durability: "async", election: "lease", leaseStore: "redis1" },
   id: "n1",
   peers: { n1: "10.0.0.1:7000", n2: "10.0.0.2:7000" },
+  secret: process.env["PEER_SECRET"],
   services: { redis1: "10.0.0.7:6379" },
   dataDir: "data/n1",
 });

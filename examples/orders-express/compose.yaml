@@ -1,4 +1,4 @@
-# Three nodes of app.js, at http://localhost:8081, 8082 and 8083: npm install && docker compose up
+# Three nodes of app.js, at http://localhost:8081, 8082 and 8083: npm install && PEER_SECRET=$(openssl rand -hex 32) docker compose up
 x-node: &node
   image: node:22-slim
   user: node
@@ -8,7 +8,7 @@ x-node: &node
   environment:
     LITEFS_LEADER_ELECTION: raft
     LITEFS_RAFT_PEERS: node-0:4321, node-1:4321, node-2:4321 # each finds itself by its hostname
-    LITEFS_DETECT_SPLIT_BRAIN: "true"
+    LITEFS_PEER_SECRET: ${PEER_SECRET:?Set it to a random text of at least 16 characters}
     LITEFS_PROXY_TARGET: localhost:3000
     LITEFS_MOUNT_PATH: /home/node/litefs
     LITEFS_DATA_PATH: /home/node/data

@@ -74,6 +74,7 @@ async function processesOf(): Promise<OrderNode[]> {
         /\b([\w-]+):4321\b/g,
         (_, host: string) => `${host}=${raft[names.indexOf(host)] ?? ""}`,
       );
+      if (name === "LITEFS_PEER_SECRET") return [name, "made-up-secret-0123456789"];
       return [name, here(told).replace("localhost:3000", apps[i] as string)];
     });
     const proxy = proxies[i] as string;

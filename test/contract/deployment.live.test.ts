@@ -79,7 +79,7 @@ function start(id: string): LiveProcess {
   });
   const user = String(pod.securityContext.runAsUser);
   const one = new LiveProcess(program, null, {
-    env: { ...Object.fromEntries(variables), LISTEN: peers[id] ?? "" },
+    env: { ...Object.fromEntries(variables), PEER_SECRET: "made-up-secret-0123456789", LISTEN: peers[id] ?? "" },
     within: process.getuid?.() === 0 ? ["setpriv", `--reuid=${user}`, `--regid=${user}`, "--clear-groups"] : [],
   });
   processes.set(id, one);

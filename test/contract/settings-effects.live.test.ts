@@ -190,9 +190,25 @@ const EFFECTS: Readonly<
     const short = await kept("1ms");
     return [[short < long / 2, true]];
   },
-  DETECT_SPLIT_BRAIN: async () => {
+  PEER_SECRET: async ({ raft, self }) => {
+    const everywhere = self.replace("127.0.0.1", "n1=0.0.0.0");
+    const exposed = { ...raft, RAFT_SELF_ADDR: everywhere, RAFT_PEERS: everywhere };
+    return [
+      [await refusalOf(exposed), expect.stringContaining("without a secret")],
+      [await refusalOf({ ...exposed, PEER_SECRET: "too-short" }), expect.not.stringContaining("too-short")],
+      [await see({ ...exposed, PEER_SECRET: "made-up-secret-0123456789" }, becomesPrimary), true],
+    ];
+  },
+  ALLOW_UNAUTHENTICATED_PEERS: async ({ raft, self }) => {
+    const everywhere = self.replace("127.0.0.1", "n1=0.0.0.0");
+    const exposed = { ...raft, RAFT_SELF_ADDR: everywhere, RAFT_PEERS: everywhere };
+    return [[await see({ ...exposed, ALLOW_UNAUTHENTICATED_PEERS: "True" }, becomesPrimary), true]];
+  },
+  DETECT_SPLIT_BRAIN: async ({ raft }) => {
     const state = ({ node }: Started): string => node.guard.state;
     return [
+      [await see(raft, state), "healthy"],
+      [await see({ ...raft, DETECT_SPLIT_BRAIN: false }, state), "off"],
       [await see(ALONE, state), "off"],
       [await see({ ...ALONE, DETECT_SPLIT_BRAIN: "True" }, state), "healthy"],
     ];

@@ -199,3 +199,83 @@ describe("TcpTransport", () => {
     await expect(open({ listen: address })).rejects.toThrow(`TRANSPORT_LISTEN: Node n1 cannot listen on ${address}.`);
   });
 });
+
+describe("TcpTransport with a secret", () => {
+  const secret = "made-up-secret-0123456789";
+
+  /** n2 calls n1, which answers each message. @returns what each has received, and n2's warnings. */
+  async function call(listener: Partial<TcpTransportOptions>, caller: Partial<TcpTransportOptions>) {
+    const warnings: string[] = [];
+    const n1 = await open(listener);
+    const n2 = await open({ id: N2, peers: { n1: n1.address }, log: (_, text) => warnings.push(text), ...caller });
+    const seen = { n1: inbox(n1), n2: inbox(n2) };
+    n1.subscribe((from) => n1.send(from, { type: "test.answer" }));
+    n2.send(N1, { type: "test.question" });
+    await settled(() => expect(seen.n2.length + warnings.length).toBeGreaterThan(0));
+    return { ...seen, warnings };
+  }
+
+  it.each<[string, Partial<TcpTransportOptions>, Partial<TcpTransportOptions>]>([
+    ["both have it", { secret }, { secret }],
+    ["the caller still allows others", { secret }, { secret, allowUnauthenticated: true }],
+    ["the listener allows a caller without it", { secret, allowUnauthenticated: true }, {}],
+    ["the caller allows a listener without it", {}, { secret, allowUnauthenticated: true }],
+  ])("carries messages if %s", async (_, listener, caller) => {
+    expect(await call(listener, caller)).toEqual({ n1: ["n2: test.question"], n2: ["n1: test.answer"], warnings: [] });
+  });
+
+  it.each<[string, Partial<TcpTransportOptions>, Partial<TcpTransportOptions>]>([
+    ["needs the cluster's secret", { secret }, {}],
+    ["has no secret", {}, { secret }],
+    ["has another secret", { secret }, { secret: `${secret}!` }],
+    [
+      "has another secret",
+      { secret, allowUnauthenticated: true },
+      { secret: `${secret}!`, allowUnauthenticated: true },
+    ],
+  ])("carries none, and warns that the listener %s", async (reason, listener, caller) => {
+    expect(await call(listener, caller)).toEqual({ n1: [], n2: [], warnings: [expect.stringContaining(reason)] });
+  });
+
+  it("takes nothing from a caller that skips the proof, and does not let it replace a peer's connection", async () => {
+    const n1 = await open({ secret });
+    const n2 = await open({ id: N2, secret, peers: { n1: n1.address } });
+    const seen = { n1: inbox(n1), n2: inbox(n2) };
+    n2.send(N1, { type: "test.real" });
+    await settled(() => expect(seen.n1).toHaveLength(1));
+    const { socket, closed } = await rawClient(n1);
+    socket.write(Buffer.concat([hello("n2", "n1"), frame({ type: "test.unproved" })]));
+    await closed;
+    n1.send(N2, { type: "test.answer" });
+    await settled(() => expect(seen).toEqual({ n1: ["n2: test.real"], n2: ["n1: test.answer"] }));
+  });
+
+  it("sends no secret, and the bytes of one connection open no other", async () => {
+    const n1 = await open({ secret });
+    const seen = inbox(n1);
+    const sent: Buffer[] = [];
+    const answered: Buffer[] = [];
+    const relay = await rawServer((socket) => {
+      const onward = connect(Number(n1.address.split(":")[1]), "127.0.0.1").on("error", () => undefined);
+      socket.on("data", (chunk: Buffer) => sent.push(chunk)).pipe(onward);
+      onward.on("data", (chunk: Buffer) => answered.push(chunk)).pipe(socket);
+    });
+    const n2 = await open({ id: N2, secret, peers: { n1: relay.address } });
+    n2.send(N1, { type: "test.once" });
+    await settled(() => expect(seen).toHaveLength(1));
+    expect(Buffer.concat([...sent, ...answered]).includes(secret)).toBe(false);
+
+    const { socket, closed } = await rawClient(n1);
+    socket.write(Buffer.concat(sent));
+    await closed;
+    expect(n1.counters).toMatchObject({ delivered: 1, refused: 1 });
+  });
+
+  it("listens beyond loopback only with a secret, or if that is allowed", async () => {
+    const listen = "0.0.0.0:0";
+    await expect(open({ listen })).rejects.toMatchObject({ code: "TRANSPORT_SECRET" });
+    await expect(open({ listen, secret: "short" })).rejects.toThrow("at least 16 characters, got 5");
+    expect((await open({ listen, secret })).address).toMatch(/^0\.0\.0\.0:/);
+    expect((await open({ listen, allowUnauthenticated: true })).address).toMatch(/^0\.0\.0\.0:/);
+  });
+});

@@ -44,7 +44,6 @@ it.each(withEachDurability(releasesSince("0.3.0")))(
     const peers = (await reserveAddresses(3)).map((address, i) => `${ids[i]}=${address}`);
     const settings = (id: string) => ({
       LEADER_ELECTION: "raft",
-      DURABILITY: mode,
       NODE_ID: id,
       RAFT_PEERS: peers,
       MOUNT_PATH: join(folder, id, "db"),

@@ -1,4 +1,4 @@
-import { locate } from "../../system/defaults/disk.ts";
+import { FsDisk } from "../../system/defaults/fs-disk.ts";
 import { addPorts, ALL_PORTS, type Ports, type WithOptional } from "../../system/defaults/ports.ts";
 import type { Caches } from "../../system/ports/caches.ts";
 import type { Clock } from "../../system/ports/clock.ts";
@@ -569,7 +569,7 @@ export class RaftNode {
 function completeOptions(given: RaftNodeOptions): RaftOptions {
   const options = addPorts(given, ALL_PORTS);
   if (options.disk !== undefined && options.incarnation !== undefined) return options as RaftOptions;
-  return { ...options, disk: locate(options.disk, ".").disk, incarnation: options.incarnation ?? 1 };
+  return { ...options, disk: options.disk ?? FsDisk.at("."), incarnation: options.incarnation ?? 1 };
 }
 
 function stateMachineOf(options: StateMachinePort): StateMachinePort {

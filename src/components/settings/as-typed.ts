@@ -76,6 +76,8 @@ const READERS: Readonly<Record<string, Reader>> = {
   SPLIT_BRAIN_CHECK_INTERVAL: count,
   MARKER_SEMANTICS: word,
   DURABILITY: word,
+  PEER_SECRET: trimmed,
+  ALLOW_UNAUTHENTICATED_PEERS: toggle,
 };
 
 /**

@@ -33,6 +33,10 @@ export interface LiteFSSettings {
   readonly markerSemantics: MarkerSemantics;
   /** When a write is answered, where it was said: `async`, the primary has it; `quorum`, a majority has. */
   readonly durability?: "async" | "quorum";
+  /** What the nodes prove to each other. Keep it out of logs. */
+  readonly peerSecret?: string;
+  /** True if nodes without that secret may connect too. */
+  readonly allowUnauthenticatedPeers?: boolean;
   /** Any value from the application. */
   readonly raftAdapter?: unknown;
 }
@@ -61,7 +65,7 @@ export function getLiteFSSettings(dict: unknown, options: { readonly strict?: bo
     throw new LiteFSConfigError("LITEFS_MISSING", `Missing required LiteFS settings: ${missing.join(", ")}.`, {
       missing,
     });
-  const { PRIMARY_HOSTNAME, PROXY, NODE_ID, DURABILITY } = settings;
+  const { PRIMARY_HOSTNAME, PROXY, NODE_ID, DURABILITY, PEER_SECRET, ALLOW_UNAUTHENTICATED_PEERS } = settings;
   const adapter = adapterOf(given);
   return {
     isEnabled: settings.ENABLED,
@@ -78,10 +82,12 @@ export function getLiteFSSettings(dict: unknown, options: { readonly strict?: bo
     retention: settings.RETENTION,
     retentionMs: parseDuration(settings.RETENTION) as number,
     ...(PROXY === undefined ? {} : { proxy: proxyOf(PROXY, settings) }),
-    detectSplitBrain: settings.DETECT_SPLIT_BRAIN ?? false,
+    detectSplitBrain: settings.DETECT_SPLIT_BRAIN ?? settings.LEADER_ELECTION === "raft",
     splitBrainCheckInterval: settings.SPLIT_BRAIN_CHECK_INTERVAL ?? 100,
     markerSemantics: settings.MARKER_SEMANTICS ?? "seed",
     ...(DURABILITY === undefined ? {} : { durability: DURABILITY }),
+    ...(PEER_SECRET === undefined ? {} : { peerSecret: PEER_SECRET }),
+    ...(ALLOW_UNAUTHENTICATED_PEERS === true ? { allowUnauthenticatedPeers: true } : {}),
     ...(adapter === undefined ? {} : { raftAdapter: adapter }),
   };
 }
@@ -120,7 +126,7 @@ function adapterOf({ raft_adapter: lower, RAFT_ADAPTER: upper }: CheckedSettings
 function explain(issues: readonly z.core.$ZodIssue[], given: unknown): LiteFSConfigError {
   const told = issues.map((issue) => {
     const at = issue.path.join(".");
-    const got = valueAt(given, issue.path);
+    const got = at === "PEER_SECRET" ? undefined : valueAt(given, issue.path);
     const message = issue.code === "unrecognized_keys" ? unknownKeys(issue.keys, issue.path) : issue.message;
     const text = got === undefined ? message : `${message.replace(/\.$/, "")}; got ${got}.`;
     return at === "" ? text : `${at}: ${text}`;

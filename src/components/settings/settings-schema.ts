@@ -69,6 +69,11 @@ export const settingsSchema = z.strictObject({
   SPLIT_BRAIN_CHECK_INTERVAL: z.int(COUNT).min(1, COUNT).optional(),
   MARKER_SEMANTICS: z.enum(["seed", "litefs"], { error: 'Expected "seed" or "litefs".' }).optional(),
   DURABILITY: z.enum(["async", "quorum"], { error: 'Expected "async" or "quorum".' }).optional(),
+  PEER_SECRET: z
+    .string(TEXT)
+    .min(16, { error: 'Expected at least 16 characters, as from "openssl rand -hex 32".' })
+    .optional(),
+  ALLOW_UNAUTHENTICATED_PEERS: z.boolean(SWITCH).optional(),
   raft_adapter: z.unknown().optional(),
   RAFT_ADAPTER: z.unknown().optional(),
 });

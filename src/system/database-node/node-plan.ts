@@ -50,9 +50,9 @@ export function planNode(
   given: Readonly<Record<string, unknown>>,
   hostname: string,
 ): NodePlan {
-  const { cluster, primaryHostname = "", retentionMs, leaderElection: election, durability = "async" } = settings;
-  const config = { ...TIMES, durability, retentionMs };
-  if (!settings.isEnabled) return alone("standalone", { ...config, durability: "async" });
+  const { cluster, primaryHostname = "", retentionMs, leaderElection: election, durability } = settings;
+  const config = { ...TIMES, retentionMs };
+  if (!settings.isEnabled) return alone("standalone", config);
   refuseIdle(settings, given);
   if (cluster === undefined) {
     const name = settings.nodeId ?? hostname;
@@ -72,14 +72,15 @@ export function planNode(
     );
   }
   const place = { id, listen: cluster.selfAddress, peers };
-  if (election === "raft") return { ...place, config: { ...config, election } };
+  // Without DURABILITY, the node finds it in its data folder or in its cluster.
+  if (election === "raft") return { ...place, config: { ...config, election, ...(durability && { durability }) } };
   const primary = memberNamed(primaryHostname, peers);
   if (primary === undefined) throw refusal("PRIMARY_HOSTNAME", `"${primaryHostname}" is not one of ${known}.`);
-  return { ...place, config: { ...config, election, primary } };
+  return { ...place, config: { ...config, durability: "async", election, primary } };
 }
 
 function alone(id: string, config: HaNodeConfig): NodePlan {
-  return { id, listen: ALONE, peers: {}, config: { ...config, election: "static", primary: id } };
+  return { id, listen: ALONE, peers: {}, config: { ...config, durability: "async", election: "static", primary: id } };
 }
 
 function nameOfHost(host: string): string {

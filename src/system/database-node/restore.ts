@@ -14,7 +14,7 @@ import type { DataFolder } from "../ports/data-folder.ts";
 import { FaultlineError } from "../ports/errors.ts";
 import type { SqlEngine } from "../ports/sql-engine.ts";
 import type { FileSeal } from "../ports/sql-file.ts";
-import { readRecord, writeRecord } from "../programs/sql-node/node-record.ts";
+import { readDurability, readRecord, writeRecord } from "../programs/sql-node/node-record.ts";
 import { readSeal } from "../programs/sql-node/seal.ts";
 import { readPlan } from "./node-plan.ts";
 import type { SettingsSource } from "./read-settings.ts";
@@ -152,16 +152,19 @@ async function check(engine: SqlEngine, seal: FileSeal | undefined): Promise<big
 /** Prepares an order that outranks everything that the node knows, whatever its clock reads. */
 function orderRestore(folder: DataFolder, fileTxid: bigint): () => void {
   const { origin, restore } = readRecord(folder);
+  const durability = readDurability(folder);
   const seal = readSeal(folder);
   const txids = [fileTxid, typeof seal === "object" ? seal.position.txid : 0n, BigInt(restore?.txid ?? 0)];
   const txid = String(txids.reduce((a, b) => (a > b ? a : b)) + 1n);
   const atMs = Math.max(Date.now(), (origin?.foundedAtMs ?? 0) + 1, restore?.atMs ?? 0);
-  return () => writeRecord(folder, { restore: { atMs, txid } });
+  return () => writeRecord(folder, { restore: { atMs, txid }, ...(durability && { durability }) });
 }
 
 /** A command that dies here leaves every file under some name. @returns the new name of the former file. */
 async function swap(staged: string, former: SqliteFiles, seal: FileSeal | undefined): Promise<string | undefined> {
   const handle = await open(staged, "r+");
+  // The file has the mode of its source so far.
+  await handle.chmod(0o600);
   await handle.sync().finally(() => handle.close());
   const { path } = former;
   const kept = existsSync(path) ? freeKeptPath(path) : undefined;

@@ -104,6 +104,7 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
   let running!: RunningProgram;
   const program = hostedSqlNode(engine, {
     ...(isElected && { voters }),
+    followsDurability: plan.config.durability === undefined,
     onStart: (one) => (node = one),
     onNewHistory: () => forgetFounders(settings.dataPath),
     onRefused: (error) => {
@@ -115,6 +116,8 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
     id,
     peers,
     listen,
+    secret: settings.peerSecret,
+    allowUnauthenticated: settings.allowUnauthenticatedPeers,
     dataDir: settings.dataPath,
     log,
     program: { ...program, start: (env, config: SqlNodeConfig) => (running = program.start(env, config)) },

@@ -10,6 +10,7 @@ import { syncFolder } from "./sync-folder.ts";
 
 /** Files with unsynced bytes that are kept open; the oldest is closed when one more comes. */
 const OPEN_MAX = 128;
+const OWNER_ONLY = 0o600;
 const APPEND_EXISTING = constants.O_WRONLY | constants.O_APPEND;
 const FORBIDDEN = ["EACCES", "EPERM", "EROFS"];
 /** Errors of Windows for a file that another process has open, and the pauses before the call is repeated. */
@@ -22,25 +23,27 @@ interface OpenFile {
 }
 
 /**
- * {@link Disk} in one directory of the real file system, with real fsyncs.
+ * {@link Disk} in one directory of the real file system, with real fsyncs. Only their owner may read the files that it creates.
  *
  * A file stays open from its first write until it is synced, so that the kernel reports a failed write-back to the sync that asks for it.
  */
 export class FsDisk implements Disk {
   readonly isShared = true;
   readonly #root: string;
+  readonly #mode: number;
   readonly #queue = new PathQueue();
   readonly #dirty = new Map<string, FileHandle>();
   /** Files with a failed sync. Their page cache may differ from the disk, so they never sync again. */
   readonly #failed = new Set<string>();
 
-  private constructor(root: string) {
+  private constructor(root: string, mode: number) {
     this.#root = root;
+    this.#mode = mode;
   }
 
-  /** For a directory that exists. */
-  static at(root: string): FsDisk {
-    return new FsDisk(resolve(root));
+  /** For a directory that exists. @param mode  The permissions of new files, less those of the umask. */
+  static at(root: string, mode = OWNER_ONLY): FsDisk {
+    return new FsDisk(resolve(root), mode);
   }
 
   /** Makes the directory when it is not there, durably. @throws {DiskError} when it cannot be made. */
@@ -58,7 +61,7 @@ export class FsDisk implements Disk {
     } catch (error) {
       throw diskErrorOf(error, "open", root);
     }
-    return new FsDisk(path);
+    return new FsDisk(path, OWNER_ONLY);
   }
 
   async read(path: string): Promise<Uint8Array | undefined> {
@@ -209,11 +212,11 @@ export class FsDisk implements Disk {
     const known = this.#dirty.get(path);
     if (known !== undefined) return known;
     try {
-      return this.#keep(path, await open(this.#at(path), "a"));
+      return this.#keep(path, await open(this.#at(path), "a", this.#mode));
     } catch (error) {
       if (!isMissing(error)) throw error;
       await this.#makeParents(path);
-      return this.#keep(path, await open(this.#at(path), "a"));
+      return this.#keep(path, await open(this.#at(path), "a", this.#mode));
     }
   }
 

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { chmodSync, lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FailStopError, FaultlineError } from "../ports/errors.ts";
 import { takeOwnership } from "./ownership.ts";
@@ -96,4 +96,14 @@ async function readIncarnation(disk: Disk): Promise<number> {
     );
   }
   return value;
+}
+
+/** Takes the permissions of other users from the files in a folder, which an earlier release or a copy may have given them. */
+export function restrictFiles(folder: string): void {
+  for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+    const path = join(folder, name);
+    const stats = lstatSync(path);
+    // A volume may hold files of another user that this one can use through its group, but may not change.
+    if (stats.isFile() && (stats.mode & 0o077) !== 0 && stats.uid === process.getuid?.()) chmodSync(path, 0o600);
+  }
 }

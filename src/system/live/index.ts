@@ -26,6 +26,7 @@ export { SystemClock } from "../defaults/system-clock.ts";
 export { SystemRandom } from "../defaults/system-random.ts";
 export { SystemTimers } from "../defaults/system-timers.ts";
 export type { TcpCounters, TcpLimits } from "./tcp-limits.ts";
+export type { PeerAccess } from "./tcp-proof.ts";
 export { TcpTransport, type TcpTransportOptions } from "./tcp-transport.ts";
 export type { TillOptions } from "./till.ts";
 export { openWasmSqlite } from "./wasm-sqlite.ts";

@@ -4,7 +4,7 @@ import { FaultlineError } from "../ports/errors.ts";
 import type { Log } from "../ports/log.ts";
 import { nodeId, type NodeEnv, type NodeId, type Program, type RunningProgram } from "../ports/node.ts";
 import { silentObserver, type Observer } from "../ports/observer.ts";
-import { ADDRESS_FILE, nextIncarnation, takeDataDir } from "./data-dir.ts";
+import { ADDRESS_FILE, nextIncarnation, restrictFiles, takeDataDir } from "./data-dir.ts";
 import { fsDataFolder } from "./fs-data-folder.ts";
 import { FsDisk } from "../defaults/fs-disk.ts";
 import { LiveServices, nodesAmong, type LiveServiceMap } from "./live-services.ts";
@@ -15,13 +15,14 @@ import { SystemClock } from "../defaults/system-clock.ts";
 import { SystemRandom } from "../defaults/system-random.ts";
 import { SystemTimers } from "../defaults/system-timers.ts";
 import type { TcpLimits } from "./tcp-limits.ts";
+import type { PeerAccess } from "./tcp-proof.ts";
 import { TcpTransport } from "./tcp-transport.ts";
 
 export { EXIT_FAIL_STOP, EXIT_UNCAUGHT } from "./process-end.ts";
 
 const NODE_ID = /^[a-z][a-z0-9-]{0,31}$/;
 
-export interface RunLiveOptions<Config> {
+export interface RunLiveOptions<Config> extends PeerAccess {
   readonly program: Program<Config>;
   /** The program's settings. Default `{}`. */
   readonly config?: Config;
@@ -110,6 +111,7 @@ async function start<Config>(options: RunLiveOptions<Config>, place: Place): Pro
   const { id, peers, others, listen, giveBack } = place;
   const incarnation = await nextIncarnation(options.dataDir);
   const disk = await FsDisk.open(join(options.dataDir, "files"));
+  restrictFiles(join(options.dataDir, "files"));
   const { program, services: named = {}, log = stderrLog } = options;
   const addresses = Object.fromEntries(others.map((peer) => [peer, options.peers[peer] as string]));
   const transport = await TcpTransport.listen({
@@ -117,6 +119,8 @@ async function start<Config>(options: RunLiveOptions<Config>, place: Place): Pro
     listen,
     peers: { ...nodesAmong(named), ...addresses },
     log,
+    secret: options.secret,
+    allowUnauthenticated: options.allowUnauthenticated,
     ...(options.cluster === undefined ? {} : { cluster: options.cluster }),
     ...(options.limits && { limits: options.limits }),
   });

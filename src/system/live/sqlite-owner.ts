@@ -1,4 +1,4 @@
-import { rmdirSync, statSync } from "node:fs";
+import { existsSync, rmdirSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { SqlError, type SqlEngine } from "../ports/sql-engine.ts";
 import { takeOwnership } from "./ownership.ts";
@@ -51,6 +51,8 @@ export function openOwnFile(path: string, open: (path: string) => SqliteDriver):
   const connect = (): SqliteDriver => open(files.path);
   try {
     files.setStraysAside();
+    // SQLite would let all users read a new file. Its logs get the mode of that file.
+    if (path !== ":memory:" && !existsSync(files.path)) writeFileSync(files.path, "", { flag: "a", mode: 0o600 });
     return sqliteEngine(connect(), { isExclusive: true, files, connect, onClosed: release });
   } catch (error) {
     files.close();

@@ -4,6 +4,7 @@ import type { Log } from "../ports/log.ts";
 import type { NodeId } from "../ports/node.ts";
 import type { Message } from "../ports/transport.ts";
 import type { TcpCounters, TcpLimits } from "./tcp-limits.ts";
+import { type PeerAccess, PeerProof, type ProofFailure } from "./tcp-proof.ts";
 import { isOfCluster, TcpSocket, type Hello } from "./tcp-socket.ts";
 
 export interface Address {
@@ -11,7 +12,14 @@ export interface Address {
   readonly port: number;
 }
 
+const PROOF_FAILURES: Readonly<Record<ProofFailure, string>> = {
+  "no-own-secret": "needs the cluster's secret, and none was given here",
+  "no-peer-secret": "has no secret. Give it the cluster's secret, or allow unauthenticated peers here",
+  "other-secret": "has another secret. All nodes of a cluster need the same one",
+};
+
 export interface LinkOptions {
+  readonly access: PeerAccess;
   readonly own: NodeId;
   readonly cluster: string | undefined;
   readonly peer: NodeId;
@@ -30,8 +38,8 @@ export class TcpLink {
   #socket: TcpSocket | undefined;
   #isOpen = false;
   #isClosed = false;
-  /** True after a warning that another node answers at this address. */
-  #isStranger = false;
+  /** The last warning about the node at this address; `""` once a connection has opened. */
+  #warning = "";
   #queue: { readonly frame: Buffer; readonly at: number }[] = [];
   #queuedBytes = 0;
   #failures = 0;
@@ -86,15 +94,14 @@ export class TcpLink {
       limits,
       counters,
       onMessage,
+      proof: new PeerProof(this.#options.access, "caller"),
       onHello: (hello) => {
-        if (hello.from !== peer || hello.to !== own || !isOfCluster(hello, cluster)) {
-          this.#onStranger(hello);
-          return false;
-        }
-        this.#isStranger = false;
-        this.#onOpen();
-        return true;
+        const isPeer = hello.from === peer && hello.to === own && isOfCluster(hello, cluster);
+        if (!isPeer) this.#onStranger(hello);
+        return isPeer;
       },
+      onOpen: () => this.#onOpen(),
+      onProofFailure: (failure) => this.#onProofFailure(failure),
       onClose: () => this.#onClose(),
     });
     this.#socket = socket;
@@ -102,18 +109,27 @@ export class TcpLink {
   }
 
   #onStranger(hello: Hello): void {
-    if (this.#isStranger) return;
-    this.#isStranger = true;
     const { host, port } = this.#address;
     const { peer, cluster } = this.#options;
     const got = nameOf(hello.from, hello.cluster);
     const expected = nameOf(peer, cluster);
     const facts = { host, port, got, expected };
-    this.#options.log("warning", `${got} answers at ${host}:${String(port)}; expected ${expected}`, facts);
+    this.#warn(`${got} answers at ${host}:${String(port)}; expected ${expected}`, facts);
+  }
+
+  #onProofFailure(failure: ProofFailure): void {
+    const { host, port } = this.#address;
+    this.#warn(`${this.#options.peer} at ${host}:${String(port)} ${PROOF_FAILURES[failure]}.`, { host, port, failure });
+  }
+
+  #warn(message: string, facts: Parameters<Log>[2]): void {
+    if (message !== this.#warning) this.#options.log("warning", message, facts);
+    this.#warning = message;
   }
 
   #onOpen(): void {
     this.#isOpen = true;
+    this.#warning = "";
     this.#failures = 0;
     this.#dropOld();
     const waiting = this.#queue;

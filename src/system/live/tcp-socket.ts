@@ -2,12 +2,13 @@ import type { Socket } from "node:net";
 import type { Message } from "../ports/transport.ts";
 import { encodeFrame, FrameReader } from "./frames.ts";
 import { type TcpCounters, TcpDeadline, type TcpLimits } from "./tcp-limits.ts";
+import type { Challenge, PeerProof, ProofFailure, ProofStep } from "./tcp-proof.ts";
 
 /** Pause between two acknowledgements of one connection. */
 const ACKNOWLEDGE_MS = 100;
 
 /** The first frame in each direction: who speaks, and whom it believes it speaks to. */
-export interface Hello {
+export interface Hello extends Challenge {
   readonly faultline: 1;
   readonly from: string;
   readonly to: string;
@@ -53,8 +54,24 @@ function isMessage(value: unknown): value is Message {
   );
 }
 
+export interface TcpSocketOptions {
+  readonly socket: Socket;
+  readonly limits: TcpLimits;
+  readonly counters: TcpCounters;
+  readonly proof: PeerProof;
+  /** Judges the names in the other side's hello; `false` ends the connection. */
+  readonly onHello: (hello: Hello) => boolean;
+  /** The other side may send and receive messages from now on. */
+  readonly onOpen: () => void;
+  readonly onProofFailure?: (failure: ProofFailure) => void;
+  /** Gets each message, once, in the order in which they were sent. */
+  readonly onMessage: (message: Message) => void;
+  /** Runs once, when the connection has ended for whatever reason. */
+  readonly onClose: () => void;
+}
+
 /**
- * One TCP connection with frames: a hello, then messages.
+ * One TCP connection with frames: a hello, the proof of a secret if there is one, then messages.
  *
  * Invalid data ends the connection and is counted, and never reaches the program.
  *
@@ -62,12 +79,13 @@ function isMessage(value: unknown): value is Message {
  * is dead and is closed, even if the network reports it as open.
  */
 export class TcpSocket {
+  readonly #options: TcpSocketOptions;
   readonly #socket: Socket;
   readonly #limits: TcpLimits;
   readonly #counters: TcpCounters;
   readonly #reader: FrameReader;
   readonly #deadline: TcpDeadline;
-  #isGreeted = false;
+  #stage: "hello" | "proof" | "open" = "hello";
   #isReplaced = false;
   #frameBytesMax: number;
   #bytesSent = 0;
@@ -77,19 +95,8 @@ export class TcpSocket {
   #bytesRead = 0;
   #acknowledging: NodeJS.Timeout | undefined;
 
-  /**
-   * @param onHello  Judges the other side's hello; `false` ends the connection.
-   * @param onMessage  Gets each message, once, in the order in which they were sent.
-   * @param onClose  Runs once, when the connection has ended for whatever reason.
-   */
-  constructor(options: {
-    socket: Socket;
-    limits: TcpLimits;
-    counters: TcpCounters;
-    onHello: (hello: Hello) => boolean;
-    onMessage: (message: Message) => void;
-    onClose: () => void;
-  }) {
+  constructor(options: TcpSocketOptions) {
+    this.#options = options;
     this.#socket = options.socket;
     this.#limits = options.limits;
     this.#counters = options.counters;
@@ -98,9 +105,9 @@ export class TcpSocket {
     const { socket } = options;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, 10_000);
-    socket.on("data", (chunk: Buffer) => this.#onData(chunk, options));
+    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     this.#deadline = new TcpDeadline(() => {
-      if (this.#isGreeted && !this.#isReplaced) this.#counters.unanswered++;
+      if (this.#stage === "open" && !this.#isReplaced) this.#counters.unanswered++;
       socket.destroy();
     });
     // The reason is the network's; what matters is that the connection is gone, which "close" says.
@@ -126,6 +133,7 @@ export class TcpSocket {
       acknowledges: true,
       frameBytesMax: this.#limits.frameBytesMax,
       ...(cluster === undefined ? {} : { cluster }),
+      ...this.#options.proof.challenge,
     };
     this.#put(encodeFrame(JSON.stringify(hello)));
   }
@@ -161,26 +169,25 @@ export class TcpSocket {
     this.#socket.write(frame);
   }
 
-  #onData(chunk: Buffer, options: { onHello: (hello: Hello) => boolean; onMessage: (message: Message) => void }): void {
+  #onData(chunk: Buffer): void {
     this.#bytesRead += chunk.length;
     if (this.#isReplaced) this.#deadline.set(this.#limits.handshakeMs);
     let isOwed = false;
     try {
       for (const value of this.#reader.push(chunk)) {
         if (this.#socket.destroyed) return;
-        if (!this.#isGreeted) {
-          if (!isHello(value)) return this.#refuse();
-          this.#isGreeted = true;
+        if (this.#stage === "hello") {
+          if (!isHello(value) || !this.#options.onHello(value)) return this.#refuse();
           this.#frameBytesMax = Math.min(this.#frameBytesMax, value.frameBytesMax);
-          // First of all: what `onHello` writes may itself set a deadline.
-          this.#expectNothing();
-          if (!options.onHello(value)) return this.#refuse();
+          this.#takeStep(this.#options.proof.onHello(value));
+        } else if (this.#stage === "proof") {
+          this.#takeStep(this.#options.proof.onProof(value));
         } else if (isAcknowledgement(value)) {
           this.#onAcknowledged(value.read);
         } else {
           if (!isMessage(value)) return this.#refuse();
           isOwed = true;
-          options.onMessage(value);
+          this.#options.onMessage(value);
         }
       }
     } catch {
@@ -190,8 +197,23 @@ export class TcpSocket {
     if (isOwed || this.#reader.isInFrame) this.#acknowledgeSoon();
   }
 
+  #takeStep(step: ProofStep): void {
+    if (step.proof !== undefined) this.#put(encodeFrame(JSON.stringify({ proof: step.proof })));
+    if (step.state === "refused") {
+      this.#options.onProofFailure?.(step.failure);
+      this.#refuse();
+    } else if (step.state === "waiting") {
+      this.#stage = "proof";
+    } else {
+      this.#stage = "open";
+      // First of all: what `onOpen` writes may itself set a deadline.
+      this.#expectNothing();
+      this.#options.onOpen();
+    }
+  }
+
   #acknowledgeSoon(): void {
-    if (!this.#isGreeted) return;
+    if (this.#stage !== "open") return;
     this.#acknowledging ??= setTimeout(() => {
       this.#acknowledging = undefined;
       if (!this.#socket.destroyed)

@@ -7,9 +7,10 @@ import { encodeFrame, encodePlain } from "./frames.ts";
 import { TCP_LIMITS, type TcpCounters, type TcpLimits } from "./tcp-limits.ts";
 import { TcpLink, type Address } from "./tcp-link.ts";
 import { TcpNames } from "./tcp-names.ts";
+import { checkSecret, type PeerAccess, PeerProof } from "./tcp-proof.ts";
 import { isOfCluster, TcpSocket } from "./tcp-socket.ts";
 
-export interface TcpTransportOptions {
+export interface TcpTransportOptions extends PeerAccess {
   readonly id: NodeId;
   /** `host:port` to listen on; port 0 lets the system choose. */
   readonly listen: string;
@@ -23,7 +24,7 @@ export interface TcpTransportOptions {
   readonly limits?: Partial<TcpLimits>;
   /** Finds addresses for each new connection; `dns.lookup` by default. The last ones are used while it fails. */
   readonly lookup?: LookupFunction;
-  /** Receives a warning for each peer at whose address another node answers, and an error for a message that is too long. */
+  /** Receives a warning for each peer at whose address another node answers or that lacks the secret, and an error for a message that is too long. */
   readonly log?: Log;
 }
 
@@ -32,11 +33,12 @@ export interface TcpTransportOptions {
  *
  * TCP brings order, the port promises none: a connection that breaks loses what was under way, and nothing is sent again.
  *
- * @remarks Peers are believed when they say who they are. Use it on a network where that holds.
+ * @remarks With a `secret`, both ends of a connection prove that they know it. Messages are not encrypted.
  */
 export class TcpTransport implements Transport {
   readonly id: NodeId;
   readonly #cluster: string | undefined;
+  readonly #access: PeerAccess;
   readonly #limits: TcpLimits;
   readonly #counters: TcpCounters = {
     sent: 0,
@@ -64,6 +66,8 @@ export class TcpTransport implements Transport {
   private constructor(options: TcpTransportOptions) {
     this.id = options.id;
     this.#cluster = options.cluster;
+    this.#access = { secret: options.secret, allowUnauthenticated: options.allowUnauthenticated };
+    checkSecret(this.#access);
     this.#limits = { ...TCP_LIMITS, ...options.limits };
     this.#log = options.log ?? silentLog;
     this.#names = new TcpNames(options.lookup);
@@ -74,7 +78,8 @@ export class TcpTransport implements Transport {
   /**
    * Listens, then resolves.
    *
-   * @throws {FaultlineError} `TRANSPORT_ADDRESS` for an address that is none, `TRANSPORT_LISTEN` when it cannot listen there.
+   * @throws {FaultlineError} `TRANSPORT_ADDRESS` for an address that is none, `TRANSPORT_LISTEN` when it cannot listen there,
+   * `TRANSPORT_SECRET` for a short secret, or for none on an address beyond loopback.
    */
   static async listen(options: TcpTransportOptions): Promise<TcpTransport> {
     const transport = new TcpTransport(options);
@@ -93,6 +98,11 @@ export class TcpTransport implements Transport {
       transport.#server.listen({ host, port }, resolve);
     });
     const place = transport.#server.address() as AddressInfo;
+    // Only now is it known where a host name leads. No connection has been accepted yet.
+    if (options.secret === undefined && options.allowUnauthenticated !== true && !isLoopback(place.address)) {
+      await transport.close();
+      throw missingSecret(options);
+    }
     transport.#address = `${isIPv6(place.address) ? `[${place.address}]` : place.address}:${String(place.port)}`;
     // Out of file descriptors while accepting: the caller sees a closed connection and comes again.
     transport.#server.on("error", () => undefined);
@@ -121,6 +131,7 @@ export class TcpTransport implements Transport {
       return;
     }
     const link = new TcpLink({
+      access: this.#access,
       own: this.id,
       cluster: this.#cluster,
       peer,
@@ -197,14 +208,17 @@ export class TcpTransport implements Transport {
       socket: raw,
       limits: this.#limits,
       counters: this.#counters,
+      proof: new PeerProof(this.#access, "listener"),
       onHello: (hello) => {
         // Also before a refusal: so the other side knows whom it has reached.
         socket.greet({ from: this.id, to: hello.from, cluster: this.#cluster });
         if (hello.to !== this.id || hello.from === this.id || !isOfCluster(hello, this.#cluster)) return false;
         from = nodeId(hello.from);
-        this.#callers.get(from)?.replace();
-        this.#callers.set(from, socket);
         return true;
+      },
+      onOpen: () => {
+        this.#callers.get(from as NodeId)?.replace();
+        this.#callers.set(from as NodeId, socket);
       },
       onMessage: (message) => this.#deliver(from as NodeId, message),
       onClose: () => {
@@ -214,6 +228,20 @@ export class TcpTransport implements Transport {
     });
     this.#accepted.add(socket);
   }
+}
+
+function isLoopback(address: string): boolean {
+  return address === "::1" || /^(?:::ffff:)?127\./.test(address);
+}
+
+function missingSecret({ id, listen }: TcpTransportOptions): FaultlineError {
+  return new FaultlineError(
+    "TRANSPORT_SECRET",
+    `Node ${id} would listen on ${listen} without a secret, so any caller could read and change its data. ` +
+      "Give all nodes the same secret (the setting PEER_SECRET of startNode). " +
+      "On a private network, or for the first step of a rolling upgrade, set allowUnauthenticated (ALLOW_UNAUTHENTICATED_PEERS).",
+    { listen },
+  );
 }
 
 /** Reads `host:port`; an IPv6 host stands in brackets. @throws {FaultlineError} `TRANSPORT_ADDRESS`. */

@@ -41,7 +41,8 @@ async function createEnv(node: ProgramStart, agent: Agent): Promise<NodeEnv> {
   const others = Object.entries(node.addresses).filter(([name]) => name !== id);
   const peers = Object.fromEntries(others.map(([name, address]) => [name, `${address}:${PORT}`]));
   const disk = await FsDisk.open(node.folder);
-  const transport = await TcpTransport.listen({ id, listen: `0.0.0.0:${PORT}`, peers });
+  // Only the nodes of this run can reach its network namespace.
+  const transport = await TcpTransport.listen({ id, listen: `0.0.0.0:${PORT}`, peers, allowUnauthenticated: true });
   return {
     id,
     incarnation: node.incarnation,

@@ -7,14 +7,15 @@ import type { Join } from "./founding.ts";
 import { type ChainStart, continueChainAt, setLogsAside } from "./history-logs.ts";
 import { fetchImage, type ImageFacts } from "./image-transfer.ts";
 import type { LocalCopy } from "./local-copy.ts";
-import type { NodeRecord } from "./node-record.ts";
+import type { Durability, NodeRecord } from "./node-record.ts";
 import { baseOf, CONTENT, type Origin } from "./origin.ts";
 import type { Offer } from "./peer-reports.ts";
 
 export interface CopyChangesOptions {
   readonly env: NodeEnv;
   readonly copy: LocalCopy;
-  readonly durability: "quorum" | "async";
+  /** Of the present history, or of the one that is about to begin. */
+  durability(): Durability;
   /** The logs of the former history are gone. */
   onNewHistory(): void;
 }
@@ -73,7 +74,8 @@ export class CopyChanges {
 
   /** Gives a member a valid file: that of `source`, or an empty one. Its logs stay, and continue that file. */
   async rebuild(origin: Origin, source: NodeId | undefined): Promise<void> {
-    const { env, copy, durability } = this.#options;
+    const { env, copy } = this.#options;
+    const durability = this.#options.durability();
     const fetched = source === undefined ? undefined : await this.fetch(source, origin);
     // With `quorum`, a file that only lags has nothing that the cluster lacks.
     if (!copy.isSealed || copy.record.isUnverified === true || durability === "async")
@@ -126,7 +128,8 @@ export class CopyChanges {
   }
 
   async #begin(record: NodeRecord & { readonly origin: Origin }, at?: ChainStart): Promise<void> {
-    const { env, copy, durability } = this.#options;
+    const { env, copy } = this.#options;
+    const durability = this.#options.durability();
     const base = baseOf(record.origin);
     const start = at ?? { position: base, marks: marksOfBase(base), clusterId: "" };
     await setLogsAside(env);

@@ -8,9 +8,10 @@ import { WaitLog } from "../ha-node/wait-log.ts";
 import { Comparison } from "./comparison.ts";
 import { CopyChanges } from "./copy-changes.ts";
 import { FileWatch } from "./file-watch.ts";
-import { chooseSource, decideStep } from "./founding.ts";
+import { chooseDurability, chooseSource, decideStep } from "./founding.ts";
 import { ImageServer, type TakeImage } from "./image-transfer.ts";
 import type { LocalCopy } from "./local-copy.ts";
+import type { Durability } from "./node-record.ts";
 import { baseOf, CONTENT, isFoundedEmpty, isRestoredOver, type Origin, yieldsTo } from "./origin.ts";
 import { type Offer, PeerReports, type Report } from "./peer-reports.ts";
 import { CopyRefusedError, describeVerdict, DIVERGENCE_CAUSES, RESTORE } from "./refusals.ts";
@@ -46,6 +47,8 @@ export interface CopyKeeperOptions {
   readonly copy: LocalCopy;
   /** Settings of the next session. */
   config(): HaNodeConfig;
+  /** Present if the node takes its durability from its data folder or its cluster. `stored` is that of the folder. */
+  readonly followed?: { readonly stored: Durability | undefined } | undefined;
   onNewHistory(): void;
   /** The node cannot go on without an operator. */
   onRefused(error: FailStopError): void;
@@ -75,6 +78,8 @@ export class CopyKeeper {
   readonly #timer: Timer;
   readonly #logged = new Set<string>();
   #running: { readonly session: Session; readonly machine: SessionMachine } | undefined;
+  /** `undefined` until a node that follows its cluster has met that. */
+  #durability: Durability | undefined;
   /** `undefined` until the digest of an existing database is ready. */
   #offer: Offer | null | undefined = null;
   /** Number of the transaction that a member's file must reach by an image. */
@@ -97,6 +102,7 @@ export class CopyKeeper {
     this.#env = env;
     this.#copy = copy;
     this.#config = resolveHaNodeConfig(options.config());
+    this.#durability = options.followed === undefined ? this.#config.durability : options.followed.stored;
     this.#reports = new PeerReports(
       env,
       () => this.#report(),
@@ -104,7 +110,11 @@ export class CopyKeeper {
     );
     // A stopped node has given its data folder back.
     const disk = scopeDisk(env.disk, () => this.#isOver);
-    this.#changes = new CopyChanges({ ...options, env: { ...env, disk }, durability: this.#config.durability });
+    this.#changes = new CopyChanges({
+      ...options,
+      env: { ...env, disk },
+      durability: () => this.#durability ?? "quorum",
+    });
     this.#server = new ImageServer(env, () => this.takeImage());
     this.#comparison = new Comparison({
       env,
@@ -158,7 +168,7 @@ export class CopyKeeper {
     if (record.origin === undefined || !this.isReadable) return this.isWorking ? "busy" : undefined;
     const chain = this.session?.facts.coordinator && this.session.facts.replication;
     // Only the chain of `async` needs the marks of an image. Raft's log has its own.
-    if (this.#config.durability === "async" && chain?.database.hasOnChain(position) !== true) return "busy";
+    if (this.#durability === "async" && chain?.database.hasOnChain(position) !== true) return "busy";
     const all = chain?.database.marks ?? [];
     const epoch = all.find((mark) => mark.position.txid >= position.txid)?.epoch ?? 0;
     const marks = new EpochMarks(all).upTo(position, epoch).list();
@@ -187,7 +197,7 @@ export class CopyKeeper {
   #open(): void {
     const copy = this.#copy;
     const { record, verdict, found, file } = copy;
-    const { durability } = this.#config;
+    const durability = this.#durability;
     this.#logNotes();
     if (verdict === "suspect") this.#doubt = { kind: "suspect" };
     if (copy.refusal !== undefined) this.#refuse(copy.refusal);
@@ -255,11 +265,17 @@ export class CopyKeeper {
     const hasVotes = this.#config.election === "raft";
     const step = decideStep({ id, own: this.#report(), peers, silent, awaited, isGraceOver, hasVotes });
     if (step.action === "wait") this.#waitsFor = step.reason;
-    else if (step.action === "join") this.#work(step.source, () => this.#changes.join(step));
-    else if (step.action === "refuse") {
+    else if (step.action === "join") {
+      const members = [...peers.values()].filter(({ origin }) => origin?.id === step.origin.id);
+      if (this.#options.followed !== undefined) this.#durability = chooseDurability(members);
+      this.#work(step.source, () => this.#changes.join(step));
+    } else if (step.action === "refuse") {
       if (step.awaited.length > 0) this.#copy.update({ awaited: step.awaited });
       this.#refuse(step.reason, LINGER_MS);
-    } else this.#work(undefined, () => this.#changes.found(this.#offer ?? null));
+    } else {
+      this.#durability ??= chooseDurability([...peers.values()]);
+      this.#work(undefined, () => this.#changes.found(this.#offer ?? null));
+    }
   }
 
   #keepMember(origin: Origin): void {
@@ -414,7 +430,7 @@ export class CopyKeeper {
         this.#endSession();
       },
     });
-    const config = this.#options.config();
+    const config = { ...this.#options.config(), durability: this.#durability ?? "quorum" };
     // The store's notes describe the former history, and would keep every node of this one from the lease.
     const isApart = config.election === "lease" && !isFoundedEmpty(origin);
     const lease = isApart ? { leaseKey: `${origin.id}:{${this.#config.leaseKey}}` } : {};
@@ -471,6 +487,7 @@ export class CopyKeeper {
       offer: isMember ? null : (this.#offer ?? null),
       restoredAtMs: record.restore?.atMs ?? 0,
       origin: record.origin ?? null,
+      durability: this.#durability ?? null,
       isWritten: record.isWritten === true,
       isUnverified: record.isUnverified === true,
       isBorrowed: record.isBorrowed === true,

@@ -1,5 +1,6 @@
 // Decides how a node without a history gets one: it founds a cluster, joins one, waits, or refuses to start.
 import type { NodeId } from "../../ports/node-id.ts";
+import type { Durability } from "./node-record.ts";
 import { baseOf, CONTENT, type History, isRestoredOver, type Origin, yieldsTo } from "./origin.ts";
 import type { Offer, Report } from "./peer-reports.ts";
 
@@ -92,6 +93,14 @@ function decideJoin(situation: Situation, cluster: Cluster): Step {
   // Equal rows are not enough: statistics, and the order of indexes and triggers, change what a statement does.
   const needsImage = !isFirstState || (own.offer === null ? isCatchingUp : own.offer.bytes !== origin.bytes);
   return { action: "join", origin, hasLostDisk, isCatchingUp, ...(needsImage ? { source: source.id } : {}) };
+}
+
+/**
+ * The durability of a history that a node is about to begin, if its settings name none: that of these peers, or else `quorum`. A peer that
+ * reports none at all has the same settings, and runs a release whose default is `async`.
+ */
+export function chooseDurability(peers: readonly Report[]): Durability {
+  return peers.some(({ durability }) => durability === undefined || durability === "async") ? "async" : "quorum";
 }
 
 /** The leader, or else the member with the most transactions. */

@@ -5,11 +5,13 @@ import { EARLIER_RELEASE, type Origin } from "./origin.ts";
 const NAME = "history";
 const VERSION = 1;
 
+export type Durability = "quorum" | "async";
+
 /** The place of a node in its cluster's history, stored in its data folder. */
 export interface NodeRecord {
   /** Absent until the node's file and logs belong to a history. */
   readonly origin?: Origin;
-  readonly durability?: "quorum" | "async";
+  readonly durability?: Durability;
   readonly isWritten?: boolean;
   /** True if the content may differ from the position, until a comparison with the other copies. */
   readonly isUnverified?: boolean;
@@ -39,6 +41,13 @@ export function readRecord(folder: DataFolder): NodeRecord {
   throw new FailStopError(
     `The file "${NAME}" in the data folder is damaged, or a later release wrote it. Empty the data folder, and this node joins the others again.`,
   );
+}
+
+/** The mode in which the logs of a data folder were written; `undefined` for a folder without a history. */
+export function readDurability(folder: DataFolder): Durability | undefined {
+  const { durability, origin } = readRecord(folder);
+  if (durability !== undefined || origin === undefined) return durability;
+  return folder.size("files/replication/log") > 0 ? "async" : "quorum";
 }
 
 export function writeRecord(folder: DataFolder, record: NodeRecord): void {

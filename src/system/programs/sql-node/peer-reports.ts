@@ -1,5 +1,6 @@
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
+import type { Durability } from "./node-record.ts";
 import type { Content, Origin } from "./origin.ts";
 
 /** A database that a node without a history brings along. */
@@ -21,6 +22,8 @@ export interface Report {
   readonly restoredAtMs: number;
   /** Of a member. */
   readonly origin: Origin | null;
+  /** `null` if the node will take that of its cluster. Release 0.12.0 does not send it. */
+  readonly durability?: Durability | null;
   readonly isWritten: boolean;
   readonly isUnverified: boolean;
   readonly isBorrowed: boolean;

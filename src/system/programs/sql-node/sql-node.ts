@@ -10,7 +10,7 @@ import {
   type SqlStatement,
 } from "../../../components/replication/sqlite-state-machine.ts";
 import { DatabaseError, NotPrimaryError } from "../../ports/database-errors.ts";
-import { FailStopError, FaultlineError } from "../../ports/errors.ts";
+import { FailStopError, FaultlineError, LiteFSConfigError } from "../../ports/errors.ts";
 import type { NodeEnv, Program, RunningProgram } from "../../ports/node.ts";
 import { SqlError, type SqlEngine, type SqlParameter, type SqlRow } from "../../ports/sql-engine.ts";
 import type { Plain } from "../../ports/transport.ts";
@@ -18,6 +18,7 @@ import type { HaNodeConfig } from "../ha-node/config.ts";
 import { startHaNode, type HaNodeFacts } from "../ha-node/ha-node.ts";
 import { CopyKeeper } from "./copy-keeper.ts";
 import { LocalCopy, readContent } from "./local-copy.ts";
+import { readDurability } from "./node-record.ts";
 import { baseOf, CONTENT } from "./origin.ts";
 import { Session } from "./session.ts";
 
@@ -245,6 +246,8 @@ export interface SqlNodeHost {
   onStart(node: SqlNode): void;
   /** The founding voters, read for each history. Default: those of the settings. */
   voters?(): readonly string[];
+  /** True if the settings name no durability: the node keeps that of its data folder, or takes that of its cluster. */
+  readonly followsDurability?: boolean;
   /** The node has left its history, or begins its first. */
   onNewHistory?(): void;
   /** The node needs an operator. Default: its process ends with the error. */
@@ -297,18 +300,29 @@ function startCopy(options: {
   const config = (): HaNodeConfig => ({ ...options.config, ...(host.voters && { voters: host.voters() }) });
   const { file } = engine;
   const { dataFolder: folder } = env;
+  const followed =
+    host.followsDurability === true && folder !== undefined ? { stored: readDurability(folder) } : undefined;
   if (file === undefined || folder === undefined) {
     if (readStoredPosition(engine) === undefined && readContent(engine) === CONTENT.rows)
       throw new FailStopError(
         "The database has rows, and cannot be taken over with this engine. Open it with openWasmSqlite, openNodeSqlite or betterSqliteEngine.",
       );
-    const { facts, ...running } = startHaNode(env, config(), new SqliteStateMachine(engine));
+    // Without a file, nodes exchange no reports.
+    if (followed !== undefined && followed.stored === undefined)
+      throw new LiteFSConfigError(
+        "LITEFS_CONFIG",
+        'With this engine, a new node cannot learn the durability of its cluster. Set DURABILITY to "quorum" for a new cluster, and to that of the other nodes otherwise.',
+        { missing: ["DURABILITY"] },
+      );
+    const stored = followed?.stored && { durability: followed.stored };
+    const { facts, ...running } = startHaNode(env, { ...config(), ...stored }, new SqliteStateMachine(engine));
     return { ...running, copy: fixedCopy(facts) };
   }
   Session.checkConfig(env, config());
   const keeper = new CopyKeeper({
     env,
     config,
+    followed,
     copy: new LocalCopy({ engine, file, folder }),
     onNewHistory: () => host.onNewHistory?.(),
     onRefused: (error) => {
