@@ -1,5 +1,5 @@
 import { Redis } from "ioredis";
-import { EpochFolder, FencingGuard, LOCK_REDIS_OPTIONS, RedisLock } from "faultline/components/lock";
+import { FencingGuard, LOCK_REDIS_OPTIONS, RedisLock } from "faultline/components/lock";
 
 const redis = new Redis({
   host: "127.0.0.1",
@@ -9,11 +9,10 @@ const redis = new Redis({
   ...LOCK_REDIS_OPTIONS,
 });
 redis.on("error", (error) => console.error(error.message));
-const epochs = await EpochFolder.open("data/epochs");
-const lock = new RedisLock({ redis, epochOf: (serverId) => epochs.epochOf(serverId) });
+const lock = new RedisLock({ redis });
 
 // The protected resource refuses a token below the largest that it has seen.
-const guard = new FencingGuard();
+const guard = new FencingGuard({ highest: 0 });
 function writeReport(fencing: bigint, signal: AbortSignal): bigint {
   signal.throwIfAborted();
   console.log("written:", guard.admit(fencing));

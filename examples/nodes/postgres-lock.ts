@@ -17,5 +17,5 @@ await election.close();
 await pool.end();
 
 // Output:
-// token 1
+// token …
 // http://billing-1

@@ -37,7 +37,7 @@ export type {
 } from "../trace/tasks/lease.ts";
 export { foldSteps, type FollowedTasks, type TaskStep, walkBack } from "../trace/tasks/steps.ts";
 export { formatLimit } from "../lab/pack/story-log.ts";
-export { formatToken } from "../text/tokens.ts";
+export { formatEpoch, formatToken, isClockToken } from "../text/tokens.ts";
 export { formatMilliseconds } from "../text/units.ts";
 export type { LongRun } from "../lab/checkers/other-runs.ts";
 export { DOUBLED_RATE_MIN } from "../service/recovery/doubled-work.ts";

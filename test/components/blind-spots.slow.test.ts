@@ -18,8 +18,16 @@ describe("Raft over HTTP that never elects a leader", () => {
     faults: [{ kind: "crash", node, at: "1s" }],
   });
 
-  it.each(["stranger", "w1"])("fails while %s is down for good", async (node) => {
-    expect((await findVerdict(crashing(node), "leader-exists"))?.violation).toBeDefined();
+  it("fails while a stranger is down for good", async () => {
+    expect((await findVerdict(crashing("stranger"), "leader-exists"))?.violation).toBeDefined();
+  });
+
+  it("fails while a member is down for good, if the others need not wait for it", async () => {
+    const scenario = crashing("w1");
+    const nodes = scenario.nodes.map((node) =>
+      "env" in node ? { ...node, env: { ...node.env, IS_FOUNDER: "1" } } : node,
+    );
+    expect((await findVerdict({ ...scenario, nodes }, "leader-exists"))?.violation).toBeDefined();
   });
 });
 

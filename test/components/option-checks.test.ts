@@ -21,7 +21,7 @@ const create: Readonly<Record<string, (options: object) => unknown>> = {
   detector: (options) => new SplitBrainDetector({ election, ...options }),
   watch: (options) => new SplitBrainDetector({ election }).watch(new WriteFence(), options),
   fence: (options) => new WriteFence(options),
-  guard: (options) => new FencingGuard(options),
+  guard: (options) => new FencingGuard({ highest: 0, ...options }),
   request: (options) => new RaftLock({ propose: vi.fn() }).acquire("job", options),
   book: (options) => DiskEpochBook.open(options),
   folder: (options) => EpochFolder.open(options as never),

@@ -40,7 +40,7 @@ async function run(scenario: object, seed = 1) {
 
 describe("a fence behind an election by a lock", () => {
   const ledger = defineProgram("ledger", (env) => {
-    const guard = new FencingGuard(env);
+    const guard = new FencingGuard({ ...env, highest: 0 });
     rpc<Pick<Api, "append">>(env).serve({ append: async (epoch) => guard.admit(epoch) });
   });
   const scenario = (keepsEpoch: boolean) => {
@@ -69,7 +69,7 @@ describe("a fence behind an election by a lock", () => {
     expect(checked).toEqual(
       expect.arrayContaining(["single-primary", "detector-truth", "lock-mutex", "no-stale-token"]),
     );
-    expect(story).toMatch(/detector fires.*fences itself.*becomes leader, with fencing token 2/);
+    expect(story).toMatch(/detector fires.*fences itself.*becomes leader, with fencing token @\d\.\d{3}s/);
   });
 
   it("fails if the worker goes on with its old epoch", async () => {
@@ -92,7 +92,10 @@ it("two fences that are open in one epoch fail single-primary", async () => {
 });
 
 it("a guard that forgets its highest token at a restart fails no-stale-token", async () => {
-  const store = defineProgram("store", (env) => void new FencingGuard(env).admit(env.incarnation === 1 ? 7 : 6));
+  const store = defineProgram(
+    "store",
+    (env) => void new FencingGuard({ ...env, highest: 0 }).admit(env.incarnation === 1 ? 7 : 6),
+  );
   const faults = [{ kind: "crash", node: "n1", at: "1s", for: "1s" }];
   expect((await run({ nodes: [{ program: store }], faults, duration: "3s" })).failed).toEqual(["no-stale-token"]);
 });
@@ -197,13 +200,13 @@ describe("a wall clock that jumps a day ahead", () => {
     };
   };
 
-  it("makes the peer reject the stamps, which the story tells", async () => {
-    const { failed, story } = await run(scenario({}));
+  it("makes the peer reject the stamps of a clock without a limit, which the story tells", async () => {
+    const { failed, story } = await run(scenario({ maxForwardJumpMs: Infinity }));
     expect([failed.length, story]).toEqual([1, expect.stringMatching(/reject|refus/)]);
   });
 
-  it("has no effect with maxForwardJumpMs", async () => {
-    expect((await run(scenario({ maxForwardJumpMs: 400 }))).result.outcome).toBe("holds");
+  it.each([{}, { maxForwardJumpMs: 400 }])("has no effect with the options %j", async (options) => {
+    expect((await run(scenario(options))).result.outcome).toBe("holds");
   });
 });
 

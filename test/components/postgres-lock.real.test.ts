@@ -41,7 +41,7 @@ it("does not tolerate a grant that a crash has undone", () => {
   const { code, stdout } = run(program, [CRASH], migration);
   expect(code, stdout).toBe(1);
   expect(stdout).toMatch(/lock-mutex +failed/);
-  expect(stdout).toContain("a PostgreSQL that loses commits repeats its tokens");
+  expect(stdout).not.toMatch(/fencing-grows +failed/);
 });
 
 const RUNS = longCount({ release: 20, full: 200 });

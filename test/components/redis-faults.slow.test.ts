@@ -32,12 +32,17 @@ beforeAll(async () => {
   symlinkSync(resolve("."), join(modules, "faultline"));
 });
 
-const flushBetweenGrants = (env: string): string => `
+const flushBetweenGrants = (env: string, clockStep = "-60s"): string => `
 nodes: [{ name: redis, program: redis }, { name: store, run: ./store.mjs }, { name: job, run: ./job.mjs, env: ${env} }]
-faults: [{ kind: redis-flush, at: 4500ms }]
+faults: [{ kind: redis-flush, at: 4500ms }, { kind: step, node: redis, by: ${clockStep}, at: 4500ms }]
 duration: 8s`;
 
-it("passes a job that uses no fencing tokens, after a flush while nobody held its lock", async () => {
+it("passes a job that sends its tokens after a flush, while the server's clock goes on", async () => {
+  const { result } = await run(flushBetweenGrants("{ SENDS_TOKEN: 1 }", "1ms"));
+  expect(result.outcome).toBe("holds");
+});
+
+it("passes a job that uses no fencing tokens, after a flush and a step back of the clock while nobody held its lock", async () => {
   const { result } = await run(flushBetweenGrants("{}"));
   expect(result.outcome).toBe("holds");
   expect(result.verdicts.flatMap(({ unchecked = [] }) => unchecked).join()).toContain("the tokens that Redis repeated");
@@ -45,7 +50,7 @@ it("passes a job that uses no fencing tokens, after a flush while nobody held it
 
 it("fails one that sends them to its store, and names the remedy", async () => {
   const { findings } = await run(flushBetweenGrants("{ SENDS_TOKEN: 1 }"));
-  expect(findings).toMatch(/with fencing token 1 .*redis-flush.*give the lock the option epochOf/);
+  expect(findings).toMatch(/with fencing token \d+ .*redis-flush.*give the lock the option epochOf/);
 });
 
 it("does not double the period that ends an error of the server", async () => {

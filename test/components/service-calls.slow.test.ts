@@ -46,7 +46,7 @@ describe("late writes", () => {
       headline: 'w kept writing after it had lost the lock "job"',
       context: [],
       steps: [
-        'w gets the lock "job" with token 1.',
+        expect.stringMatching(/^w gets the lock "job" with token @0\.\d{3}s\.$/),
         expect.stringContaining("cut off"),
         'w loses the lock "job", because it was not extended in time.',
         expect.stringMatching(/^w sends POST \/rows to store: the first of \d+ late writes/),

@@ -22,7 +22,14 @@ describe("two leaders by different locks", () => {
       duration: "2s",
     });
     const violation = ran.result.verdicts.find(({ checker }) => checker === "single-primary")?.violation;
-    expect(listMarks(explainCluster(ran)!, "conflict").map(({ from }) => from.time)).toEqual([violation?.time]);
+    const [, second] = [...ran.trace].filter(
+      (record) =>
+        record.kind === "state" &&
+        record.key === "fence" &&
+        record.value === "open" &&
+        Number(record.fields["epoch"]) > 0,
+    );
+    expect(listMarks(explainCluster(ran)!, "conflict").map(({ from }) => from.time)).toEqual([second?.time]);
     expect(violation?.message).toMatch(/w(\d) was elected by the lock "job-w\1", and w(\d) by the lock "job-w\2"/);
   });
 
@@ -38,7 +45,8 @@ it("a message to Redis is named by its call", async () => {
     nodes: [workers({}), { name: "redis", program: "redis" }],
     faults: [
       { kind: "crash", node: "redis", at: "1s", for: "1s" },
-      // w1 remembers its token, so the token repeats only if w2 gets the next grant.
+      { kind: "step", node: "redis", by: "-60s", at: "1500ms" },
+      // w1 remembers its token, so the token falls only if w2 gets the next grant.
       { kind: "pause", node: "w1", at: "1900ms", for: "2s" },
     ],
     checks: ["fencing-grows"],

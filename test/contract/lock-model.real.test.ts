@@ -67,7 +67,7 @@ class World {
   readonly grants: { key: string; fencing: bigint; life: number; time: number }[] = [];
   /** The last grant of each key that its holder has kept. */
   readonly held = new Map<string, HeldLock>();
-  readonly guard = new FencingGuard({ observer: silentObserver });
+  readonly guard = new FencingGuard({ highest: 0, observer: silentObserver });
   readonly admitted = new Map<string, string>();
   /** A number for the life of each server, and the one that copies the other. */
   readonly lives = [1, 2];

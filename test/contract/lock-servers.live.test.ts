@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster, Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { EpochBook, LOCK_REDIS_OPTIONS, LockElection, RedisLock } from "../../src/components/lock/index.ts";
+import { EpochBook, LOCK_REDIS_OPTIONS, LockElection, RedisLock, Redlock } from "../../src/components/lock/index.ts";
 import type { RedisLockOptions } from "../../src/components/lock/index.ts";
 import { loadReleasedLock } from "../releases/releases.ts";
 import { RedisServer } from "./redis-server.ts";
@@ -41,30 +41,42 @@ const take = (lock: RedisLock, key = "job", above = 0n) => lock.using(key, { abo
 
 describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on a real Redis", () => {
   it.each([
-    ["allkeys-lru", "3mb", "done", 1],
-    ["volatile-lru", "3mb", "done", 1],
+    ["allkeys-lru", "3mb", "unavailable", 1],
+    ["volatile-lru", "3mb", "unavailable", 1],
     ["allkeys-lru", "0", "done", 0],
     ["noeviction", "3mb", "done", 0],
   ])("with the policy %s and maxmemory %s is %s", async (policy, maxmemory, outcome, count) => {
     const { create, epochOf, warnings } = await start("--maxmemory", maxmemory, "--maxmemory-policy", policy);
     const lock = create({ epochOf });
     expect([(await take(lock)).outcome, (await take(lock)).outcome]).toEqual([outcome, outcome]);
-    expect((await take(create(), "other")).outcome).toBe("done");
+    expect((await take(create({ allowEviction: true }), "other")).outcome).toBe("done");
     expect(warnings).toEqual(
       Array(2 * count).fill(expect.stringContaining(`LOCK_EVICTION: Redis has maxmemory-policy ${policy}`)),
     );
   });
 
+  it("grants nothing once the server may evict keys, and grants again when that ends", async () => {
+    const { redis, create } = await start();
+    const locks = [create(), new Redlock({ servers: [redis] })];
+    const ask = () => Promise.all(locks.map((lock, i) => lock.using(`job-${i}`, {}, () => "worked")));
+    await ask();
+    await redis.config("SET", "maxmemory", "3mb", "maxmemory-policy", "volatile-lru");
+    expect(await ask()).toMatchObject(Array(2).fill({ outcome: "unavailable", error: { code: "LOCK_EVICTION" } }));
+    expect(await redis.exists("job-0", "job-1")).toBe(0);
+    await redis.config("SET", "maxmemory-policy", "noeviction");
+    expect(await ask()).toEqual(Array(2).fill({ outcome: "done", value: "worked" }));
+  });
+
   it("begins a new epoch for a key whose token a new policy may have evicted", async () => {
     const { redis, create, epochOf, warnings } = await start();
-    const lock = create({ epochOf });
+    const lock = create({ epochOf, allowEviction: true });
     await take(lock);
     await redis.config("SET", "maxmemory", "3mb", "maxmemory-policy", "allkeys-random");
     expect(await take(lock)).toEqual({ outcome: "done", value: 4_294_967_298n });
     await redis.del("fence:{job}");
     expect(await take(lock)).toEqual({ outcome: "done", value: 8_589_934_593n });
     await redis.del("fence:{job}");
-    expect(await take(create({ epochOf }))).toEqual({ outcome: "done", value: 12_884_901_889n });
+    expect(await take(create({ epochOf, allowEviction: true }))).toEqual({ outcome: "done", value: 12_884_901_889n });
     expect(warnings).toEqual(Array(2).fill(expect.stringContaining("maxmemory-policy allkeys-random")));
   });
 
@@ -237,11 +249,11 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
 
   it("goes on from the token that release 0.7 stored without the prefix of its client", async () => {
     const { server, redis, create } = await start();
-    await redis.set("fence:{job}", "41");
+    await redis.set("fence:{job}", "9000000000000041");
     const prefixed = new Redis({ port: server.port, keyPrefix: "shop:" });
     closing.push(() => prefixed.disconnect());
-    expect(await take(create({ redis: prefixed }))).toEqual({ outcome: "done", value: 42n });
-    expect(await redis.mget("fence:{job}", "shop:fence:{job}")).toEqual(["41", "42"]);
+    expect(await take(create({ redis: prefixed }))).toEqual({ outcome: "done", value: 9_000_000_000_000_042n });
+    expect(await redis.mget("fence:{job}", "shop:fence:{job}")).toEqual(["9000000000000041", "9000000000000042"]);
   });
 
   it.each(["ioredis", "node-redis"])("with %s, counts a grant only once a replica has it", async (library) => {

@@ -5,7 +5,9 @@ import { PostgresLock, type PostgresLockOptions } from "../../src/components/loc
 import { startServer } from "../differential/postgres-server.ts";
 import { hasPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import {
+  AHEAD,
   askOnce,
+  FROM_AHEAD,
   granted,
   nameTable,
   openFunction,
@@ -155,9 +157,9 @@ it("outlives a dead connection with a role that may not count the backends", asy
   const link = await openLink(port);
   const pool = openPg({ port: link.port, user: "lesser", max: 1 });
   const lock = new PostgresLock({ pool, table: nameTable(), timeoutMs: 300 });
-  await granted(await lock.acquire("job", { waitMs: 20_000 })).release();
+  await granted(await lock.acquire("job", { ...FROM_AHEAD, waitMs: 20_000 })).release();
   link.breakNow("half open");
-  expect(granted(await lock.acquire("job", { waitMs: 5_000 })).fencing).toBe(2n);
+  expect(granted(await lock.acquire("job", { waitMs: 5_000 })).fencing).toBe(AHEAD + 2n);
 });
 
 it.each(CLIENTS.slice(0, 2))(

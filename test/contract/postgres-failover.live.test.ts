@@ -26,7 +26,7 @@ async function startStandby() {
   return { link, primaryPool, onPrimary, onStandby: new PostgresLock({ pool, table }), promote };
 }
 
-it("grants nothing on a standby, and repeats a token after a failover that lost its grant", async () => {
+it("grants nothing on a standby, and gives a larger token after a failover that lost its grant", async () => {
   const { link, onPrimary, onStandby, promote } = await startStandby();
   expect(refused(await onStandby.acquire("job")).message).toMatch(/^POSTGRES_ERROR: .*read-only.*leads to the primary/);
   link.breakNow("black hole");
@@ -34,9 +34,10 @@ it("grants nothing on a standby, and repeats a token after a failover that lost 
   await promote();
   const second = granted(await onStandby.acquire("job"));
   expect(first.isHeld()).toBe(true);
-  expect(second.fencing).toBe(first.fencing);
-  await second.release();
-  expect(granted(await onStandby.acquire("job", { above: 1_000n })).fencing).toBe(1_001n);
+  expect(second.fencing).toBeGreaterThan(first.fencing);
+  // The old primary is back, and knows nothing of its successor's grant.
+  await first.release();
+  expect(granted(await onPrimary.acquire("job")).fencing).toBeGreaterThan(second.fencing);
 });
 
 it("grants only what a synchronous standby has, so that a failover keeps the holder and its token", async () => {

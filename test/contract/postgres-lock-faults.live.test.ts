@@ -13,8 +13,10 @@ import { javascriptOf } from "./javascript.ts";
 import { hasPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import {
   acquireAfterSwitchOver,
+  AHEAD,
   askOnce,
   crashServer,
+  FROM_AHEAD,
   granted,
   nameTable,
   openLink,
@@ -79,33 +81,33 @@ describe("a grant", () => {
       return (await pool.query<object>(text, values)).rows;
     };
     const { lock } = await createLock(run, { retryMs: 10 });
-    const held = granted(await lock.acquire("job"));
+    const held = granted(await lock.acquire("job", FROM_AHEAD));
     statements.length = 0;
     const waiting = lock.acquire("job", { waitMs: 20_000 });
     await expect.poll(() => statements.length, PATIENT).toBeGreaterThan(3);
     await held.release();
-    expect(granted(await waiting).fencing).toBe(2n);
+    expect(granted(await waiting).fencing).toBe(AHEAD + 2n);
     expect(statements.filter((statement) => statement === "grant")).toHaveLength(2);
   });
 
   it("has a token above the one that is asked for, also beyond 2^63", async () => {
     const { lock } = await createLock(openPg({ port }));
     const tokens: bigint[] = [];
-    for (const above of [7n, 0n, 9_999_999_999_999_999_999n, 3n]) {
+    for (const above of [AHEAD, 0n, 9_999_999_999_999_999_999n, 3n]) {
       const held = granted(await lock.acquire("job", { above }));
       tokens.push(held.fencing);
       await held.release();
     }
-    expect(tokens).toEqual([8n, 9n, 10_000_000_000_000_000_000n, 10_000_000_000_000_000_001n]);
+    expect(tokens).toEqual([AHEAD + 1n, AHEAD + 2n, 10_000_000_000_000_000_000n, 10_000_000_000_000_000_001n]);
   });
 
   it("comes with one warning if its token is not above the client's last one", async () => {
     const warnings = watchWarnings();
     const { lock, table } = await createLock(openPg({ port }));
-    await granted(await lock.acquire("job", { above: 5n })).release();
-    await ask(`UPDATE ${table} SET token = 1`);
+    await granted(await lock.acquire("job", { above: AHEAD + 5n })).release();
+    await ask(`UPDATE ${table} SET token = ${AHEAD + 1n}`);
     for (const key of ["job", "job", "other"]) await granted(await lock.acquire(key)).release();
-    expect(warnings).toEqual([expect.stringContaining('the token 2 for "job" after 6')]);
+    expect(warnings).toEqual([expect.stringContaining(`the token ${AHEAD + 2n} for "job" after ${AHEAD + 6n}`)]);
   });
 
   it("keeps any keys apart and names any holder, in a database that has only Latin-1", async () => {
@@ -113,8 +115,8 @@ describe("a grant", () => {
     const { lock } = await createLock(openPg({ port, database: "latin" }));
     const keys = ["\0", "\\u0000", "\ud800", "\ud801", "\ufffd", "'; --", "$1?", "a", "A", "a ", "漢".repeat(256)];
     const holder = "漢\0\\u0041'";
-    for (const key of keys) granted(await lock.acquire(key, { holder }));
-    for (const key of keys) expect(await lock.findHolder(key)).toEqual({ holder, fencing: 1n });
+    for (const key of keys) granted(await lock.acquire(key, { ...FROM_AHEAD, holder }));
+    for (const key of keys) expect(await lock.findHolder(key)).toEqual({ holder, fencing: AHEAD + 1n });
     expect(await lock.findHolder("free")).toBeUndefined();
   });
 
@@ -130,7 +132,7 @@ describe("a grant", () => {
       const compete = async (pool: SqlClient, key: string): Promise<void> => {
         const lock = new PostgresLock({ pool, table, timeoutMs: 20_000 });
         for (let grants = 0; grants < 10;) {
-          const got = await lock.acquire(key);
+          const got = await lock.acquire(key, FROM_AHEAD);
           if (got.outcome === "busy") continue;
           const held = granted(got);
           tokens.get(key)?.push(held.fencing);
@@ -141,7 +143,8 @@ describe("a grant", () => {
       };
       const opened = pools.map(([, open]) => open({ port, user }));
       await Promise.all(opened.flatMap((pool) => [...tokens.keys()].map((key) => compete(pool, key))));
-      for (const seen of tokens.values()) expect(seen).toEqual(Array.from({ length: 30 }, (_, i) => BigInt(i + 1)));
+      for (const seen of tokens.values())
+        expect(seen).toEqual(Array.from({ length: 30 }, (_, i) => AHEAD + BigInt(i + 1)));
     },
   );
 });
@@ -151,11 +154,11 @@ describe("a request", () => {
     const link = await openLink(port);
     const { lock } = await createLock(open({ port: link.port }));
     const breaking = link.breakAt("answer", "reset");
-    const held = granted(await lock.acquire("job"));
+    const held = granted(await lock.acquire("job", FROM_AHEAD));
     await breaking;
-    expect(held.fencing).toBe(1n);
+    expect(held.fencing).toBe(AHEAD + 1n);
     const handing = link.breakAt("answer", "reset");
-    expect(granted(await lock.takeOver("job", held.offer() as string)).fencing).toBe(2n);
+    expect(granted(await lock.takeOver("job", held.offer() as string)).fencing).toBe(AHEAD + 2n);
     await handing;
   });
 
@@ -204,18 +207,20 @@ describe("a request", () => {
     expect(refused(await lock.acquire("job"))).toMatchObject({ code: "POSTGRES_TIMEOUT" });
     await expect(lock.findHolder("job")).rejects.toMatchObject({ code: "POSTGRES_TIMEOUT" });
     taken.release();
-    expect(granted(await lock.acquire("job")).fencing).toBe(1n);
+    expect(granted(await lock.acquire("job", FROM_AHEAD)).fencing).toBe(AHEAD + 1n);
   });
 
   it.each(drivers)("gives the only place in the pool of %s back if its connection is dead", async (_, open) => {
     const link = await openLink(port);
     const { lock } = await createLock(open({ port: link.port, max: 1 }), { timeoutMs: 300 });
     link.breakNow("half open");
-    expect(granted(await lock.acquire("job", { waitMs: 20_000 })).fencing).toBe(1n);
+    expect(granted(await lock.acquire("job", { ...FROM_AHEAD, waitMs: 20_000 })).fencing).toBe(AHEAD + 1n);
   });
 
   it.each(drivers)("leaves a connection of %s that may not write", async (_, open) => {
-    expect(granted(await acquireAfterSwitchOver(port, (user) => open({ port, user, max: 1 }))).fencing).toBe(1n);
+    expect(granted(await acquireAfterSwitchOver(port, (user) => open({ port, user, max: 1 }))).fencing).toBe(
+      AHEAD + 1n,
+    );
   });
 
   it("ends a connection of pg that never gets ready", async () => {
@@ -228,7 +233,7 @@ describe("a request", () => {
     link.breakNow("half open");
     const readClock = clock.monotonic.bind(clock);
     vi.spyOn(clock, "monotonic").mockImplementation(() => readClock() + 5_000);
-    expect(granted(await lock.acquire("job", { waitMs: 3_000 })).fencing).toBe(1n);
+    expect(granted(await lock.acquire("job", { ...FROM_AHEAD, waitMs: 3_000 })).fencing).toBe(AHEAD + 1n);
   });
 
   it("leaves no backend waiting for a row that somebody has locked", async () => {
@@ -256,7 +261,7 @@ describe("a crash of the server, whose commits are asynchronous", () => {
     const { lock, table } = await createLock(open({ port }));
     await ask(`CREATE TABLE ${table}_control (); CHECKPOINT`);
     const readRow = () => ask(`SELECT * FROM ${table} WHERE key = 'job'`);
-    const held = granted(await lock.acquire("job", { ttlMs: 60_000 }));
+    const held = granted(await lock.acquire("job", { ...FROM_AHEAD, ttlMs: 60_000 }));
     await crashServer(port);
     expect(await lock.acquire("job", { waitMs: 300 })).toEqual({ outcome: "busy" });
     const granting = await readRow();
@@ -320,9 +325,14 @@ describe("the manual", () => {
       const program = javascriptOf("postgres-lock.ts", text);
       return (await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], { env })).stdout;
     };
-    expect(await runProgram()).toBe(printed);
+    const readToken = async (): Promise<bigint> => {
+      const output = await runProgram();
+      expect(output.replace(/\d{16}/, "…")).toBe(printed);
+      return BigInt(/\d{16}/.exec(output)![0]);
+    };
+    const first = await readToken();
     await admin.query(raise);
-    expect(await runProgram()).toBe(printed.replace("token 1", "token 1000002"));
+    expect(await readToken()).toBe(first + 3_600_000_000n + 1n);
   });
 });
 
@@ -342,7 +352,9 @@ describe("an election", () => {
     expect(await second.findLeader()).toEqual({ id: "http://a", epoch: first.epoch });
     const { epoch } = first;
     await first.close();
-    await expect.poll(() => second.findLeader(), PATIENT).toEqual({ id: "http://b", epoch: epoch + 1n });
+    await expect.poll(() => second.isLeaderElected(), PATIENT).toBe(true);
+    expect(await second.findLeader()).toEqual({ id: "http://b", epoch: second.epoch });
+    expect(second.epoch).toBeGreaterThan(epoch);
   });
 
   it.each(pools)("gives no warning for a connection of %s that is refused, broken or silent", async (_, open) => {

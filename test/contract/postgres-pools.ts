@@ -5,6 +5,10 @@ import { expect, onTestFinished, vi } from "vitest";
 import { PostgresLock, type Acquisition, type HeldLock, type SqlClient } from "../../src/components/lock/index.ts";
 import { FaultyLink } from "./faulty-link.ts";
 
+/** Far above the server's clock. After a request with `FROM_AHEAD`, the tokens of its key count the grants. */
+export const AHEAD = 2n ** 60n;
+export const FROM_AHEAD = { above: AHEAD };
+
 export interface PoolSettings {
   readonly port: number;
   readonly user?: string;
@@ -75,7 +79,7 @@ export async function acquireAfterSwitchOver(port: number, open: (user: string) 
   const lock = new PostgresLock({ pool: open(user), table, timeoutMs: 20_000 });
   expect(refused(await lock.acquire("job")).message).toContain("leads to the primary");
   await askOnce(port, `ALTER ROLE ${user} RESET ALL`);
-  return lock.acquire("job", { waitMs: 10_000 });
+  return lock.acquire("job", { ...FROM_AHEAD, waitMs: 10_000 });
 }
 
 /** Collects the warnings of the process until the test ends. */

@@ -32,13 +32,21 @@ export type WithRedis = <T>(body: (setup: RedisSetup) => Promise<T>) => Promise<
 
 /** A moment that no test reaches. */
 const NEVER = "9000000000000";
+/** Far above the server's clock, so the numbers after this floor count the grants. */
+const AHEAD = 9_000_000_000_000_000n;
+const nth = (count: number): string => `granted ${AHEAD + BigInt(count)}`;
 
 /** What every {@link RedisPort} and the server behind it promise, as far as the lock needs it. */
 export function describeRedis(name: string, withRedis: WithRedis): void {
   const grant = (redis: RedisPort, request: GrantRequest, until = NEVER): Promise<RedisReply> =>
     redis.eval(GRANT, ["k", fenceKey("k")], [...listGrantArguments(request), until]);
-  const acquire = (redis: RedisPort, token: string, ttlMs = 60_000, floor = "0", life = ANY_LIFE): Promise<unknown> =>
-    answer(grant(redis, { token, ttlMs, floor: BigInt(floor), life }));
+  const acquire = (
+    redis: RedisPort,
+    token: string,
+    ttlMs = 60_000,
+    floor = String(AHEAD),
+    life = ANY_LIFE,
+  ): Promise<unknown> => answer(grant(redis, { token, ttlMs, floor: BigInt(floor), life }));
   const extend = (redis: RedisPort, token: string): Promise<unknown> =>
     answer(redis.eval(EXTEND, ["k"], [token, "60000", NEVER]));
   /** Without the server's time. */
@@ -87,7 +95,7 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
     it("refuses with a definite error, and has done nothing", async () => {
       const { error, after } = await withRedis(async ({ redis }) => {
         await redis.set(fenceKey("k"), "no number");
-        const failed: unknown = await acquire(redis, "t1").catch((reason: unknown) => reason);
+        const failed: unknown = await acquire(redis, "t1", 60_000, "0").catch((reason: unknown) => reason);
         return { error: failed, after: await redis.get("k") };
       });
       expect(error).toBeInstanceOf(RedisError);
@@ -104,7 +112,16 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
         await redis.eval(RELEASE, ["k"], ["t1"]),
         await acquire(second, "t2"),
       ]);
-      expect(seen).toEqual(["granted 1", "busy", "granted 1", "t1", 1, "granted 2"]);
+      expect(seen).toEqual([nth(1), "busy", nth(1), "t1", 1, nth(2)]);
+    });
+
+    it("numbers a grant by its clock in microseconds, and confirms it with the same number", async () => {
+      const { nowMs, number, again } = await withRedis(async ({ redis }) => {
+        const [now, , granted] = (await grant(redis, { token: "t1", ttlMs: 60_000 })) as [number, string, string];
+        return { nowMs: now, number: BigInt(granted), again: await acquire(redis, "t1", 60_000, "0") };
+      });
+      expect(Number((number - 1n) / 1_000n)).toBe(nowMs);
+      expect(again).toBe(`granted ${number}`);
     });
 
     it("starts a confirmed grant's time anew", async () => {
@@ -119,16 +136,30 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
     it("grants above the floor, exactly, far beyond 2^53", async () => {
       const seen = await withRedis(async ({ redis }) => {
         const numbers: unknown[] = [];
-        for (const floor of ["9", "10", "9", "9007199254740993", "9007199254740992", "4611686018427387904", "0"]) {
+        for (const floor of [
+          String(AHEAD),
+          "10",
+          "9",
+          "9007199254740993",
+          "9007199254740992",
+          "4611686018427387904",
+          "0",
+        ]) {
           numbers.push(await acquire(redis, "t", 60_000, floor));
           await redis.eval(RELEASE, ["k"], ["t"]);
         }
         return numbers;
       });
       expect(seen).toEqual(
-        ["10", "11", "12", "9007199254740994", "9007199254740995", "4611686018427387905", "4611686018427387906"].map(
-          (number) => `granted ${number}`,
-        ),
+        [
+          AHEAD + 1n,
+          AHEAD + 2n,
+          AHEAD + 3n,
+          "9007199254740994",
+          "9007199254740995",
+          "4611686018427387905",
+          "4611686018427387906",
+        ].map((number) => `granted ${number}`),
       );
     });
 
@@ -186,14 +217,14 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
         const late = String(now - 1);
         const seen = [
           await answer(grant(redis, { token: "t1", ttlMs: 60_000 }, late)),
-          await answer(grant(redis, { token: "t1", ttlMs: 20_000 }, String(now + 10_000))),
+          await answer(grant(redis, { token: "t1", ttlMs: 20_000, floor: AHEAD }, String(now + 10_000))),
           await answer(grant(redis, { token: "t1", ttlMs: 60_000 }, late)),
           await answer(redis.eval(EXTEND, ["k"], ["t1", "60000", late])),
           await answer(grant(redis, { token: "t2", former: "t1", ttlMs: 60_000 }, late)),
         ];
         return [...seen, await redis.get("k"), ((await redis.pttl("k")) as number) <= 20_000];
       });
-      expect(seen).toEqual(["late", "granted 1", "late", "late", "late", "t1", true]);
+      expect(seen).toEqual(["late", nth(1), "late", "late", "late", "t1", true]);
     });
 
     it("settles a call whose server is silent, as one that may have taken effect, and works again afterwards", async () => {
@@ -215,7 +246,7 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
         await restartServer();
         return [await redis.get("k"), await acquire(redis, "t2"), await acquire(redis, "t3", 60_000, "7")];
       });
-      expect(seen).toEqual([undefined, "granted 1", "busy"]);
+      expect(seen).toEqual([undefined, nth(1), "busy"]);
     });
   });
 
@@ -226,7 +257,7 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
           ["job", "fence:{job}"],
           ["{shop}:job", "fence:{shop}:job"],
         ] as const) {
-          await redis.set(fence, "41");
+          await redis.set(fence, String(AHEAD + 41n));
           await redis.set(key, "5f0e", { ttlMs: 60_000 });
         }
         const lock = new RedisLock({ ...env, observer: silentObserver, redis });
@@ -235,7 +266,7 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
         const after = [await lock.acquire("job"), await lock.acquire("{shop}:job")];
         return [...before, ...after].map((got) => (got.outcome === "granted" ? got.lock.fencing : got.outcome));
       });
-      expect(seen).toEqual(["busy", "busy", 42n, 42n]);
+      expect(seen).toEqual(["busy", "busy", AHEAD + 42n, AHEAD + 42n]);
     });
 
     it("numbers above all earlier grants after a flush, also for a client that has not noticed it", async () => {

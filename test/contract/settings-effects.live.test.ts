@@ -238,7 +238,8 @@ const EFFECTS: Readonly<
     // Transactions that a quorum has are in its log.
     const isChain = ({ data }: Started): boolean => existsSync(join(data, "files", "replication"));
     return [
-      [await see(raft, isChain), true],
+      [await see(raft, isChain), false],
+      [await see({ ...raft, DURABILITY: "async" }, isChain), true],
       [await see({ ...raft, DURABILITY: "quorum" }, isChain), false],
     ];
   },

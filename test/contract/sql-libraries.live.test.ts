@@ -13,7 +13,16 @@ import {
 import { startServer } from "../differential/postgres-server.ts";
 import { run } from "../e2e/npm.ts";
 import { reservePort } from "../ports.mjs";
-import { acquireAfterSwitchOver, granted, nameTable, openLink, openPg, refused } from "./postgres-pools.ts";
+import {
+  acquireAfterSwitchOver,
+  AHEAD,
+  FROM_AHEAD,
+  granted,
+  nameTable,
+  openLink,
+  openPg,
+  refused,
+} from "./postgres-pools.ts";
 import { ADAPTERS, LIBRARY_NAMES, loadLibraries, type Libraries, type Library } from "./sql-libraries.ts";
 
 const project = mkdtempSync(join(tmpdir(), "faultline-sql-libraries-"));
@@ -86,13 +95,15 @@ describe.each(LIBRARY_NAMES)("with %s", (name) => {
   it("a lock outlives a dead connection, with the time limit of the manual", async () => {
     const link = await openLink(server.port);
     const lock = new PostgresLock({ pool: open(name, { port: link.port, timeoutMs: 500 }).pool, table: nameTable() });
-    await granted(await lock.acquire("job", { waitMs: 20_000 })).release();
+    await granted(await lock.acquire("job", { ...FROM_AHEAD, waitMs: 20_000 })).release();
     link.breakNow("half open");
-    expect(granted(await lock.acquire("job", { waitMs: 20_000 })).fencing).toBe(2n);
+    expect(granted(await lock.acquire("job", { waitMs: 20_000 })).fencing).toBe(AHEAD + 2n);
   });
 
   it("a lock leaves a connection that may not write, with the setting of the manual", async () => {
-    expect(granted(await acquireAfterSwitchOver(server.port, (user) => open(name, { user }).pool)).fencing).toBe(1n);
+    expect(granted(await acquireAfterSwitchOver(server.port, (user) => open(name, { user }).pool)).fencing).toBe(
+      AHEAD + 1n,
+    );
   });
 
   it("the library's own object is refused", () => {
@@ -125,7 +136,7 @@ it("does not ask the read replica of Sequelize", async () => {
   const db = libraries.createSequelize({ dialect: "postgres", database: "postgres", logging: false, replication });
   onTestFinished(() => db.close());
   const lock = new PostgresLock({ pool: libraries.fromSequelize(db), table: nameTable(), timeoutMs: 20_000 });
-  expect(granted(await lock.acquire("job")).fencing).toBe(1n);
+  expect(granted(await lock.acquire("job", FROM_AHEAD)).fencing).toBe(AHEAD + 1n);
 });
 
 it("has models with which Prisma reads the three tables", async () => {

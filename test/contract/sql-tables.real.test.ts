@@ -3,7 +3,17 @@ import type pg from "pg";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { PostgresLock, SqlEpochBook, SqlFencingGuard, StaleTokenError } from "../../src/components/lock/index.ts";
 import { startServer } from "../differential/postgres-server.ts";
-import { askOnce, crashServer, granted, nameTable, openPg, refused, watchWarnings } from "./postgres-pools.ts";
+import {
+  AHEAD,
+  askOnce,
+  crashServer,
+  FROM_AHEAD,
+  granted,
+  nameTable,
+  openPg,
+  refused,
+  watchWarnings,
+} from "./postgres-pools.ts";
 
 let server: Awaited<ReturnType<typeof startServer>>;
 const ask = (text: string) => askOnce(server.port, text);
@@ -183,15 +193,15 @@ describe("a lock whose schema gets a table of its own", () => {
     const table = nameTable();
     watchWarnings();
     const owner = createLock(table, "a");
-    const held = granted(await owner.acquire("job", LONG));
+    const held = granted(await owner.acquire("job", { ...LONG, ...FROM_AHEAD }));
     const running = createLock(table, "b");
     expect(await running.acquire("job")).toEqual({ outcome: "busy" });
     await copyDefinition(table);
     for (const lock of [running, createLock(table, "b")])
       expect(await lock.acquire("job")).toEqual({ outcome: "busy" });
     await held.release();
-    expect(granted(await running.acquire("job", LONG)).fencing).toBe(2n);
-    expect(granted(await owner.acquire("job", LONG)).fencing).toBe(2n);
+    expect(granted(await running.acquire("job", LONG)).fencing).toBe(AHEAD + 2n);
+    expect(granted(await owner.acquire("job", LONG)).fencing).toBe(AHEAD + 2n);
   });
 
   it("waits for a grant that began before that table existed", async () => {
@@ -217,11 +227,11 @@ describe("a lock whose schema gets a table of its own", () => {
     watchWarnings();
     await createLock(table, "a").findHolder("job");
     const running = createLock(table, "b");
-    await granted(await running.acquire("job")).release();
+    await granted(await running.acquire("job", FROM_AHEAD)).release();
     await copyDefinition(table);
     await granted(await running.acquire("job")).release();
     await ask(`DROP TABLE a.${table}`);
-    expect(granted(await running.acquire("job")).fencing).toBe(3n);
+    expect(granted(await running.acquire("job")).fencing).toBe(AHEAD + 3n);
   });
 });
 
@@ -257,8 +267,8 @@ it.each([0, 1])("serves 40 connections in turn whose paths differ, with %i older
     (await pools[statements++ % pools.length]!.query<object>(text, values)).rows;
   const lock = new PostgresLock({ pool, table, timeoutMs: 20_000 });
   for (let token = 1n; token <= 12n; token++) {
-    const held = granted(await lock.acquire("job"));
-    expect(held.fencing).toBe(token);
+    const held = granted(await lock.acquire("job", FROM_AHEAD));
+    expect(held.fencing).toBe(AHEAD + token);
     expect(await held.release()).toBe("released");
   }
   // Each request has a grant, a marker and a release. The first also has the lookup, its own marker and the server's clock.

@@ -104,7 +104,9 @@ describe.each(STORED)("the $kind lock that $release stored", ({ kind, release, .
       await check(fencing);
       return fencing;
     });
-    expect(got).toMatchObject({ outcome: "done", value: stored.next });
+    // The stored Redis has epochs. PostgreSQL takes the token from its clock.
+    const isNext = (token: bigint): boolean => (kind === "postgres" ? token > stored.next : token === stored.next);
+    expect(got).toMatchObject({ outcome: "done", value: expect.toSatisfy(isNext) });
     const customer = await lock.using("customer:{7}", {}, (fencing) => fencing > stored.customer);
     expect(customer).toMatchObject({ outcome: "done", value: true });
   });

@@ -1,3 +1,4 @@
+import { warnOnce } from "../../system/defaults/warn.ts";
 import { addPorts } from "../../system/defaults/ports.ts";
 import { FaultlineError } from "../../system/ports/errors.ts";
 import type { Observer } from "../../system/ports/observer.ts";
@@ -14,11 +15,15 @@ export interface FencingGuardOptions {
   readonly name?: string;
   /**
    * The highest token that the resource has stored. One token holds for all keys; an object or a `Map` has that of each key. `null`
-   * stands for none. Without it, a restart lets a stale token in. Default 0.
+   * stands for none, and so does 0. It is required, because a guard that begins at 0 after a restart lets a stale token in.
    */
-  readonly highest?: StoredToken | Readonly<Record<string, StoredToken>> | ReadonlyMap<string, StoredToken>;
+  readonly highest: StoredToken | Readonly<Record<string, StoredToken>> | ReadonlyMap<string, StoredToken>;
   readonly observer?: Observer;
 }
+
+const HIGHEST_MISSING =
+  "FencingGuard got no option highest, so it admits a stale token after a restart. " +
+  "Pass the highest token that the resource has stored, or 0 if the resource loses its data with this process.";
 
 const DECIMAL = /^\d{1,20}$/;
 
@@ -40,7 +45,10 @@ export class FencingGuard {
   #floor = 0n;
 
   /** @throws {FaultlineError} `FENCING_TOKEN` for an invalid `highest`. */
-  constructor(options: FencingGuardOptions = {}) {
+  constructor(given: FencingGuardOptions) {
+    // JavaScript may pass no options at all.
+    const options = Object(given) as Partial<FencingGuardOptions>;
+    if (!("highest" in options)) warnOnce(new Error(HIGHEST_MISSING));
     const check = new OptionChecks("FencingGuard");
     check.type("name", options.name, "string");
     check.methods("observer", options.observer, ["point"]);

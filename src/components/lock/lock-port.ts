@@ -70,11 +70,12 @@ export type UsingWork<Value> = (
 ) => Value | Promise<Value>;
 
 /**
- * Result of `using`: what the work returned, or why it did not run. `lost` is present if the lock was lost before its release, so that the
- * work may have stopped early, or run beside another holder.
+ * Result of `using`: what the work returned, or why it did not run. With the outcome `lost`, the work ran, but the lock was lost before its
+ * release. The work may then have stopped early, or run beside another holder.
  */
 export type LockedResult<Value> =
-  | { readonly outcome: "done"; readonly value: Value; readonly lost?: LockLostError }
+  | { readonly outcome: "done"; readonly value: Value }
+  | { readonly outcome: "lost"; readonly value: Value; readonly lost: LockLostError }
   | Exclude<Acquisition, { readonly outcome: "granted" }>;
 
 /** The grant that a server has on record. */

@@ -67,6 +67,9 @@ const INFO_NEEDED =
  * Grants the lock: a free one, or that of a former token without a free moment between. If `ARGV[1]` already has it,
  * because its first answer was lost, the grant is confirmed and its time restarts.
  *
+ * Without epochs, a new number is at least the server's time in microseconds. So it is above all earlier ones even if the fence is lost,
+ * as long as the clock has not gone back. No server grants one key twice in a microsecond, so the fence does not run ahead of the clock.
+ *
  * `ARGV` is built by {@link listGrantArguments}, and ends with the latest moment. The answer is `now` and one of:
  *
  * - `"granted", NUMBER`. Only this one grants the lock. The fence is written first: if that fails, nothing is granted.
@@ -74,6 +77,7 @@ const INFO_NEEDED =
  * - `"server", LIFE, POLICY, REPLID, PREDECESSOR, "reset"` in another life than the one that was meant. The predecessor is the
  *   replication id of the primary that this one has replaced. The last word is `""` unless the life rests on statistics that were reset.
  * - `"late", "", POLICY`. This or `"server"` is the first answer to each client.
+ * - `"evicts", "", POLICY` if the server may evict keys, and the request does not allow that.
  * - `"behind", ID` if the fence is below the request's `proof`, and `"evicted", ID` if it is missing and may have been evicted.
  *   `epochOf(ID)` gives a new epoch for this life.
  *
@@ -84,7 +88,7 @@ export const GRANT = `${IN_TIME}${FIND_LIFE}${FIND_EVICTION}
 local function is_below(a, b)
   return #a < #b or (#a == #b and a < b)
 end
-local token, ttl, former, meant_life, floor, proof, is_floor_new, old_fence = unpack(ARGV)
+local token, ttl, former, meant_life, floor, proof, is_floor_new, old_fence, eviction = unpack(ARGV)
 if meant_life ~= "" then
   local replication = redis.pcall("INFO", "replication")
   if type(replication) ~= "string" then
@@ -115,15 +119,20 @@ end
 if holder ~= token and holder ~= former then
   return {now, "busy", last, holder}
 end
-if last == "0" and meant_life ~= "" and is_floor_new == "" then
-  local policy = find_eviction()
-  if string.match(policy, "^allkeys") then
-    return {now, "evicted", redis.sha1hex(meant_life .. token .. time[1] .. time[2]), policy}
-  end
+local policy = find_eviction()
+if policy ~= "" and eviction ~= "allowed" then
+  return {now, "evicts", "", policy}
+end
+if last == "0" and meant_life ~= "" and is_floor_new == "" and string.match(policy, "^allkeys") then
+  return {now, "evicted", redis.sha1hex(meant_life .. token .. time[1] .. time[2]), policy}
 end
 if last == "0" and old_fence ~= "" then
   local old = string.match(tostring(redis.pcall("GET", old_fence)), "^[1-9]%d*$") or "0"
   floor = is_below(floor, old) and old or floor
+end
+local clock = time[1] .. string.format("%06d", time[2])
+if meant_life == "" and is_below(floor, clock) and string.match(last, "^%d+$") then
+  floor = clock
 end
 if is_below(last, floor) then
   redis.call("SET", KEYS[2], floor)
@@ -153,12 +162,15 @@ export interface GrantRequest {
   readonly isFloorNew?: boolean;
   /** A key from which a missing fence takes its first value, if the server lets the script read it. Default none. */
   readonly oldFence?: string;
+  /** True if a server that may evict keys grants the lock too. Default false. */
+  readonly allowEviction?: boolean;
 }
 
 export function listGrantArguments(request: GrantRequest): string[] {
   const { token, ttlMs, former = "", life = ANY_LIFE, floor = 0n, proof = 0n, oldFence = "" } = request;
   const isFloorNew = request.isFloorNew === true ? "new" : "";
-  return [token, String(ttlMs), former, life, String(floor), String(proof), isFloorNew, oldFence];
+  const eviction = request.allowEviction === true ? "allowed" : "";
+  return [token, String(ttlMs), former, life, String(floor), String(proof), isFloorNew, oldFence, eviction];
 }
 
 /**

@@ -13,6 +13,8 @@ const TRIES_MAX = 3;
 /** Pauses before a release that failed is tried again, ms: each is four times the last one. */
 const RELEASE_MS_MIN = 100;
 const RELEASE_MS_MAX = 1_600;
+/** The answers that name the server's policy of eviction. */
+const WORDS_WITH_POLICY = ["late", "server", "evicted", "evicts"];
 
 /** Answer of a script that grants or extends a lock. */
 export interface LockReply {
@@ -35,6 +37,8 @@ export interface LockServerOptions {
   readonly timers: Timers;
   /** Replicas that must have a grant or an extension before it counts. Default 0. */
   readonly replicas?: number;
+  /** True if a server that may evict keys grants locks too. Default false. */
+  readonly allowEviction?: boolean | undefined;
 }
 
 /**
@@ -56,6 +60,7 @@ export class LockServer {
   readonly #timers: Timers;
   readonly #redis: RedisPort;
   readonly #replicas: number;
+  readonly #allowEviction: boolean;
   /** On a cluster, the search for the name of a key in a lock's slot can take some 10 ms. */
   readonly #fenceKeys = new Map<string, string>();
   readonly #lifeKeys = new Map<string, string>();
@@ -65,11 +70,12 @@ export class LockServer {
   #areStatisticsReset = false;
   #isLifeKeyForbidden = false;
 
-  constructor({ clock, timers, replicas = 0 }: LockServerOptions, redis: RedisPort) {
+  constructor({ clock, timers, replicas = 0, allowEviction = false }: LockServerOptions, redis: RedisPort) {
     this.#clock = clock;
     this.#timers = timers;
     this.#redis = redis;
     this.#replicas = replicas;
+    this.#allowEviction = allowEviction;
     this.#isCluster = redis.isCluster === true;
   }
 
@@ -84,7 +90,8 @@ export class LockServer {
   }
 
   /** Rejects with `RedisError`, with `LOCK_REPLICAS`, or with `LOCK_REPLY` for an answer that is not the script's. */
-  async grant(key: string, request: GrantRequest): Promise<LockReply> {
+  async grant(key: string, wanted: GrantRequest): Promise<LockReply> {
+    const request = { ...wanted, allowEviction: this.#allowEviction };
     const reply = await this.#inOneSlot(() =>
       request.life === undefined ? this.#grantWithoutEpochs(key, request) : this.#grantInLife(key, request),
     );
@@ -186,7 +193,7 @@ export class LockServer {
       const untilMs = this.#aheadMs === undefined ? 0 : askedAtMs + this.#aheadMs + timeoutMs;
       const [nowMs, word, ...values] = wordsOf(await this.#redis.eval(script, keys, [...args, String(untilMs)]));
       this.#aheadMs = nowMs - askedAtMs;
-      if (word === "late" || word === "server" || word === "evicted") this.eviction = values[1] ?? this.eviction;
+      if (WORDS_WITH_POLICY.includes(word)) this.eviction = values[1] ?? this.eviction;
       if (word !== "late" || tries === TRIES_MAX) return { word, values, askedAtMs };
     }
   }
@@ -229,6 +236,16 @@ export class LockServer {
 /** The server's clock ran away from what it had just said, more than once: nothing was granted. */
 export function lateError(key: string): FaultlineError {
   return new FaultlineError("LOCK_LATE", `the server got the request for the lock "${key}" too late.`, { key });
+}
+
+export function evictionError(policy: string): FaultlineError {
+  const loss = policy.startsWith("allkeys") ? "a held lock or its last fencing token" : "a held lock";
+  return new FaultlineError(
+    "LOCK_EVICTION",
+    `Redis has maxmemory-policy ${policy}, so it may drop ${loss}. Set the policy to noeviction, or give the locks a Redis of their own. ` +
+      "If two holders at a time do no harm, set allowEviction.",
+    { policy },
+  );
 }
 
 /** A client may be set to give numbers as texts. */

@@ -6,7 +6,7 @@ import { KnownPrimaries, type Life, type Primary } from "./known-primaries.ts";
 import { LIFE_KEY } from "./lock-keys.ts";
 import { LockLostError } from "./lock-port.ts";
 import { NO_LIFE, type GrantRequest } from "./lock-scripts.ts";
-import { lateError, type LockReply, type LockServer } from "./lock-server.ts";
+import { evictionError, lateError, type LockReply, type LockServer } from "./lock-server.ts";
 import type { OvertakenGrants } from "./overtaken-grants.ts";
 import { epochOfToken, fencingEpoch, type ServerEpochs } from "./server-epochs.ts";
 
@@ -112,6 +112,7 @@ export class RedisGranter implements Granter {
       this.#noteEviction();
       const { word, values } = reply;
       if (word === "late") return unavailable(lateError(key), false);
+      if (word === "evicts") return unavailable(evictionError(server.eviction), false);
       if (word === "granted" || word === "busy") {
         // Other clients, and holders above all, need a later epoch too.
         if (wasOvertaken) server.endLife();
@@ -204,14 +205,5 @@ function oldServerError(key: string, epoch: number, latestEpoch: number): Faultl
       "The lock works again once one of the two is a replica of the other. " +
       `If the other is gone and this error lasts, delete the key ${LIFE_KEY} to begin a new epoch.`,
     { key, epoch, latestEpoch },
-  );
-}
-
-function evictionError(policy: string): FaultlineError {
-  const loss = policy.startsWith("allkeys") ? "a held lock or its last fencing token" : "a held lock";
-  return new FaultlineError(
-    "LOCK_EVICTION",
-    `Redis has maxmemory-policy ${policy}, so it may drop ${loss}. Set the policy to noeviction, or give the locks a Redis of their own.`,
-    { policy },
   );
 }

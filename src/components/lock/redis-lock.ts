@@ -18,7 +18,7 @@ export interface RedisLockOptions extends LockClientPorts {
   /**
    * Gives the epoch of a server's life, 1…2^31 − 2. All clients of the lock must agree on it: each id has one epoch,
    * and a new id has a larger one than all before ({@link EpochBook}). It is called for each life, and a rejection
-   * prevents the grant. Without it, fencing tokens grow only as long as the server remembers them.
+   * prevents the grant. Without it, fencing tokens come from the server's clock, and grow unless that goes back while the server loses its data.
    */
   readonly epochOf?: EpochOf;
   /**
@@ -36,7 +36,12 @@ export interface RedisLockOptions extends LockClientPorts {
    * with one connection, which it blocks meanwhile. Default 0.
    */
   readonly replicas?: number;
-  /** Receives `LOCK_EVICTION` if the server may evict keys. Default: a warning of the process. */
+  /**
+   * True to use a server that may evict keys, such as a shared cache. Two clients can then hold the lock at once. Default false: such a
+   * server makes the lock `unavailable` with `LOCK_EVICTION`.
+   */
+  readonly allowEviction?: boolean | undefined;
+  /** Receives `LOCK_EVICTION` if the server may evict keys, whether or not that is allowed. Default: a warning of the process. */
   readonly onWarning?: (warning: Error) => void;
 }
 
@@ -46,11 +51,11 @@ export interface RedisLockOptions extends LockClientPorts {
  * The holder counts its time from the moment of its request, and subtracts 1 % and 2 ms for the difference between two clocks. So it
  * gives the lock up before the server does, even if they cannot reach each other. While the server is unreachable, no lock is granted.
  *
- * With {@link RedisLockOptions.epochOf}, the tokens keep growing after a restart, a flush or a promotion of the server.
- * A server is refused while another has answered this client in a later epoch.
+ * A token is at least the server's time in microseconds, so the tokens keep growing after a restart, a flush or a promotion of the server.
+ * With {@link RedisLockOptions.epochOf} they need no clock, and a server is refused while another has answered this client in a later epoch.
  *
  * @remarks A Redis that forgets a grant can still let two hold a lock at once, and so can an old primary whose client has never met the
- * successor. Then the fencing token alone protects the resource. The server must not evict keys (`noeviction`), and its user needs the
+ * successor. Then the fencing token alone protects the resource. The server's user needs the
  * permissions in docs/components/lock.md.
  * @see redis.io, Distributed Locks with Redis; Kleppmann 2016 (fencing); node-redlock #296 (time spent acquiring), etcd #11456.
  *   Checked by `packs/component-rules/lock/rules/lock-mutex.ts`, `lock-ownership.ts`, `fencing-grows.ts` and `lock-progress.ts`.
@@ -71,6 +76,7 @@ export class RedisLock extends LockClient implements TransferableLock {
     check.type("sharesEpochs", options.sharesEpochs, "boolean");
     check.delayMs("epochTimeoutMs", epochTimeoutMs);
     check.integer("replicas", replicas, { min: 0 });
+    check.type("allowEviction", options.allowEviction, "boolean");
     check.type("onWarning", onWarning, "function");
     const redis = toRedisPort(options.redis, options);
     if (replicas > 0 && redis.wait === undefined)

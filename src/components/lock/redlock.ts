@@ -6,22 +6,23 @@ import { OptionChecks } from "../../system/ports/option-checks.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { LockClient, type LockClientPorts } from "./lock-client.ts";
 import type { AcquireOptions, Acquisition, LockedResult, UsingWork, LockPort } from "./lock-port.ts";
-import { LockServer } from "./lock-server.ts";
+import { evictionError, LockServer } from "./lock-server.ts";
 
 export interface RedlockOptions extends LockClientPorts {
   /** An odd number of independent servers, usually 5. */
   readonly servers: readonly RedisClient[];
   /** Time limit of one command, as for a {@link RedisLock}. Default 1,000. */
   readonly timeoutMs?: number;
+  /** True to use servers that may evict keys, as for a {@link RedisLock}. Default false. */
+  readonly allowEviction?: boolean;
 }
 
 /**
  * The Redlock algorithm: a majority of Redis servers grants the lock.
  *
- * @remarks For comparison only. Its `fencing` is the largest number of the granting servers, each of which counts
- * separately. Another majority may count less, so a resource that compares the number can reject the rightful holder
- * or accept the late write of a paused one. Its safety depends on clocks alone. Use a {@link RedisLock} with
- * `epochOf`, or a `RaftLock`.
+ * @remarks For comparison only. Its `fencing` is the largest number of the granting servers, each of which takes it from its own clock.
+ * Another majority may give a smaller one, so a resource that compares the number can reject the rightful holder or accept the late write
+ * of a paused one. Its safety depends on clocks alone. Use a {@link RedisLock}, or a `RaftLock`.
  * @see redis.io, Distributed Locks with Redis; Kleppmann 2016, How to do distributed locking.
  */
 export class Redlock implements LockPort {
@@ -61,6 +62,13 @@ class MajorityGranter implements Granter {
       const fencing = numbers.reduce((a, b) => (a > b ? a : b));
       return { outcome: "granted", fencing, askedAtMs };
     }
+    const evicting = replies.find(({ word }) => word === "evicts");
+    if (evicting !== undefined)
+      return {
+        outcome: "unavailable",
+        error: evictionError(evicting.values[1] ?? ""),
+        mayBeGranted: numbers.length > 0,
+      };
     // Grants of a minority must be released; locks of other holders need nothing.
     if (numbers.length === 0 && replies.length >= this.#majority) return { outcome: "busy" };
     const error = new FaultlineError(

@@ -20,7 +20,7 @@ export async function runLocked<Value>(
     await lock.release();
   }
   const lost = await findLoss(lock);
-  return lost === undefined ? { outcome: "done", value } : { outcome: "done", value, lost };
+  return lost === undefined ? { outcome: "done", value } : { outcome: "lost", value, lost };
 }
 
 /** `AbortSignal.any` would do, but its result and all listeners of that live as long as the caller's signal. */

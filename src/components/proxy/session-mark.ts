@@ -8,7 +8,7 @@ export interface SessionMark {
 
 /** LiteFS's own name for it. */
 const COOKIE = "__txid";
-const VALUE = /^([0-9a-f]{16})(?:\.(0|[1-9][0-9]{0,14}))?$/i;
+const VALUE = /^([0-9a-f]{16})(?:\.(0|[1-9][0-9]{0,15}))?$/i;
 /** Maximum age of a cookie. A replica with a larger lag should serve no requests. */
 const LIFETIME_S = 300;
 
@@ -18,7 +18,8 @@ export function markOf(cookies: string): SessionMark | undefined {
     const [name = "", value = ""] = pair.split(/=(.*)/s);
     if (name.trim() !== COOKIE) continue;
     const [, txid, epoch] = VALUE.exec(value.trim().replace(/^"(.*)"$/, "$1")) ?? [];
-    return txid === undefined ? undefined : { txid: BigInt(`0x${txid}`), epoch: Number(epoch ?? -1) };
+    const mark = txid === undefined ? undefined : { txid: BigInt(`0x${txid}`), epoch: Number(epoch ?? -1) };
+    return Number.isSafeInteger(mark?.epoch) ? mark : undefined;
   }
   return undefined;
 }

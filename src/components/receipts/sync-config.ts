@@ -11,7 +11,7 @@ export interface SyncConfig {
   readonly lockWaitMs: number;
   /** Receipts claimed at once, 1…50. Default 50. */
   readonly batchMax: number;
-  /** Failed attempts after which a receipt is given up, ≥ 1. Default 20. */
+  /** Failed attempts after which a receipt is given up, ≥ 1. Default 1,000,000: no outage of the OFD gives a receipt up. */
   readonly retriesMax: number;
 }
 
@@ -23,7 +23,7 @@ export function syncConfig(given: Partial<SyncConfig> = {}): SyncConfig {
     lockTtlMs: given.lockTtlMs ?? 30_000,
     lockWaitMs: given.lockWaitMs ?? 0,
     batchMax: given.batchMax ?? 50,
-    retriesMax: given.retriesMax ?? 20,
+    retriesMax: given.retriesMax ?? 1_000_000,
   };
   check("length of lockKey", config.lockKey.length, 1, 256);
   check("intervalMs", config.intervalMs, 0, 86_400_000);

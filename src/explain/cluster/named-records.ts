@@ -1,4 +1,5 @@
 // The steps for a violation without an anomaly: a rule about states, a user's own rule, a script that failed, or an error.
+import { formatEpoch } from "../../text/tokens.ts";
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { ClientOperation } from "../../history/client-operation.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
@@ -183,7 +184,7 @@ function describeEvent(record: TraceRecord, run: ClusterRun): string {
     case "state":
       if (isProcessRecord(record)) return describeProcess(record);
       if (record.key === "fence" && record.value === "open" && Number(record.fields["epoch"]) > 0)
-        return `opens its fence in epoch ${String(record.fields["epoch"])}`;
+        return `opens its fence in epoch ${formatEpoch(record.fields["epoch"])}`;
       return record.key === "role" ? `becomes ${record.value}` : `reports ${record.key}: ${record.value}`;
     case "point":
       return maskSecrets(describePointEvent(record, findRunCatalog(run.result).packs));

@@ -1,6 +1,6 @@
 import type { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { STEP_POINT } from "../../trace/script-records.ts";
-import { formatToken } from "../../text/tokens.ts";
+import { formatEpoch, formatToken } from "../../text/tokens.ts";
 import type { PointRecord } from "../../trace/record.ts";
 
 type Packs = ReturnType<typeof findRunCatalog>["packs"];
@@ -18,7 +18,10 @@ export function describePointEvent({ name, fields }: Pick<PointRecord, "name" | 
   const template = new Map(packs.flatMap(({ page }) => Object.entries(page?.events ?? {}))).get(name);
   const isComplete = [...(template ?? "").matchAll(FIELD)].every(([, field = ""]) => fields[field] !== undefined);
   if (template === undefined || !isComplete) return `reports the event "${name}"`;
-  return template.replace(FIELD, (_, field: string) =>
-    field === "fencing" ? formatToken(String(fields[field])) : String(fields[field]),
-  );
+  return template.replace(FIELD, (_, field: string) => formatField(field, fields[field]));
+}
+
+function formatField(field: string, value: unknown): string {
+  if (field === "fencing") return formatToken(String(value));
+  return field === "epoch" ? formatEpoch(value) : String(value);
 }

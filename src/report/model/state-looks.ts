@@ -4,7 +4,7 @@
 // declares further ones in `page.components`, and any other key is a state of the user's own.
 import type { ComponentRow } from "../../lab/pack/page.ts";
 import type { Fields } from "../../data/plain.ts";
-import { formatToken } from "../../text/tokens.ts";
+import { formatEpoch, formatToken } from "../../text/tokens.ts";
 import { listWords, plural } from "../../text/words.ts";
 import type { Tone } from "./model.ts";
 
@@ -132,7 +132,8 @@ function describeDetail({ detail }: ComponentLook, fields: Fields): string {
 }
 
 function formatDetail(label: string, value: Fields[string]): string {
-  return label === "token" ? formatToken(String(value)) : String(value);
+  if (label === "token") return formatToken(String(value));
+  return label === "term" || label === "epoch" ? formatEpoch(value) : String(value);
 }
 
 function describeRole(value: string, fields: Fields): string {

@@ -39,7 +39,9 @@ export interface TillOptions {
    * the OFD accepts each receipt once all the same.
    */
   readonly redis?: string | readonly string[];
-  /** Its `retriesMax` is 1,000,000 unless it is given: an outage of the OFD, however long, gives no receipt up. */
+  /** True to take the lock from a Redis that may evict keys. Default false. */
+  readonly allowEviction?: boolean;
+  /** The settings of the sync and the breaker. */
   readonly config?: AdapterConfig;
   readonly observer?: Observer;
   /** Receives a warning when the Redis is away. Default: the standard error output. */
@@ -71,8 +73,7 @@ export class Till {
 
   /** Opens a till, and has it sync by itself. @throws {FaultlineError} `TILL_CONFIG`, and what the folder or the Redis refuses. */
   static async open(options: TillOptions): Promise<Till> {
-    const { folder, observer = silentObserver, log = stderrLog } = options;
-    const config = { retriesMax: 1_000_000, ...options.config };
+    const { folder, config = {}, observer = silentObserver, log = stderrLog } = options;
     check(options);
     const closing: (() => unknown)[] = [];
     const opened = <T>(part: T, close: (part: T) => unknown): T => {
@@ -102,6 +103,7 @@ export class Till {
           redis: new IoRedisClient(redis.client),
           epochOf,
           sharesEpochs: false,
+          allowEviction: options.allowEviction,
           onWarning,
         });
       }

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { FencingGuard, subscribeToEvents } from "../../../src/components/index.ts";
 
 it("admits a token that is not below the highest, in any of its forms", () => {
@@ -26,7 +26,7 @@ it("keeps the keys apart", () => {
 it.each([undefined, null, "", " 1", "1e3", -1, 1.5, 2 ** 53, NaN])(
   "refuses %j as a token, and changes nothing",
   (token) => {
-    const guard = new FencingGuard();
+    const guard = new FencingGuard({ highest: 0 });
     expect(() => guard.admit(token as never)).toThrow(expect.objectContaining({ code: "FENCING_TOKEN" }));
     expect(guard.highest()).toBe(0n);
   },
@@ -35,7 +35,7 @@ it.each([undefined, null, "", " 1", "1e3", -1, 1.5, 2 ** 53, NaN])(
 it("publishes its decisions while there is a subscriber", () => {
   const events: unknown[] = [];
   const unsubscribe = subscribeToEvents((event) => events.push(event));
-  const guard = new FencingGuard({ name: "invoices" });
+  const guard = new FencingGuard({ name: "invoices", highest: 0 });
   guard.admit(2);
   guard.admit(1);
   unsubscribe();
@@ -45,4 +45,14 @@ it("publishes its decisions while there is a subscriber", () => {
     { point: "token.accept", fields: { name: "invoices", key: "", fencing: "2" } },
     { point: "token.reject", fields: { name: "invoices", key: "", fencing: "1", highest: "2" } },
   ]);
+});
+
+it("needs the highest token by its type, and warns JavaScript that leaves it out", () => {
+  const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  onTestFinished(() => emitWarning.mockRestore());
+  new FencingGuard({ highest: null }).admit(1);
+  expect(emitWarning).not.toHaveBeenCalled();
+  // @ts-expect-error The option highest is missing.
+  expect(new FencingGuard({ name: "invoices" }).highest()).toBe(0n);
+  expect(emitWarning).toHaveBeenCalledWith(expect.stringContaining("no option highest"), "FaultlineWarning");
 });

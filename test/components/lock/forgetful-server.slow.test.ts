@@ -57,12 +57,15 @@ function worldOf(seed: string, plan: readonly Loss[], book: EpochBook | undefine
 }
 
 describe("the lock on a server that forgets", () => {
-  it("never gives a number twice, and keeps its other rules, when its users agree on the server's lives", async () => {
+  it.each([
+    ["by the server's clock", () => undefined],
+    ["when its users agree on the server's lives", () => new EpochBook()],
+  ])("never gives a number twice, and keeps its other rules, %s", async (_, createBook) => {
     let grants = 0;
     let forgotten = 0;
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 0, max: 1_000_000 }).map(String), losses, async (seed, plan) => {
-        const world = await worldOf(seed, plan, new EpochBook()).run(END_MS);
+        const world = await worldOf(seed, plan, createBook()).run(END_MS);
         expect(world.complaints()).toEqual([]);
         grants += world.grants.filter((line) => line.endsWith(" grant")).length;
         forgotten += world.grants.filter((line) => line.endsWith(" forget")).length;
@@ -73,9 +76,11 @@ describe("the lock on a server that forgets", () => {
     expect(forgotten).toBeGreaterThan(20);
   });
 
-  it("gives numbers twice without an agreement", async () => {
+  it("gives smaller numbers without an agreement if the clock goes back too", async () => {
     const plan: Loss[] = [{ how: "failover", atMs: 6_000, forMs: 100, loseMs: 3_000 }];
-    const world = await worldOf("1", plan, undefined).run(END_MS);
+    const world = worldOf("1", plan, undefined);
+    world.at(6_050, (cluster) => cluster.node(nodeId("redis")).clock.addOffset(6_050_000, -60_000_000));
+    await world.run(END_MS);
     expect(world.complaints()).toEqual([expect.stringMatching(/^fencing-grows: /)]);
   });
 });

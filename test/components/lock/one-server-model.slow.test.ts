@@ -56,7 +56,7 @@ class Model {
       case "lock.grant": {
         const fencing = BigInt(String(record.fields["fencing"]));
         if (holder !== undefined) return `granted to ${token} while ${holder.token} has it`;
-        if (fencing !== this.#last + 1n) return `number ${fencing.toString()} after ${this.#last.toString()}`;
+        if (fencing <= this.#last) return `number ${fencing.toString()} after ${this.#last.toString()}`;
         this.#last = fencing;
         this.#holder = { token, untilMs };
         return undefined;

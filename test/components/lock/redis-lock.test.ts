@@ -7,6 +7,7 @@ import { fencingEpoch } from "../../../src/components/lock/server-epochs.ts";
 import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import type { Timers } from "../../../src/system/ports/timers.ts";
+import { EPOCH_MS } from "../../../src/text/units.ts";
 import { granted, LockWorld } from "./lock-world.ts";
 
 const sleep = (timers: Timers, ms: number): Promise<void> =>
@@ -26,6 +27,9 @@ function taker(atMs: number, take: (lock: HeldLock) => void, options = { ttlMs: 
     if (got.outcome === "granted") take(got.lock);
   };
 }
+
+/** The token of a grant at this time of the server's clock. */
+const tokenAt = (ms: number): bigint => BigInt(EPOCH_MS + ms) * 1_000n + 1n;
 
 describe("acquiring", () => {
   it("leaves nothing behind at a server that gets to it when nobody waits any more", async () => {
@@ -62,7 +66,8 @@ describe("acquiring", () => {
     step(500, 3_600_000);
     step(1_500, -7_200_000);
     await world.run(10_000);
-    expect(fencing).toEqual([1n, 2n, 3n]);
+    // The last token goes on from the counter, since the clock is behind that.
+    expect(fencing).toEqual([tokenAt(3), tokenAt(3_601_009), tokenAt(3_601_009) + 1n]);
     expect(world.complaints()).toEqual([]);
   });
 
@@ -106,7 +111,7 @@ describe("acquiring", () => {
     // Lost for longer than the client waits: it asks a second time with the same token.
     world.cut("redis", "a", { from: 2.5, to: 1_050, isBoth: false });
     await world.run(3_000);
-    expect(fencing).toBe(1n);
+    expect(fencing).toBe(tokenAt(3));
     expect(world.grants).toEqual(["3 grant"]);
     expect(world.complaints()).toEqual([]);
   });
@@ -249,7 +254,7 @@ describe("holding", () => {
     });
     world.pause("a", { from: 400, to: 6_400 });
     await world.run(10_000);
-    expect(seen).toEqual([2n, 6_400, false, true, 0, false]);
+    expect(seen).toEqual([tokenAt(3_037), 6_400, false, true, 0, false]);
     expect(world.complaints()).toEqual([]);
   });
 
@@ -359,11 +364,17 @@ describe("fencing", () => {
   const numbers = (world: LockWorld): unknown[] =>
     world.records.flatMap((one) => (one.kind === "point" && one.name === "lock.grant" ? [one.fields["fencing"]] : []));
 
-  it("restarts with a server that forgot, and the checker says so", async () => {
+  it("grows across a server that forgot, by its clock", async () => {
     const world = await twice().run(5_000);
-    expect(world.complaints()).toEqual([
-      expect.stringMatching(/^fencing-grows: redis granted the lock "job" with fencing token 1 /),
-    ]);
+    const [first, second] = numbers(world).map((token) => BigInt(String(token))) as [bigint, bigint];
+    expect(second).toBeGreaterThan(first);
+    expect(world.complaints()).toEqual([]);
+  });
+
+  it("falls if the clock of that server went back too, and the checker says so", async () => {
+    const world = twice().at(650, (cluster) => cluster.node(nodeId("redis")).clock.addOffset(650_000, -60_000_000));
+    await world.run(5_000);
+    expect(world.complaints()).toEqual([expect.stringMatching(/^fencing-grows: redis granted the lock "job" with/)]);
   });
 
   it("grows across a server that forgot when all agree on its lives", async () => {
@@ -557,7 +568,7 @@ describe("using", () => {
     });
     await disturb(world).run(10_000);
     expect(results).toStrictEqual([
-      { outcome: "done", value: 0, lost: expect.objectContaining({ code: "LOCK_LOST", loss }) },
+      { outcome: "lost", value: 0, lost: expect.objectContaining({ code: "LOCK_LOST", loss }) },
       { outcome: "done", value: 1 },
     ]);
   });

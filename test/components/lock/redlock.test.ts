@@ -107,12 +107,12 @@ describe("a holder paused between its look at the lock and its write (Kleppmann 
 });
 
 describe("Redlock's number", () => {
-  it("goes back with another majority, so that a resource that compares it refuses the rightful holder", async () => {
+  it("goes back with another majority whose clocks are behind, so that a resource that compares it refuses the rightful holder", async () => {
     const resource = new Resource();
     const world = worldOf(
       {
         a: async (lock) => {
-          // r4 and r5 are away while the others count up to 5.
+          // r4 and r5 are away while the others grant it five times.
           for (let i = 0; i < 5; i++) {
             const held = await take(lock);
             resource.write(`a${String(i + 1)}`, held.fencing);
@@ -136,6 +136,8 @@ describe("Redlock's number", () => {
     down(4_000, ["r3"]);
     up(4_001, ["r3"]);
     down(4_500, ["r1", "r2"]);
+    for (const name of ["r3", "r4", "r5"])
+      world.at(4_500, () => world.cluster.node(nodeId(name)).clock.addOffset(world.kernel.now, -10_000_000));
     await world.run(8_000);
     expect(resource.taken).toEqual(["a1", "a2", "a3", "a4", "a5"]);
     expect(resource.refused).toEqual(["b"]);

@@ -19,6 +19,11 @@ describe("a session's cookie", () => {
     expect(setCookieOf({ txid: 1n, epoch: 0 })).toBe("__txid=0000000000000001.0; Path=/; HttpOnly; Max-Age=300");
   });
 
+  it("takes the epoch of a lease, which has 16 digits", () => {
+    const mark = { txid: 255n, epoch: 1_767_225_600_020_001 };
+    expect(markOf(`__txid=${formatMark(mark)}`)).toEqual(mark);
+  });
+
   it("may be quoted, and in capitals", () => {
     expect(markOf('__txid="00000000000000FF.7"')).toEqual({ txid: 255n, epoch: 7 });
   });

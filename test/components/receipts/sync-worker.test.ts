@@ -90,7 +90,7 @@ describe("a sync", () => {
     const world = await new SyncWorld().create(1);
     await world.worker.triggerSync();
     expect(world.told).toEqual([
-      "0 sync.config 20",
+      "0 sync.config 1000000",
       "0 sync=idle",
       "0 sync.trigger manual",
       "0 sync=locking",
@@ -146,8 +146,8 @@ describe("a failing OFD", () => {
     expect(world.ofd.accepted).toEqual(["r1"]);
   });
 
-  it("gives a receipt up at the 20th failure, says so, and goes on with the batch", async () => {
-    const world = await new SyncWorld().create(2);
+  it("gives a receipt up at failure number retriesMax, says so, and goes on with the batch", async () => {
+    const world = await new SyncWorld({ retriesMax: 20 }).create(2);
     for (let tries = 1; tries <= 19; tries++) {
       world.ofd.turns.push("OFD_FAILED");
       await world.worker.triggerSync();

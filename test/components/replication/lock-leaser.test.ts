@@ -43,7 +43,7 @@ describe("a leaser on a lock", () => {
     expect(lease.isValid).toBe(false);
     expect(await failure(group.acquire("n2"))).toBeInstanceOf(NotPrimaryError);
     await group.pass(800);
-    expect((await group.acquire("n2")).epoch).toBe(lease.epoch + 1);
+    expect((await group.acquire("n2")).epoch).toBeGreaterThan(lease.epoch);
   });
 
   it("is granted to the next one at once when it is closed", async () => {
@@ -69,38 +69,40 @@ describe("a leaser on a lock", () => {
 
   it("does not ask for a former primary that somebody newer has followed, whatever it has alone", async () => {
     const group = await LeaseGroup.start({ nodes: ["n1", "n2", "n3"] });
-    (await group.acquire("n1")).close();
+    const first = await group.acquire("n1");
+    first.close();
     await group.pass(10);
     const second = await group.acquire("n2");
-    group.standings.set("n2", { maxEpoch: 2, epoch: 2, position: at(3) });
+    group.standings.set("n2", { maxEpoch: second.epoch, epoch: second.epoch, position: at(3) });
     expect(await group.settled(second.renew())).toBe(true);
     await group.pass(10);
     second.close();
-    group.standings.set("n1", { maxEpoch: 2, epoch: 1, position: at(40, 1) });
-    group.standings.set("n3", { maxEpoch: 2, epoch: 2, position: at(3) });
+    group.standings.set("n1", { maxEpoch: second.epoch, epoch: first.epoch, position: at(40, 1) });
+    group.standings.set("n3", { maxEpoch: second.epoch, epoch: second.epoch, position: at(3) });
     const refusal = await failure(group.acquire("n1"));
     expect(refusal).toMatchObject({ primaryHostname: "n2", facts: { reason: "older than the last primary" } });
     expect(await group.settled(group.redis("n1").get("lease"))).toBeUndefined();
-    expect((await group.acquire("n3")).epoch).toBe(3);
+    expect((await group.acquire("n3")).epoch).toBeGreaterThan(second.epoch);
   });
 
   it("lets the last primary come back while nobody newer has taken over", async () => {
     const group = await LeaseGroup.start({ nodes: ["n1"] });
     const first = await group.acquire("n1");
-    group.standings.set("n1", { maxEpoch: 1, epoch: 1, position: at(8) });
+    group.standings.set("n1", { maxEpoch: first.epoch, epoch: first.epoch, position: at(8) });
     await group.settled(first.renew());
     first.close();
     await group.pass(10);
-    group.standings.set("n1", { maxEpoch: 1, epoch: 1, position: at(7) });
+    group.standings.set("n1", { maxEpoch: first.epoch, epoch: first.epoch, position: at(7) });
     expect(await failure(group.acquire("n1"))).toBeInstanceOf(NotPrimaryError);
-    group.standings.set("n1", { maxEpoch: 1, epoch: 1, position: at(9) });
-    expect((await group.acquire("n1")).epoch).toBe(2);
+    group.standings.set("n1", { maxEpoch: first.epoch, epoch: first.epoch, position: at(9) });
+    expect((await group.acquire("n1")).epoch).toBeGreaterThan(first.epoch);
   });
 
   it("asks for an epoch above what it has seen, so that a store that forgot gives no old one", async () => {
     const group = await LeaseGroup.start({ nodes: ["n1"] });
-    group.standings.set("n1", { maxEpoch: 41, epoch: 41, position: at(8) });
-    expect((await group.acquire("n1")).epoch).toBe(42);
+    const aheadOfClock = 9_000_000_000_000_000;
+    group.standings.set("n1", { maxEpoch: aheadOfClock, epoch: aheadOfClock, position: at(8) });
+    expect((await group.acquire("n1")).epoch).toBe(aheadOfClock + 1);
   });
 
   it("refuses, and gives back, a number that is no epoch", async () => {
@@ -119,7 +121,8 @@ describe("a leaser on a lock", () => {
     expect(await failure(group.acquire("n3"))).toBeInstanceOf(NotPrimaryError);
     expect(await failure(group.acquire("n1"))).toBeInstanceOf(NotPrimaryError);
     const next = await group.takeOver("n2", offer);
-    expect([next.isValid, next.epoch]).toEqual([true, lease.epoch + 1]);
+    expect(next.isValid).toBe(true);
+    expect(next.epoch).toBeGreaterThan(lease.epoch);
     expect(group.leaser("n2").primaryInfo()).toEqual({ node: "n2", epoch: next.epoch });
     for (const id of ["n1", "n3"]) expect(await failure(group.takeOver(id, offer))).toBeInstanceOf(NotPrimaryError);
   });
@@ -129,7 +132,8 @@ describe("a leaser on a lock", () => {
     const lease = await group.acquire("n1");
     const offer = lease.offer() as string;
     const again = await group.takeOver("n1", offer);
-    expect([again.isValid, again.epoch]).toEqual([true, lease.epoch + 1]);
+    expect(again.isValid).toBe(true);
+    expect(again.epoch).toBeGreaterThan(lease.epoch);
     expect(await failure(group.takeOver("n2", offer))).toBeInstanceOf(NotPrimaryError);
     expect(again.isValid).toBe(true);
   });

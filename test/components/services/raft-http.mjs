@@ -5,11 +5,12 @@ import { RaftNode } from "faultline/components/raft";
 import { SplitBrainDetector, WriteFence } from "faultline/components/split-brain";
 import { write } from "./client.mjs";
 
-const { ID, PEERS, MISUSE } = process.env;
+const { ID, PEERS, MISUSE, IS_FOUNDER } = process.env;
 const toId = (host) => `member-${host}`;
 const raft = new RaftNode({
   id: toId(ID),
   peers: PEERS.split(",").map(toId),
+  hasLostDisk: IS_FOUNDER === undefined ? undefined : false,
   config: { electionTimeoutMs: 1100, heartbeatMs: 270 },
   apply: () => ({ result: null, hasEffect: true }),
   send(to, message) {

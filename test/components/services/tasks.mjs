@@ -120,7 +120,7 @@ const SHAPES = {
   "ignored-refusal": () => overtake({ sendMs: 600 }),
   "await-after-admit": () => overtake({ signMs: 600 }),
   ledger() {
-    const guard = new FencingGuard();
+    const guard = new FencingGuard({ highest: 0 });
     createServer(async (request, response) => {
       const { token, signMs } = await json(request);
       if (!BUG) await sleep(signMs);

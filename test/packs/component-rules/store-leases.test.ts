@@ -138,14 +138,23 @@ describe("a store of leases that lost its memory", () => {
   const grant = (scene: Scene, token: string): number =>
     scene.point("redis1", "lock.grant", { key: KEY, token, fencing: "2", ttlMs: 11_000, by: "n1" });
 
-  it("may give a number again that nobody has seen: what comes of it is not decided", () => {
+  const repeat = (offsetUs?: number): Scene => {
     const scene = new Scene("fencing-grows", { config });
     grant(scene.at(1_000), "a");
     scene.at(2_000).process("redis1", "down", "kill");
+    if (offsetUs !== undefined) scene.trace.state(1, "redis1", "clock", "−2 s", { offsetUs, ppm: 0, frozen: false });
     grant(scene.at(3_000), "b");
-    expect(scene.verdict()).toMatchObject({
+    return scene;
+  };
+
+  it("must not give a number again", () => {
+    expect(repeat().verdict().verdict).toBe("violated");
+  });
+
+  it("may give a number again if its clock went back too: what comes of it is not decided", () => {
+    expect(repeat(-2_000_000).verdict()).toMatchObject({
       verdict: "inconclusive",
-      reason: expect.stringContaining("tolerated because redis1 was down from 2.000 s on") as string,
+      reason: expect.stringContaining("tolerated because the clock of redis1 jumped") as string,
     });
   });
 

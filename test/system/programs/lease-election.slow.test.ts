@@ -71,8 +71,9 @@ describe("an ha-node with the lease of a store", () => {
     expect([second, outcomes(records)]).toEqual(["n3", ["started", "sent", "handed-over"]]);
     // Who gave it up by its own will lets the others have it.
     expect(third).toBe(["n1", "n2"].find((id) => id !== first));
-    const epochs = states(records, "role", "leader").map(({ fields }) => fields["term"]);
-    expect(epochs).toEqual([1, 2, 3]);
+    const epochs = states(records, "role", "leader").map(({ fields }) => fields["term"] as number);
+    expect(epochs).toHaveLength(3);
+    expect(epochs).toEqual([...new Set(epochs)].sort((a, b) => a - b));
   });
 
   it("leads on when the target does not answer, and nobody else gets what was offered", async () => {
@@ -102,7 +103,9 @@ describe("an ha-node with the lease of a store", () => {
     expect(outcomes(records)).toEqual(["started", "sent", "aborted"]);
     const [first] = leaders(records);
     expect(leaders(records)).toEqual([first, first]);
-    expect(states(records, "writable", "yes").map(({ fields }) => fields["epoch"])).toEqual([1, 2]);
+    const epochs = states(records, "writable", "yes").map(({ fields }) => fields["epoch"] as number);
+    expect(epochs).toHaveLength(2);
+    expect(epochs[1]).toBeGreaterThan(epochs[0]!);
   });
 
   it.each([

@@ -26,6 +26,7 @@ export const MARKER = {
 export const STATEMENT_START = "WITH lock_request AS";
 
 const NOW_MS = "floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
+const NOW_US = "floor(extract(epoch FROM clock_timestamp()) * 1000000)::bigint";
 const EXPIRY = "clock_timestamp() + request.ttl * interval '1 millisecond'";
 /** The owner of the row `stored`, or `''` if its lock is free. */
 const HOLDER = "CASE WHEN stored.expires_at > clock_timestamp() THEN stored.owner ELSE '' END";
@@ -65,6 +66,9 @@ const ADMISSION_COLUMNS = "lock_request.scope, lock_request.expected::text, lock
  * Grants a lock whose holder is `former`, which is `''` for a free one. If `owner` has it already, because the first answer was lost,
  * it keeps its token and its time restarts.
  *
+ * A new token is at least the server's time in microseconds. So it is above all earlier ones even if the row is outdated or lost, as long
+ * as the clock has not gone back.
+ *
  * The first comparison lets a waiter get its answer without a write. The second one decides, and has the row locked.
  *
  * Parameters: key, owner, former, above, TTL, deadline, time limit. The row has `now`, the `token` if it was granted, and the `last` one.
@@ -78,11 +82,12 @@ export function formatGrant(target: Target): string {
   SELECT ${HOLDER} AS holder, stored.token FROM ${table} AS stored WHERE stored.key = (SELECT key FROM lock_request)
 ), granted AS (
   INSERT INTO ${table} AS stored (key, owner, token, expires_at)
-  SELECT request.key, request.owner, request.above + 1, ${EXPIRY} FROM lock_request AS request
+  SELECT request.key, request.owner, greatest(request.above + 1, ${NOW_US}), ${EXPIRY} FROM lock_request AS request
   WHERE request.admitted AND coalesce((SELECT holder FROM present), '') IN (request.owner, request.former) AND ${NOW_MS} <= request.deadline
   ON CONFLICT (key) DO UPDATE SET
     owner = excluded.owner,
-    token = greatest(excluded.token, stored.token + CASE WHEN stored.owner = excluded.owner THEN 0 ELSE 1 END),
+    token = CASE WHEN stored.owner = excluded.owner THEN greatest(stored.token, (SELECT above + 1 FROM lock_request))
+      ELSE greatest(stored.token + 1, excluded.token) END,
     expires_at = (SELECT ${EXPIRY} FROM lock_request AS request)
   WHERE ${HOLDER} IN (excluded.owner, (SELECT former FROM lock_request)) AND ${NOW_MS} <= (SELECT deadline FROM lock_request)
   RETURNING stored.token

@@ -30,7 +30,8 @@ const TIMEOUT_MS_MAX = 1_000_000_000;
  * A request is one statement, and keeps nothing in its session. So a held lock occupies no connection, survives a crash of the server,
  * and works through PgBouncer in transaction mode.
  *
- * @remarks The tokens grow as long as the database loses no commit. A failover to an asynchronous standby can repeat them.
+ * @remarks A token is at least the server's time in microseconds, so the tokens also grow after the database has lost commits, unless its
+ * clock goes back. Two clients can hold the lock after such a loss.
  * @see Gray & Cheriton 1989 (leases); Kleppmann 2016 (fencing). Checked by the rules in `packs/component-rules/lock`.
  * @example
  * const lock = new PostgresLock({ pool });

@@ -16,8 +16,8 @@ export class TokenHistory {
       if (earlier === undefined || fencing > earlier) return;
       const message =
         `PostgresLock got the token ${fencing} for "${key}" after ${earlier}, so two holders may have the same token. ` +
-        "The database has lost grants, as after an asynchronous failover, a restore or a deleted row. " +
-        "Raise the tokens; docs/components/postgres.md has the statement.";
+        "The database has lost grants, as in an asynchronous failover, and its clock is behind that of the former server. " +
+        "Correct its clock, or raise the tokens; docs/components/postgres.md has the statement.";
       this.#warn(new Error(message));
     };
   }

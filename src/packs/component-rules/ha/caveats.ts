@@ -24,9 +24,12 @@ export const CAVEATS: readonly Caveat[] = [
     rules: ["fencing-grows"],
     assumptions: [
       {
-        text: "The store of a cluster's leases keeps its memory, which alone has the numbers that no member has seen.",
-        brokenBy: ["process-end", "lost-writes", "two-primaries"],
-        findExposure: ({ nodes }, views) => ({ nodes: nodes.filter((node) => clusterOf(views).leaseStores.has(node)) }),
+        text: "The clock of a cluster's lease store does not go back. After a loss of data, it alone keeps the epochs growing.",
+        brokenBy: ["clock-step"],
+        findExposure: ({ nodes }, views) => ({
+          nodes: nodes.filter((node) => clusterOf(views).leaseStores.has(node)),
+          from: 0,
+        }),
       },
     ],
   },

@@ -62,6 +62,8 @@ export interface HaNodeConfig {
   readonly leaseStore?: string;
   /** The lease's name there: clusters that share a Redis need one each. Default `ha-node`. */
   readonly leaseKey?: string;
+  /** True to take the lease from a Redis that may evict keys. Default false. */
+  readonly allowEviction?: boolean;
   /** Duration of the lease of `election: lease`. Default 10,000. */
   readonly leaseTtlMs?: number;
   /** With `durability: async`: when a new primary may take writes. Default `wait-out`. */
@@ -119,6 +121,7 @@ export const HA_NODE_SETTINGS: SettingKinds<HaNodeConfig> = {
   primary: "known",
   leaseStore: "known",
   leaseKey: "known",
+  allowEviction: "known",
   leaseTtlMs: "ms",
   promotion: ["wait-out", "isolate", "immediate"],
   retentionMs: "ms",
@@ -154,6 +157,7 @@ export interface ResolvedHaNodeConfig {
   readonly primary: string;
   readonly leaseStore: string;
   readonly leaseKey: string;
+  readonly allowEviction?: boolean;
   readonly leaseTtlMs: number;
   readonly promotion: PromotionPolicy;
   readonly retentionMs: number;
@@ -189,6 +193,7 @@ export function resolveHaNodeConfig(given: HaNodeConfig): ResolvedHaNodeConfig {
     primary: config.primary ?? "",
     leaseStore: config.leaseStore ?? "",
     leaseKey: config.leaseKey ?? "ha-node",
+    ...(config.allowEviction === true && { allowEviction: true }),
     leaseTtlMs: config.leaseTtlMs ?? 10_000,
     promotion: config.promotion ?? "wait-out",
     retentionMs: config.retentionMs ?? 3_600_000,

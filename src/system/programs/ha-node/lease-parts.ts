@@ -30,11 +30,11 @@ export function leaseParts(
   storeOf: (leaser: Leaser) => StoreBackend,
 ): LeaseParts {
   const { id, peers, clock, timers, random, observer, transport } = env;
-  const { leaseTtlMs: ttlMs, leaseKey: key, electionTimeoutMs } = config;
+  const { leaseTtlMs: ttlMs, leaseKey: key, electionTimeoutMs, allowEviction } = config;
   const timeoutMs = Math.max(1, Math.floor(ttlMs / 4));
   const redis = redisOf(env, config.leaseStore, { timeoutMs });
   // A program tells of a warning only by its event.
-  const lock = new RedisLock({ redis, clock, timers, random, observer, onWarning: () => undefined });
+  const lock = new RedisLock({ redis, clock, timers, random, observer, allowEviction, onWarning: () => undefined });
   const notes = new RedisLeaseNotes(redis, key);
   const shared = new SharedPosition(transport, peers);
   const made = new Link<LeaseParts>();

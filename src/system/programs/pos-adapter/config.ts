@@ -17,6 +17,8 @@ export interface PosAdapterConfig extends AdapterConfig {
   readonly buffer?: "own" | "replicated";
   /** Granter of the sync lock: Redis, or the group of a replicated buffer. Default `redis`. */
   readonly lock?: "redis" | "raft";
+  /** True to take the lock from a Redis that may evict keys. Default false. */
+  readonly allowEviction?: boolean;
   /** Announce each new receipt to the peers, so that their next stamps are larger. Default false. */
   readonly announce?: boolean;
   /** Stamps from further ahead are refused. Default 10,000: tills five seconds apart work together. */
@@ -43,6 +45,7 @@ export const POS_ADAPTER_SETTINGS: SettingKinds<PosAdapterConfig> = {
   syncIntervalMs: "ms",
   batchMax: "known",
   retriesMax: "known",
+  allowEviction: "known",
   announce: "known",
   maxOffsetMs: "ms",
   failureThreshold: "known",

@@ -91,7 +91,8 @@ class PosAdapter {
     const isGroups = this.#config.lock === "raft" || redis === undefined;
     // A sync is not urgent, so a waiting till need not ask often. A program tells of a warning only by its event.
     const sharesEpochs = this.#config.buffer === "replicated";
-    const settings = { epochOf, sharesEpochs, retryMs: 100, onWarning: () => undefined };
+    const { allowEviction } = this.#config;
+    const settings = { epochOf, sharesEpochs, allowEviction, retryMs: 100, onWarning: () => undefined };
     const lock = isGroups ? this.#groupLock() : new RedisLock({ redis, clock, timers, random, observer, ...settings });
     const parts = { id, clock, timers, random, observer, hlc, buffer, lock, ofd: this.#ofd };
     this.#adapter = new Adapter(parts, this.#config);

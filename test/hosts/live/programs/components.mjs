@@ -33,9 +33,9 @@ const uses = {
 
   /** The broken resource replaces its guard by an empty one. */
   resource() {
-    const guard = new FencingGuard({ name: "orders" });
+    const guard = new FencingGuard({ name: "orders", highest: 0 });
     guard.admit(7);
-    (IS_BROKEN === "true" ? new FencingGuard({ name: "orders" }) : guard).admit(6);
+    (IS_BROKEN === "true" ? new FencingGuard({ name: "orders", highest: 0 }) : guard).admit(6);
   },
 };
 

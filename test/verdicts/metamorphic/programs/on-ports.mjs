@@ -67,10 +67,10 @@ export function definePrograms({ defineProgram, RedisLock, redisOf, CircuitBreak
   /** Accepts a token, and later gets an older one. With `forgets`, it has replaced its guard by an empty one in between. */
   const resource = defineProgram("resource", ({ timers, clock, observer }, { fromMs, forgets, scale }) => {
     const timer = timers.create("write", () => {
-      const guard = new FencingGuard({ name: "orders", observer });
+      const guard = new FencingGuard({ name: "orders", highest: 0, observer });
       if (clock.wall() >= fromMs) {
         guard.admit(7);
-        (forgets ? new FencingGuard({ name: "orders", observer }) : guard).admit(6);
+        (forgets ? new FencingGuard({ name: "orders", highest: 0, observer }) : guard).admit(6);
       } else timer.arm(200 * scale);
     });
     timer.arm(200 * scale);

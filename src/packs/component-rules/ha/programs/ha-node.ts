@@ -66,6 +66,7 @@ export const haNodeSchema = z.strictObject({
     .max(256)
     .optional()
     .describe("Name of the lease, unique for each cluster on a Redis server. Default ha-node."),
+  allowEviction: z.boolean().optional().describe("Take the lease from a Redis that may evict keys. Default false."),
   leaseTtlMs: ms(100).optional().describe("Duration of the lease of `election: lease`. Default 10s."),
   primary: peer.optional().describe("The node that always leads, with `election: static`."),
   promotion: z

@@ -1,3 +1,5 @@
+import { formatEpoch } from "../../../../text/tokens.ts";
+
 /** Last recorded states of a node; they end with its process. */
 export interface NodeFacts {
   role: string;
@@ -56,7 +58,7 @@ export class Roster {
   /** ` term 3`, or nothing for a program that has no terms. */
   ofTerm(node: string, word: string): string {
     const { term, isByLock, isOwnElection = false } = this.of(node);
-    return term < 0 || isByLock ? "" : `${isOwnElection ? word.replace("term", "epoch") : word} ${term}`;
+    return term < 0 || isByLock ? "" : `${isOwnElection ? word.replace("term", "epoch") : word} ${formatEpoch(term)}`;
   }
 
   /** The node's process ended. */

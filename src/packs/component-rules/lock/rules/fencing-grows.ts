@@ -1,5 +1,6 @@
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { groupBy } from "../../../../data/maps.ts";
+import { isClockToken } from "../../../../text/tokens.ts";
 import { formatSeconds } from "../../../../text/units.ts";
 import type { DisturbanceSpan, Violation } from "../../../../results/verdict.ts";
 import type { Exposure } from "../../../../lab/checkers/assumption.ts";
@@ -33,9 +34,7 @@ interface Regression {
 }
 
 /**
- * A server that lost its memory is no excuse, because the number must include an epoch that survives it. There is one
- * exception: if a store's lease decides the leadership, the store is the only memory of numbers that no member has
- * seen.
+ * A server that lost its memory is no excuse, because the number must come from its clock, or include an epoch that survives the loss.
  */
 export const fencingGrows = defineChecker("fencing-grows", {
   invariant: "I25",
@@ -44,7 +43,7 @@ export const fencingGrows = defineChecker("fencing-grows", {
   headline: "A fencing token did not grow",
   rule: "Every grant of a lock has a larger fencing token than all earlier ones, also after crashes and failovers of its server.",
   details: [
-    "A Redis lock without `epochOf` may repeat its tokens after a loss of data, if the service makes no use of them.",
+    "A Redis lock without `epochOf` may repeat its tokens after a loss of data with a clock that went back, if the service makes no use of them.",
   ],
   assumptions: [ONE_PRIMARY],
   needs: LOCK_RECORDS,
@@ -175,7 +174,8 @@ class FencingGrows implements CheckerFold {
   }
 
   #advise(holder: string, servers: readonly string[], { grant, last }: { grant: Last; last: Last }): string {
-    if (this.#clients.isDeclared(holder) || !this.#clients.has(holder) || grant.fencing >= FIRST_EPOCH) return "";
+    const hasEpochs = grant.fencing >= FIRST_EPOCH && !isClockToken(grant.fencing);
+    if (this.#clients.isDeclared(holder) || !this.#clients.has(holder) || hasEpochs) return "";
     const kinds = ["process-end", "lost-writes", "two-primaries"] as const;
     const between = { nodes: servers, from: last.time, until: grant.time };
     // A flush while nobody holds a lock loses no grant, so it is no `lost-writes`. It still deletes the counter of the tokens.
@@ -186,8 +186,8 @@ class FencingGrows implements CheckerFold {
       this.#disturbances.find({ kinds: ["fault"], ...between, canCause: isFlush });
     if (loss === undefined) return "";
     return this.#clients.usesPostgres(holder)
-      ? `. ${loss.what}, and a PostgreSQL that loses commits repeats its tokens: keep fsync on, and fail over only to a synchronous standby`
-      : `. ${loss.what}, and a Redis that loses its data repeats its tokens: give the lock the option epochOf`;
+      ? `. ${loss.what}, and a PostgreSQL that loses commits repeats its tokens if its clock goes back: keep fsync on, and fail over only to a synchronous standby`
+      : `. ${loss.what}, and a Redis that loses its data repeats its tokens if its clock goes back: give the lock the option epochOf`;
   }
 
   #report(

@@ -35,7 +35,8 @@ export const posAdapterConfig = z
     lockWaitMs: ms(0).optional().describe("Time limit for a sync that waits for the lock. Default 0s."),
     syncIntervalMs: ms(0).optional().describe("Interval of automatic syncs; 0s for manual syncs only. Default 1s."),
     batchMax: count().max(50).optional().describe("Number of receipts in one batch of a sync. Default 50."),
-    retriesMax: count().optional().describe("Failed attempts after which a receipt is abandoned. Default 20."),
+    retriesMax: count().optional().describe("Failed attempts after which a receipt is abandoned. Default 1,000,000."),
+    allowEviction: z.boolean().optional().describe("Take the lock from a Redis that may evict keys. Default false."),
     announce: z.boolean().optional().describe("Announce each new receipt to the peers. Default false."),
     maxOffsetMs: ms()
       .optional()
