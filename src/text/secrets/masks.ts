@@ -86,6 +86,8 @@ function isSecretInQuery(name: string, value: string): boolean {
 /** A fencing token, a lock's owner, a count of tokens or the working directory explains a run, and opens nothing. */
 export function isPlainValue(name: string, value: string): boolean {
   if (/^\W*(OLD)?PWD\W*$/.test(name)) return value.startsWith("/");
+  // As in `{ sig: "SIGTERM" }` and `auth: "basic"`.
+  if (/(?:sig|signature|auth|pat|pin)\W*$/i.test(name) && /^(?:[a-z]{1,12}|[A-Z]{1,12})$/.test(value)) return true;
   const kind = /^\W*([\w-]*?)[_-]?tokens?\W*$/i.exec(name)?.[1];
   if (kind === undefined || CREDENTIAL_TOKEN.test(kind)) return false;
   if (/^[\d.]{1,21}$/.test(value) || /fenc(e|ing)$/i.test(kind)) return true;

@@ -74,6 +74,12 @@ describe("the name of a secret", () => {
     },
   );
 
+  it("hides no plain word under a name that has other meanings too", () => {
+    const secrets = new Secrets();
+    secrets.learn("stopping { sig: 'SIGTERM' }");
+    expect(secrets.mask("{ sig: 'SIGTERM' }: got SIGTERM")).toBe("{ sig: 'SIGTERM' }: got SIGTERM");
+  });
+
   it("is `key` only where that does not name an entry of a store", () => {
     const secrets = new Secrets();
     expect(secrets.mask("GET /maps?key=madeUp-08")).toBe("GET /maps?key=•••");
