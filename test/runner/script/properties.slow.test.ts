@@ -151,8 +151,11 @@ describe("simulateProperty", () => {
       runs++;
       expect(readdirSync(folder)).toEqual([]);
     };
-    const script = (sim: Sim, drawn: Iterable<fc.AsyncCommand<object, Sim>>): Promise<void> =>
-      fc.asyncModelRun(() => ({ model: {}, real: sim }), drawn);
+    const script = async (sim: Sim, drawn: Iterable<fc.AsyncCommand<object, Sim>>): Promise<void> => {
+      // The founders must hear from each other once, or the first election needs all three.
+      await sim.sleep("100ms");
+      await fc.asyncModelRun(() => ({ model: {}, real: sim }), drawn);
+    };
     const failure = simulateProperty(CLUSTER, commands, script, { reports, runs: 100, onRun });
     await expect(failure).rejects.toThrow(/isolate\(n\d\),isolate\(n\d\),elect[^]*FAULTLINE_EXPLORE=-?\d+ npx vitest/);
     const [report = "", ...others] = readdirSync(reports).filter((name) => name !== ".gitignore");
