@@ -32,6 +32,17 @@ export const commandConfig = z.strictObject({
     .record(absolutePath, z.string().min(1))
     .optional()
     .describe("Further real files and folders that it may read, by its own path for each. They start at `folder`."),
+  dockerignore: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "With `cwd`: a `.dockerignore`, whose files the node's copy of `folder` lacks. The path starts at `folder`. So do its patterns, unless the file lies above that.",
+    ),
+  links: z
+    .record(absolutePath, absolutePath)
+    .optional()
+    .describe("Without `image`: symbolic links and their targets, such as `{ /code: /app }`."),
   volumes: z
     .array(absolutePath)
     .optional()

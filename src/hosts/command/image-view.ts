@@ -55,6 +55,9 @@ export class ImageView implements View {
 
   /** @throws {ScenarioError} for a user that the image lacks, or a mount that does not exist. */
   constructor(config: CommandConfig, spec: CommandSpec & { readonly image: string }) {
+    for (const key of ["dockerignore", "links"] as const)
+      if (config[key] !== undefined)
+        throw createCommandError(`The node has an image; expected config.${key} only without one.`);
     const image = (this.image = findLoadedImage(spec.image));
     const { Env, WorkingDir, User, Volumes } = image.config;
     this.#config = config;

@@ -6,6 +6,7 @@ import { createSetupError } from "../setup-error.ts";
 import { DATA_FOLDER, listMachineEntries, MEMORY_FOLDER } from "./root-files.ts";
 import type { MachineFacts, RootEntry, Setting } from "./root-files.ts";
 import type { CommandConfig } from "./config.ts";
+import { DockerIgnore } from "./docker-ignore.ts";
 import { findInstalled, listNamedFolders, listShellPrograms, SYSTEM_PATH } from "./installed.ts";
 import { listRunPaths } from "./run-paths.ts";
 import { planProjectCopy } from "./project-copy.ts";
@@ -65,6 +66,8 @@ export class SystemView implements View {
   /** The real folder behind {@link workingFolder}, if that lies in /app. */
   readonly #cwd: string | undefined;
   readonly #volumes: readonly string[];
+  /** Those of `config.links`. */
+  readonly #ownLinks: readonly (readonly [string, string])[];
   /** The folders for PATH that lie outside the system. */
   readonly #programFolders: string[] = [];
   readonly #installations = new Map<string, string>();
@@ -81,6 +84,10 @@ export class SystemView implements View {
       else this.mounts.set(path, real);
     }
     this.#cwd = cwd && requireReal(resolve(cwd), "cwd");
+    if (this.#cwd === undefined && config.dockerignore !== undefined)
+      throw createCommandError(
+        "The node has no cwd, and so no copy of its folder; expected config.dockerignore only with one.",
+      );
     if (this.#cwd === undefined) this.mounts.set(APP, this.#folder);
     else {
       if (!isBelow(this.#cwd, this.#folder) || isFile(this.#cwd))
@@ -88,7 +95,12 @@ export class SystemView implements View {
           `cwd is ${this.#cwd}; expected a folder within ${this.#folder}. Name the root of the project in config.folder.`,
         );
       const plan = readGiven(() =>
-        planProjectCopy({ path: APP, real: this.#folder, reports: join(this.#folder, REPORTS) }),
+        planProjectCopy({
+          path: APP,
+          real: this.#folder,
+          reports: join(this.#folder, REPORTS),
+          ignore: this.#readIgnoreFile(config.dockerignore),
+        }),
       );
       this.workingFolder = join(APP, relative(this.#folder, this.#cwd));
       this.copied = plan.copied;
@@ -101,6 +113,24 @@ export class SystemView implements View {
     const covered = this.#volumes.find((path) => this.findReal(path) !== undefined);
     if (covered !== undefined)
       throw createCommandError(`The node may only read ${covered}; expected a folder such as /data in config.volumes.`);
+    this.#ownLinks = Object.entries(config.links ?? {});
+    const [taken] = this.#ownLinks.find(([path]) => this.findReal(path) !== undefined || this.copied.has(path)) ?? [];
+    if (taken !== undefined)
+      throw createCommandError(
+        `The node has ${taken} already, or may only read it; expected a new path such as /code in config.links.`,
+      );
+  }
+
+  #readIgnoreFile(path: string | undefined): { patterns: DockerIgnore; context: string } | undefined {
+    if (path === undefined) return undefined;
+    const file = requireReal(resolve(this.#folder, path), "config.dockerignore");
+    const context = isBelow(this.#folder, dirname(file)) ? dirname(file) : this.#folder;
+    try {
+      return { patterns: new DockerIgnore(readFileSync(file, "utf8")), context };
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error;
+      throw createCommandError(`${file} has a pattern with an invalid range; expected one such as [a-z].`);
+    }
   }
 
   get variables(): Record<string, string> {
@@ -159,7 +189,7 @@ export class SystemView implements View {
   listRootEntries(facts: MachineFacts, given: ReadonlyMap<string, RootEntry>): Map<string, RootEntry> {
     const entries = listMachineEntries(facts, this.mounts);
     for (const name of this.#volumes) entries.set(name, { kind: "folder" });
-    for (const [name, target] of this.links) entries.set(name, { kind: "link", target });
+    for (const [name, target] of [...this.links, ...this.#ownLinks]) entries.set(name, { kind: "link", target });
     for (const [name, entry] of given) entries.set(name, entry);
     // On the real machine a link leads out of the root, so nothing is created below one.
     const links = [...entries].flatMap(([name, { kind }]) => (kind === "link" ? name : []));
