@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { NoScenarioError } from "../lab/scenario/load.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError, type Problem } from "../lab/scenario/problems.ts";
@@ -37,15 +39,20 @@ interface FileListener {
 
 /**
  * Loads files one after the other. Files in a folder that are no scenarios are listed on stderr and otherwise
- * ignored.
+ * ignored, unless a scenario names them, as it does its programs and its clients.
  */
 export async function eachFile(paths: readonly string[], listener: FileListener): Promise<void> {
+  for (const path of paths) refuseReport(path);
   const { scenarios, named, others } = findFiles(paths);
   const passedOver = [...others];
   let last: NoScenarioError | undefined;
+  const used = new Set<string>();
   for (const file of scenarios) {
     try {
-      listener.onLoaded(file, await loadFile(file, listener.checks, named.has(file)));
+      const loaded = await loadFile(file, listener.checks, named.has(file));
+      for (const { input } of loaded)
+        for (const text of listTexts([input.nodes, input.workload])) used.add(resolve(text));
+      listener.onLoaded(file, loaded);
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;
       if (error instanceof NoScenarioError && !named.has(file)) {
@@ -54,12 +61,34 @@ export async function eachFile(paths: readonly string[], listener: FileListener)
       } else listener.onError(error);
     }
   }
+  const unused = passedOver.filter((file) => !used.has(resolve(file)));
   // A folder of nothing else says why.
   if (last !== undefined && passedOver.length - others.length === scenarios.length) listener.onError(last);
-  else if (passedOver.length > 0) stderr.write(passedOverLine(passedOver));
+  else if (unused.length > 0) stderr.write(passedOverLine(unused));
+}
+
+/** The JSON files of a report have keys like those of a scenario, and would each give dozens of errors. */
+function refuseReport(path: string): void {
+  if (!REPORT_PAGES.some((page) => existsSync(join(path, page))) || !existsSync(join(path, "result.json"))) return;
+  const message =
+    "The folder is the report of a run. Open its page, or give it to faultline report or faultline replay.";
+  throw new ScenarioError({
+    code: "SCENARIO_NOT_FOUND",
+    file: path,
+    message,
+    expected: "a scenario file or a folder of them",
+  });
+}
+
+/** The texts in lists and plain objects. A program that is defined in code is left alone. */
+function listTexts(value: unknown): string[] {
+  if (typeof value === "string") return [value];
+  const isPlain = Array.isArray(value) || (typeof value === "object" && value !== null && value.constructor === Object);
+  return isPlain ? Object.values(value).flatMap(listTexts) : [];
 }
 
 const NAMES_SHOWN = 5;
+const REPORT_PAGES = ["timeline.html", "index.html"];
 
 function passedOverLine(files: readonly string[]): string {
   const more = files.length - NAMES_SHOWN;
