@@ -63,7 +63,7 @@ runs:
   using: composite
   steps:
     - if: ${{ inputs.command == 'merge' }}
-      uses: actions/download-artifact@v7
+      uses: actions/download-artifact@v8
       with:
         pattern: ${{ inputs.from }}
         path: ${{ runner.temp }}/faultline-shards

@@ -18,7 +18,7 @@ jobs:
       options: --init
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
@@ -42,7 +42,7 @@ jobs:
       options: --init
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - run: apt-get update && apt-get install -y --no-install-recommends postgresql redis-server
       - run: npm ci
       - run: npm run bench:planted

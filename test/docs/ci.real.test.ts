@@ -16,6 +16,7 @@ import { DockerfileParser, type Copy } from "dockerfile-ast";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { newPackage } from "../../src/adopt/init/package-file.ts";
+import { planWorkflowSetup } from "../../src/adopt/init/workflow-setup.ts";
 import { formatWorkflow } from "../../src/adopt/init/workflow-template.ts";
 import { TEMPLATES } from "../adopt/init/new-project.ts";
 import { strangersIn } from "./cli-flags.ts";
@@ -46,7 +47,9 @@ const scaffolded = TEMPLATES.filter(({ path }) => path.startsWith(".github/")).m
   ({ path, text }): [string, string] => [`init ${path}`, text],
 );
 const place = { subfolder: "apps/my svc", branch: "1.0" };
-scaffolded.push(["init in a subfolder", formatWorkflow({ preparation: ["npm ci"], hasTests: true, place })]);
+const stores = ["mongodb", "mariadb"].map((program) => ({ name: program, program }));
+const preparation = [...planWorkflowSetup(".", stores, place).steps, "npm ci"];
+scaffolded.push(["init in a subfolder", formatWorkflow({ manager: "npm", preparation, hasTests: true, place })]);
 const shown = [PAGE, "README.md", ...TUTORIALS]
   .flatMap(snippetsOf)
   .flatMap(({ page, line, language, text }): [string, string][] => {

@@ -10,6 +10,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { listWarnings } from "../../results/warnings.ts";
 import type { Status, Terminal } from "../terminal.ts";
+import { nameClient } from "./client-template.ts";
 import { createScenario } from "./format-scenarios.ts";
 import { findErrorLine, findNativeUse, findObstacle, type BootObservations } from "./obstacle.ts";
 import { findUnprepared } from "./preparation.ts";
@@ -35,6 +36,9 @@ const CORRECTIONS_MAX = 4;
 const WARM_UP_LOAD = { rate: "1/s", rounds: 30 };
 /** A health check that has not passed by then is not repeated for another eight minutes. */
 const HEALTHY_BY: Micros = 120_000_000;
+
+/** The errors of a request that say nothing about the protocol. With any other, the server has hung up or has sent other bytes than HTTP. */
+const NO_REACTION = /^(timeout|ETIMEDOUT|ECONNREFUSED|ENOTFOUND|EAI_AGAIN)/;
 
 const NEEDS_LINUX: Obstacle = {
   kind: "source",
@@ -79,8 +83,9 @@ async function correctStack(stack: StackDraft, project: string, start: StartStac
       observed = await start(current);
     }
     const waiting = await withObservedReady(current, observed, start);
-    if (waiting !== current) {
-      current = waiting;
+    const final = waiting === current ? withoutHttpLoad(current, observed) : waiting;
+    if (final !== current) {
+      current = final;
       observed = await start(current);
     }
     const { result } = observed;
@@ -127,7 +132,7 @@ async function observe(
   const errors = new Map<string, string>();
   const exits = new Map<string, number>();
   const steady = new Map<string, boolean>();
-  const answer: { status?: number; since: Micros } = { since: 0 };
+  const answer: { status?: number; since: Micros; isOtherProtocol: boolean } = { since: 0, isOtherProtocol: false };
   const frontIds = [stack.front?.name, `${stack.front?.name ?? ""}1`];
   let frontStart: Micros | undefined;
   const refusedAddons = new Map<string, Set<string>>();
@@ -169,7 +174,8 @@ async function observe(
       if (record.kind === "point")
         lines.set(record.node, [...(lines.get(record.node) ?? []).slice(-LINES_KEPT), String(record.fields["text"])]);
       else if (record.kind === "complete") {
-        const status = (record.value as { status?: number } | null)?.status ?? 0;
+        const { status = 0, error } = (record.value ?? {}) as { status?: number; error?: string };
+        answer.isOtherProtocol = error !== undefined && !NO_REACTION.test(error);
         if (status !== answer.status) Object.assign(answer, { status, since: record.time });
         if (load !== undefined && status > 0 && status < 400) stop();
       } else if (record.kind === "state" && record.fields["reason"] === "exit")
@@ -186,7 +192,18 @@ async function observe(
     guardsMemory: true,
   });
   const statusAfter = answer.since - (frontStart ?? 0);
-  return { result, ports, lines, errors, exits, steady, refusedAddons, status: answer.status, statusAfter };
+  return {
+    result,
+    ports,
+    lines,
+    errors,
+    exits,
+    steady,
+    refusedAddons,
+    status: answer.status,
+    isOtherProtocol: answer.isOtherProtocol,
+    statusAfter,
+  };
 }
 
 function findFrontNode({ nodes, front }: StackDraft): NodeDraft | undefined {
@@ -210,6 +227,15 @@ async function withObservedReady(stack: StackDraft, first: BootObservations, sta
   const note = `${server.name}: ${request} gets ${first.status || "no answer"} when its port opens, and ${status} within ${seconds} s of its start, so its clients wait for ready.`;
   const nodes = stack.nodes.map((node) => (node === server ? { ...node, ready } : node));
   return { ...stack, nodes, notes: [...stack.notes, note] };
+}
+
+/** The draft without its HTTP requests, if its service runs steadily and speaks another protocol. */
+function withoutHttpLoad(stack: StackDraft, { isOtherProtocol, steady }: BootObservations): StackDraft {
+  const { front } = stack;
+  if (front === undefined || !isOtherProtocol || (front.health ?? front.route) !== undefined) return stack;
+  if ((steady.get(front.name) ?? steady.get(`${front.name}1`)) !== true) return stack;
+  const gap = `${front.name}: port ${front.port} does not speak HTTP, so its load is ${nameClient(stack)}, which only connects. Fill in your requests there.`;
+  return { ...stack, front: undefined, awaitsClient: front, gaps: [...stack.gaps, gap] };
 }
 
 /** The draft with another port, if the guess was wrong. */

@@ -13,6 +13,8 @@ export interface PackageFile {
   readonly scripts?: Texts;
   readonly dependencies?: Texts;
   readonly devDependencies?: Texts;
+  readonly engines?: Texts;
+  readonly packageManager?: string;
   readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
   readonly nodemonConfig?: { readonly exec?: string };
   readonly prisma?: { readonly seed?: string; readonly schema?: string };

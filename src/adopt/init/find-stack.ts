@@ -9,8 +9,9 @@ import { createEnvironment, readLayer } from "./environment.ts";
 import { formatPath, isExampleEnv, isFile, listDependencies } from "./files.ts";
 import { findMigrations, isMigration } from "./migrations.ts";
 import { listOutsideHosts } from "./outside-hosts.ts";
-import { createCommandNodes } from "./programs/command-nodes.ts";
-import { draftDockerService } from "./programs/docker-service.ts";
+import { createCommandNode } from "./programs/command-nodes.ts";
+import { describeContainer } from "./compose/lifecycle.ts";
+import { draftDockerService, readOwnContainer } from "./programs/docker-service.ts";
 import { replaceLocalAddresses } from "./real-node.ts";
 import { createProcesses, findMain, hasProcess } from "./processes.ts";
 import {
@@ -86,7 +87,7 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
   for (const example of new Set(files.filter((path) => isExampleEnv(path) && !isFile(join(path, "../.env")))))
     notes.push(`${formatPath(project, example)} stands in for .env, which does not exist.`);
   const ofNode = isFile(join(project, "package.json")) ? "package.json" : "server.js";
-  const own = joined.nodes.some(({ foreign }) => foreign !== undefined) ? "Dockerfile" : ofNode;
+  const own = joined.nodes.some(({ images }) => images !== undefined) ? "Dockerfile" : ofNode;
   const origin = [
     ...(found?.paths ?? []).map((path) => formatPath(project, resolve(path))),
     ...(isLocal && (found === undefined || isFile(join(project, own))) ? [own] : []),
@@ -158,30 +159,46 @@ function withoutExampleLogin(part: Part, nodes: readonly NodeDraft[]): Part {
   return { ...part, layers: [...part.layers, { exact: blankExampleLogin(nodes, { example, given }) }] };
 }
 
-/** The service that `npm start` runs, with the stores that it needs beside the given ones. */
+/** The service that the Dockerfile or else `npm start` runs, with the stores that it needs beside the given ones. */
 function draftLocalService(
   start: ShellContext,
   nodes: readonly NodeDraft[],
 ): { parts: Part[]; front?: FrontService | undefined; gaps: string[]; notes?: string[] } {
   const found = findProjectStart(start);
-  const { actions, context, gap } = found;
-  const gaps = gap === undefined ? [] : [gap];
+  const own = readOwnContainer(start.folder);
+  const container = own?.open === undefined && findMain(own?.process?.actions ?? []) !== undefined ? own : undefined;
+  const { actions, context } = container?.process ?? found;
   const main = findMain(actions);
-  if (main === undefined) return draftDockerService(start, nodes) ?? { parts: [], gaps };
+  const gaps = [(container === undefined && found.gap) || []].flat();
+  if (main === undefined) return (own && draftDockerService(own, start, nodes)) ?? { parts: [], gaps };
+  const name = findFreeName(["app", "service"], nodes);
+  gaps.push(...(container?.gaps ?? []).map((gap) => `${name}: ${gap}`));
+  if (own !== undefined && container === undefined)
+    gaps.push(
+      `${name}: the command of the Dockerfile leads to no Node.js file, so its command, variables and stop signal are not taken over.`,
+    );
+  const ofImage = container?.process?.layers ?? [];
   const folders = [...new Set([start.folder, main.cwd])];
   const defaults = folders
     .flatMap((folder) =>
       [locateDotEnv(start, folder) ?? [], LOCAL_ENV_FILES.map((name) => join(folder, name)).filter(isFile)].flat(),
     )
     .map(readLayer);
-  const { variables } = createEnvironment([...defaults, ...main.envFiles.map(readLayer), { exact: main.env }]);
+  const { variables } = createEnvironment([
+    ...defaults,
+    ...main.envFiles.map(readLayer),
+    ...ofImage,
+    { exact: main.env },
+  ]);
   const stores = createMissingStores(nodes, folders.flatMap(listDependencies), variables);
   const usual = createDefaultVariables([...nodes, ...stores], variables);
   const given = Number(variables["PORT"]) || undefined;
   const isServer = given !== undefined || listens(main.file) || folders.some(hasServerPackage);
-  const port = given ?? findPortInCode(main.file) ?? DEFAULT_PORT;
-  const layers = [{ exact: { ...(isServer && given === undefined && { PORT: `${port}` }), ...usual }, isGuess: true }];
-  const name = findFreeName(["app", "service"], nodes);
+  const port = given ?? findPortInCode(main.file) ?? container?.image.ports[0] ?? DEFAULT_PORT;
+  const layers = [
+    ...ofImage,
+    { exact: { ...(isServer && given === undefined && { PORT: `${port}` }), ...usual }, isGuess: true },
+  ];
   const after = nodes.filter(({ isSetUp }) => isSetUp).map((node) => node.name);
   const common = {
     context: { ...context, variables },
@@ -191,13 +208,23 @@ function draftLocalService(
   };
   const parts: Part[] = [
     ...stores,
-    { ...common, node: { name, after, localhost: isServer ? { [port]: name } : {} }, actions },
+    {
+      ...container?.process,
+      ...common,
+      node: {
+        name,
+        after,
+        localhost: isServer ? { [port]: name } : {},
+        ...(container && describeContainer(container.service, container.image)),
+      },
+      actions,
+    },
   ];
-  const workers = findWorkerScripts(found);
+  const workers = findWorkerScripts({ actions: [...found.actions, ...actions], context: found.context });
   for (const { script, start: worker } of workers) {
-    const own = findFreeName([toScenarioName(toWorkerRole(script))], parts.map(toNode));
+    const workerName = findFreeName([toScenarioName(toWorkerRole(script))], parts.map(toNode));
     // The service has run its migrations by the time that it listens.
-    parts.push({ ...common, node: { name: own, after: isServer ? [name] : after }, actions: [worker] });
+    parts.push({ ...common, node: { name: workerName, after: isServer ? [name] : after }, actions: [worker] });
   }
   return {
     parts,
@@ -239,8 +266,7 @@ function joinParts(parts: readonly Part[], project: string, isLocal: boolean): {
       continue;
     }
     const context = { project, others: [...parts.map(toNode), ...nodes] };
-    const own =
-      part.start === undefined ? createProcesses(part, context) : createCommandNodes(part, part.start, context);
+    const own = part.start === undefined ? createProcesses(part, context) : createCommandNode(part, part.start);
     nodes.push(...own.nodes);
     replaced.set(part.node.name, own.replaced);
     gaps.push(...own.gaps.map((gap) => `${part.node.name}: ${gap}`));

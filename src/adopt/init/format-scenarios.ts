@@ -1,6 +1,7 @@
 // Turns a draft into the data and the text of scenarios.
 import { isAbsolute } from "node:path";
 import { Document, isCollection, isScalar, isSeq, visit } from "yaml";
+import { nameClient } from "./client-template.ts";
 import { findPackageFolder, formatPath } from "./files.ts";
 import {
   createBalancer,
@@ -25,7 +26,7 @@ export const EXAMPLE_STEP = '- { request: POST /orders, json: { id: "{uuid}" } }
 export function formatScenarios(stack: StackDraft, folder: string, withDeployment: boolean): Map<string, string> {
   const { front } = stack;
   const scenarios = [
-    asSuite(createScenario(stack, folder), stack),
+    withClient(asSuite(createScenario(stack, folder), stack), stack),
     ...(withDeployment && front ? [createDeployment(stack, front, folder)] : []),
   ];
   return new Map(scenarios.map((scenario) => [scenario.name, formatYaml(scenario, stack)]));
@@ -57,6 +58,12 @@ function asSuite(scenario: Scenario, { nodes }: StackDraft): Scenario {
     ...(hasSetUp && { snapshot: true }),
     incidents: "all",
   };
+}
+
+function withClient(scenario: Scenario, stack: StackDraft): Scenario {
+  if (stack.awaitsClient === undefined) return scenario;
+  const { duration, incidents, ...others } = scenario;
+  return { ...others, name: scenario.name, workload: [{ run: `./${nameClient(stack)}`, until: duration }], incidents };
 }
 
 function createDeployment({ name, nodes }: StackDraft, front: FrontService, folder: string): Scenario {
@@ -134,11 +141,15 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
         stopGrace: node.stopGrace,
         localhost,
         envFile: node.envFile?.map(toPath),
-        files: Object.fromEntries(Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)])),
+        files: Object.fromEntries<unknown>([
+          ...Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)] as const),
+          ...Object.entries(node.texts ?? {}).map(([path, text]) => [path, { text: quotePlaceholders(text) }] as const),
+        ]),
         env: shared.get(JSON.stringify(escapeVariables({ ...node, name, ...(real && { real }) }))),
         config: withoutEmpty({
           folder: real && toPath(real.project),
           ...node.config,
+          stopSignal: real && node.stopSignal,
           init: init.length > 1 ? init : init[0],
         }),
       };
@@ -182,7 +193,8 @@ function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): st
       if (String(key) === "steps" && isCollection(value) && scenario["incidents"] !== undefined)
         value.commentBefore = ` Add the requests that give your service work, as in:\n ${EXAMPLE_STEP}`;
       // Document, scenario, its pair, the list, and the entry.
-      if (path.length === 5 && isCollection(value) && String(key) !== "env" && String(key) !== "steps")
+      const hasText = String(key) === "files" && String(value).includes('{"text":');
+      if (path.length === 5 && isCollection(value) && !["env", "steps"].includes(String(key)) && !hasText)
         value.flow = true;
     },
   });

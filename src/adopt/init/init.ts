@@ -1,24 +1,27 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { chmod, mkdir, realpath, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { toolVersion } from "../../lab/run/tool-version.ts";
 import { writeWhole } from "../../report/write-whole.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { shellWord } from "../../results/replay-line.ts";
 import type { Colors, Terminal } from "../terminal.ts";
 import { bootStack } from "./boot.ts";
+import { createClient } from "./client-template.ts";
+import { listStopGaps } from "./compose/lifecycle.ts";
 import { isUneditedDraft, markAsDraft } from "./draft-mark.ts";
-import { formatPath, readCode } from "./files.ts";
+import { formatPath, listAncestors, listDependencies, readCode } from "./files.ts";
 import { findStack } from "./find-stack.ts";
 import { formatScenarios } from "./format-scenarios.ts";
 import { describeNextStep, describeStack, listCommands } from "./next-step.ts";
-import { findOwnSource, formatOwnInstall } from "./own-source.ts";
+import { findOwnSource, formatOwnAddition, formatOwnInstall } from "./own-source.ts";
 import { completePackage, newPackage, type TestRunner } from "./package-file.ts";
-import { findPreparation, listForeignInstalls, listPreparation } from "./preparation.ts";
+import { findManager, findPreparation, listForeignInstalls, listPreparation } from "./preparation.ts";
 import { hasServerPackage } from "./project.ts";
 import { findRepositoryPlace } from "./repository-place.ts";
 import type { NodeDraft } from "./stack-draft.ts";
 import { createExamples, createTemplates, type ProjectStyle, type FileTemplate } from "./templates.ts";
+import { planWorkflowSetup } from "./workflow-setup.ts";
+import { LAUNCHERS } from "./workflow-template.ts";
 
 /** One thing to do with one file, decided before anything is written. */
 interface Step {
@@ -34,6 +37,8 @@ interface PackageStep extends Step {
   /** True if `npm test` runs other tests than the generated ones. */
   readonly hasOwnTest: boolean;
   readonly runner: TestRunner;
+  /** True if it does not list Faultline, whose address is not known. */
+  readonly lacksFaultline: boolean;
 }
 
 export interface InitOptions {
@@ -63,13 +68,17 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
   const lacksPackage = found.nodes !== undefined && !existsSync(join(folder, "package.json"));
   const packageFile = lacksPackage ? undefined : packageStep(folder);
   const booted = found.nodes !== undefined && boots && !isDryRun ? await bootStack(found, folder, terminal) : undefined;
-  const stack = booted?.stack ?? (found.nodes === undefined ? undefined : found);
-  const style = findStyle(folder, packageFile, stack?.nodes ?? []);
+  const started = booted?.stack ?? (found.nodes === undefined ? undefined : found);
+  const stack = started && { ...started, gaps: [...started.gaps, ...listStopGaps(started.nodes)] };
+  const { style, gaps: workflowGaps } = findStyle(folder, packageFile, stack?.nodes ?? []);
+  const launcher = LAUNCHERS[style.manager];
   const scenarios = stack && formatScenarios(stack, resolve(folder, "scenarios"), hasDeployment);
   if (["install", "build", "source", "open"].includes(booted?.obstacle?.kind ?? ""))
     for (const [name, text] of scenarios ?? []) scenarios?.set(name, markAsDraft(text));
   const templates = scenarios === undefined ? createExamples(style) : createTemplates(scenarios, style);
-  const steps = templates.map((template) => templateStep(folder, template, lacksPackage));
+  const steps = [...templates, ...(stack === undefined ? [] : createClient(stack))].map((template) =>
+    templateStep(folder, template, lacksPackage),
+  );
   // A project in another language gets no workflow that could only fail. A scenario that stays may have been repaired by hand.
   const isForeign = stack?.nodes.some(({ foreign }) => foreign !== undefined) === true;
   const isPostponed = lacksPackage && isForeign && booted?.obstacle !== undefined && steps[0]?.text !== undefined;
@@ -82,46 +91,72 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
     terminal.print(`${formatStep(shown, isDryRun, colors)}\n`);
   }
   if (stack !== undefined) terminal.print(`\n${describeStack(stack, resolve(folder), colors)}`);
-  for (const gap of [...(stack ?? found).gaps, ...(booted?.gaps ?? [])])
+  for (const gap of [...(stack ?? found).gaps, ...(booted?.gaps ?? []), ...workflowGaps])
     terminal.print(`${colors.yellow("!")} ${gap}\n`);
   if (isDryRun) terminal.print("\nNothing was written.\n");
   else if (stack === undefined) terminal.print(describeExamples(folder, packageFile as PackageStep));
   else {
-    const summary = { folder, scenario: templates[0]?.path ?? "", stack, booted, again: formatCommand(options) };
+    const summary = {
+      folder,
+      scenario: templates[0]?.path ?? "",
+      stack,
+      booted,
+      launcher,
+      again: formatCommand(options, launcher),
+    };
     terminal.print(describeNextStep(summary, colors));
     if (booted?.obstacle !== undefined) terminal.print(describeFailure(isPostponed, colors));
     else if (lacksPackage) terminal.print(describeOwnInstall(folder));
   }
 }
 
-function formatCommand({ folder, composeFiles, hasDeployment }: InitOptions): string {
+function formatCommand({ folder, composeFiles, hasDeployment }: InitOptions, launcher: string): string {
   const from = composeFiles.map((path) => ` --from ${shellWord(formatPath(resolve(folder), resolve(path)))}`);
-  return `npx faultline init${from.join("")}${hasDeployment ? " --deploy" : ""}`;
+  return `${launcher} init${from.join("")}${hasDeployment ? " --deploy" : ""}`;
 }
 
 /** @param packageFile  `undefined` for a project that has no package.json, and gets none. */
-function findStyle(folder: string, packageFile: PackageStep | undefined, nodes: readonly NodeDraft[]): ProjectStyle {
+function findStyle(
+  folder: string,
+  packageFile: PackageStep | undefined,
+  nodes: readonly NodeDraft[],
+): { style: ProjectStyle; gaps: readonly string[] } {
   const { runner = "none", hasOwnTest = true } = packageFile ?? {};
   const { installs, builds } = listPreparation(folder, nodes);
+  const place = findRepositoryPlace(folder);
+  const manager = packageFile === undefined ? "npm" : findManager(folder);
+  const setup = planWorkflowSetup(folder, nodes, place);
   const source = findOwnSource(folder);
   const ownInstall =
     source === undefined ? { fillIn: `install Faultline with ${formatOwnInstall()}` } : formatOwnInstall(source);
-  return {
+  const corepack = `${setup.hasCorepack ? "" : "npm install --global --force corepack && "}corepack enable`;
+  const style = {
     runner,
+    manager,
     hasTsconfig: existsSync(join(folder, "tsconfig.json")),
     lacksPackage: packageFile === undefined,
     preparation: [
+      ...setup.steps,
       ...(packageFile === undefined ? [ownInstall] : []),
+      ...(packageFile?.lacksFaultline === true
+        ? [{ fillIn: `add Faultline to package.json with ${formatOwnAddition(manager)}` }]
+        : []),
       ...installs.map((install) =>
-        install.startsWith("npm ") ? `${install} --no-audit --no-fund` : `corepack enable && ${install}`,
+        install.startsWith("npm ") ? `${install} --no-audit --no-fund` : `${corepack} && ${install}`,
       ),
       ...listForeignInstalls(nodes),
       ...builds,
     ],
     build: builds.join(" && "),
     hasOnlyOurTests: !hasOwnTest,
-    place: findRepositoryPlace(folder),
+    place,
   };
+  return { style, gaps: setup.gaps };
+}
+
+/** True if the project or its workspace depends on Faultline. */
+function isListed(folder: string): boolean {
+  return listAncestors(resolve(folder)).flatMap(listDependencies).includes("faultline");
 }
 
 const LEFT_ALONE = "exists and is unchanged";
@@ -129,20 +164,28 @@ const LEFT_ALONE = "exists and is unchanged";
 function packageStep(folder: string): PackageStep {
   const path = "package.json";
   const file = join(folder, path);
+  const source = findOwnSource(folder);
+  const lacksFaultline = source === undefined && !isListed(folder);
   if (!existsSync(file))
     return {
       path,
-      text: newPackage(folder, toolVersion()),
+      text: newPackage(folder, source),
       isThere: false,
       note: "",
       hasOwnTest: false,
       runner: "vitest",
+      lacksFaultline,
     };
-  const { text, added, kept, runner } = completePackage(readFileSync(file, "utf8"), file, toolVersion());
+  const { text, added, kept, runner } = completePackage(readFileSync(file, "utf8"), file, source);
   const stays = kept.length === 0 ? "" : `; ${kept.join(" and ")} ${kept.length === 1 ? "stays" : "stay"} as it was`;
   const hasOwnTest = kept.includes('script "test"');
-  if (text === undefined) return { path, isThere: true, note: `lacks nothing${stays}`, hasOwnTest, runner };
-  return { path, text, isThere: true, note: `gets ${added.join(", ")}${stays}`, hasOwnTest, runner };
+  const facts = { path, isThere: true, hasOwnTest, runner, lacksFaultline };
+  const advice = lacksFaultline
+    ? `; no registry has Faultline, so add it with ${formatOwnAddition(findManager(folder))}`
+    : "";
+  if (text === undefined)
+    return { ...facts, note: `lacks ${lacksFaultline ? "only Faultline" : "nothing"}${stays}${advice}` };
+  return { ...facts, text, note: `gets ${added.join(", ")}${stays}${advice}` };
 }
 
 function templateStep(folder: string, { path, text, or = [] }: FileTemplate, lacksPackage: boolean): Step {
@@ -204,10 +247,12 @@ function describeMissingStart(gaps: readonly string[]): string {
   );
 }
 
-function describeExamples(folder: string, { runner, hasOwnTest }: PackageStep): string {
-  const test = runner === "none" ? [] : [hasOwnTest ? "npx vitest run" : "npm test"];
+function describeExamples(folder: string, { runner, hasOwnTest, lacksFaultline }: PackageStep): string {
+  const manager = findManager(folder);
+  const test = runner === "none" ? [] : [hasOwnTest ? "npx vitest run" : `${manager} test`];
+  const install = lacksFaultline ? formatOwnAddition(manager) : findPreparation(folder).install;
   return (
-    `\nNext:\n${listCommands(folder, [findPreparation(folder).install, ...test, "npx faultline run --open"])}\n` +
+    `\nNext:\n${listCommands(folder, [install, ...test, `${LAUNCHERS[manager]} run --open`])}\n` +
     "These scenarios are examples, because no service was found in this folder.\n" +
     "To test a cluster: node_modules/faultline/docs/start/simulate-a-cluster.md\n" +
     "To test your own service: node_modules/faultline/docs/start/test-a-worker.md\n"

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { shellWord } from "../../results/replay-line.ts";
 import type { Colors } from "../terminal.ts";
 import type { Boot } from "./boot.ts";
+import { nameClient } from "./client-template.ts";
 import { formatPath, readPackage } from "./files.ts";
 import { EXAMPLE_STEP } from "./format-scenarios.ts";
 import type { NodeDraft, StackDraft } from "./stack-draft.ts";
@@ -36,13 +37,18 @@ export interface InitSummary {
   readonly scenario: string;
   readonly stack: StackDraft;
   readonly booted: Boot | undefined;
+  /** The command that starts the project's Faultline. */
+  readonly launcher: string;
   /** The command that repeats this one in the folder. */
   readonly again: string;
 }
 
-export function describeNextStep({ folder, scenario, stack, booted, again }: InitSummary, colors: Colors): string {
+export function describeNextStep(
+  { folder, scenario, stack, booted, launcher, again }: InitSummary,
+  colors: Colors,
+): string {
   const step = (text: string, ...commands: string[]): string => `\nNext, ${text}:\n${listCommands(folder, commands)}`;
-  const run = `npx faultline run ${scenario}`;
+  const run = `${launcher} run ${scenario}`;
   if (booted === undefined) return step("see whether your service starts in the simulator", run);
   const { successes, obstacle } = booted;
   const lines = [
@@ -55,7 +61,7 @@ export function describeNextStep({ folder, scenario, stack, booted, again }: Ini
   const canRecord = stack.nodes.some((node) => node.run !== undefined);
   const orRecord = !canRecord
     ? ""
-    : `\nOr take the schema and the variables from your tests:\n${listCommands(folder, [`npx faultline record -- ${command ?? "YOUR TEST COMMAND"}`])}`;
+    : `\nOr take the schema and the variables from your tests:\n${listCommands(folder, [`${launcher} record -- ${command ?? "YOUR TEST COMMAND"}`])}`;
   if (obstacle?.commands !== undefined)
     return (
       seen +
@@ -66,6 +72,14 @@ export function describeNextStep({ folder, scenario, stack, booted, again }: Ini
   if (obstacle?.advice !== undefined)
     return seen + step(`${obstacle.advice} in ${scenario}`, `${run} --logs`) + orRecord;
   if (obstacle !== undefined) return seen + step("read what the programs print", `${run} --logs`) + orRecord;
+  if (stack.awaitsClient !== undefined)
+    return (
+      seen +
+      step(
+        `send your own requests in scenarios/${nameClient(stack)}, and see what each incident costs the service`,
+        run,
+      )
+    );
   if (stack.front === undefined) {
     const first = booted.lacksHost === true ? "add a node for that host, such as an http-stub, and " : "";
     return seen + step(`${first}see what each incident costs the service`, run);
@@ -78,7 +92,7 @@ export function describeNextStep({ folder, scenario, stack, booted, again }: Ini
       : "start the service, record the requests of its Postman collection";
   const record =
     `\nThen ${text}, and search them for races:\n` +
-    listCommands(".", [`npx faultline record -- ${sender ?? "YOUR TEST COMMAND"}`, "npx faultline explore"]);
+    listCommands(".", [`${launcher} record -- ${sender ?? "YOUR TEST COMMAND"}`, `${launcher} explore`]);
   return (
     seen +
     step("see what each incident costs the service", run) +

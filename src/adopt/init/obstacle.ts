@@ -26,6 +26,8 @@ export interface BootObservations {
   readonly refusedAddons: ReadonlyMap<string, ReadonlySet<string>>;
   /** The answer to the last request; 0 for none. */
   readonly status: number | undefined;
+  /** True if the last request got its connection, but then the end of it or something else than HTTP. */
+  readonly isOtherProtocol: boolean;
   /** The time from the start of the front service until it first gave that answer. */
   readonly statusAfter: Micros;
 }
@@ -59,7 +61,8 @@ export function findObstacle(
     ({ id, role }) => role === "node" && !ports.has(id) && exits.get(id) !== 0 && lines.has(id),
   );
   const failed = [...exits].find(([, code]) => code !== 0);
-  const id = thrown?.node ?? failed?.[0] ?? silent?.id ?? stack.front?.name ?? "";
+  const front = result.nodes.find((one) => findDraft(stack, one.id)?.name === stack.front?.name);
+  const id = thrown?.node ?? failed?.[0] ?? silent?.id ?? front?.id ?? "";
   const printed = (lines.get(id) ?? [])
     .map((line) => stripVTControlCharacters(line).trim())
     .filter((line) => /\w/.test(line) && !/^at |Warning: /.test(line));
@@ -80,13 +83,14 @@ function findDraft({ nodes }: StackDraft, id: string): NodeDraft | undefined {
   return nodes.find(({ name }) => name === id) ?? nodes.find(({ name }) => name === id.replace(/\d+$/, ""));
 }
 
-/** The native code that a node has called, or about whose absence it has complained in a start that failed. */
+/** The call that the simulated Node.js has refused, or the native code about whose absence a node has complained in a start that failed. */
 export function findNativeUse(
   stack: StackDraft,
   { result, refusedAddons, lines }: BootObservations,
 ): NativeUse | undefined {
   if (result.outcome === "holds") return undefined;
-  const [called] = NATIVE_API.exec(String(result.error?.facts["api"])) ?? [];
+  const api = result.error?.code === "ESCAPE" ? String(result.error.facts["api"]) : undefined;
+  const called = api && (NATIVE_API.exec(api)?.[0] ?? api);
   const uses = called === undefined ? [] : [{ id: result.error?.node ?? "", what: called }];
   for (const [id, names] of refusedAddons) {
     const thrown = (result.errors ?? []).flatMap(({ node, message }) => (node === id ? message : []));
@@ -95,16 +99,18 @@ export function findNativeUse(
   }
   const [use] = uses;
   const node = use && findDraft(stack, use.id);
-  return use && node && { node, what: use.what.replace(/^native/, "the native") };
+  if (node?.run === undefined || node.real !== undefined) return undefined;
+  return use && { node, what: use.what.replace(/^native/, "the native") };
 }
 
-function summarize(id: string, { result, exits, ports, status = 0 }: BootObservations): string {
+function summarize(id: string, { result, exits, ports, status }: BootObservations): string {
   const [thrown] = result.errors ?? [];
   const code = exits.get(id);
   if (thrown !== undefined) return `${id} throws${thrown.place === undefined ? "" : ` at ${thrown.place}`}:`;
   if (code !== undefined) return `${id} exits with code ${code}${code === 0 ? ", without an answer" : ""}:`;
-  if (status > 0) return `${id} answers its first request with ${status}:`;
+  if (status !== undefined && status > 0) return `${id} answers its first request with ${status}:`;
   if (!ports.has(id)) return `${id} neither listens on a port nor ends:`;
+  if (status === 0) return `${id} listens on port ${ports.get(id)?.join(", ")}, but does not answer an HTTP request:`;
   const failed = result.verdicts.find(({ verdict }) => verdict === "violated" || verdict === "inconclusive");
   return failed?.violation?.message ?? result.unproven?.[0] ?? failed?.reason ?? "The run is inconclusive.";
 }

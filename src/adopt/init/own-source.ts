@@ -1,7 +1,8 @@
-// How a project without a package.json gets Faultline.
+// How a project gets Faultline, which no registry has.
 import { join } from "node:path";
 import { shellWord } from "../../results/replay-line.ts";
 import { readCode } from "./files.ts";
+import type { PackageManager } from "./workflow-template.ts";
 
 /** An address that works on every machine, and has no password or token. */
 const PUBLIC_ADDRESS = /^(?:git\+)?(?:https:\/\/|ssh:\/\/git@)[^@?\s]+$/;
@@ -21,4 +22,9 @@ export function findOwnSource(project: string): string | undefined {
 /** It writes only `node_modules`, where `npx faultline` looks first. */
 export function formatOwnInstall(source = "git+URL"): string {
   return `npm install --no-save --prefix . ${shellWord(source)}`;
+}
+
+/** The command that adds Faultline to a package.json. */
+export function formatOwnAddition(manager: PackageManager): string {
+  return `${manager} ${manager === "npm" ? "install" : "add"} -D ${manager === "yarn" ? "faultline@" : ""}git+URL`;
 }

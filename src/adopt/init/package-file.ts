@@ -26,8 +26,11 @@ interface PackageChange {
   readonly runner: TestRunner;
 }
 
+/** No registry has Faultline, so a project can name it only by the address from which it was installed. */
+const listOwnPackage = (source: string | undefined): object => (source === undefined ? {} : { faultline: source });
+
 /** A `package.json` for a folder that has neither one nor a service. */
-export function newPackage(folder: string, version: string): string {
+export function newPackage(folder: string, source: string | undefined): string {
   const name = basename(resolve(folder))
     .toLowerCase()
     .replace(/[^a-z0-9._~-]+/g, "-")
@@ -38,7 +41,7 @@ export function newPackage(folder: string, version: string): string {
     private: true,
     type: "module",
     scripts: { test: TEST_SCRIPTS.vitest, ...SCRIPTS },
-    devDependencies: { faultline: `^${version}`, vitest: VITEST },
+    devDependencies: { ...listOwnPackage(source), vitest: VITEST },
   });
 }
 
@@ -47,7 +50,7 @@ export function newPackage(folder: string, version: string): string {
  *
  * @throws {ScenarioError} `INIT` when the text is no `package.json`.
  */
-export function completePackage(text: string, file: string, version: string): PackageChange {
+export function completePackage(text: string, file: string, source: string | undefined): PackageChange {
   const value = parse(text, file);
   const { scripts, dependencies, devDependencies } = value;
   const present = { ...asRecord(dependencies), ...asRecord(devDependencies) };
@@ -62,7 +65,7 @@ export function completePackage(text: string, file: string, version: string): Pa
   const wantedScripts = Object.entries({ test: TEST_SCRIPTS[runner], ...SCRIPTS });
   const newScripts = wantedScripts.filter(([name]) => !(name in ownScripts));
   const newPackages = Object.entries({
-    faultline: `^${version}`,
+    ...listOwnPackage(source),
     ...(runner === "vitest" && { vitest: VITEST }),
   }).filter(([name]) => !(name in present));
   const kept = wantedScripts.flatMap(([name, wanted]) =>

@@ -5,7 +5,7 @@ import { shellWord } from "../../results/replay-line.ts";
 import { listWorkspaces } from "./commands/workspaces.ts";
 import { findPackageFolder, formatPath, isFile, isFolder, listAncestors, readPackage } from "./files.ts";
 import { OPEN_FILE, OPEN_PROGRAM, type NodeDraft, type Obstacle } from "./stack-draft.ts";
-import type { WorkflowStep } from "./workflow-template.ts";
+import type { PackageManager, WorkflowStep } from "./workflow-template.ts";
 
 /** The commands for one package, to be run in the project's folder. */
 export interface Preparation {
@@ -21,8 +21,7 @@ export function findPreparation(project: string, folder = project): Preparation 
   const below = formatPath(resolve(project), resolve(folder));
   const root = below === "." ? undefined : findPreparation(project);
   const isWorkspace = root !== undefined && listWorkspaces(resolve(project)).includes(resolve(folder));
-  const locked = isWorkspace ? project : (findWorkspaceRoot(folder) ?? folder);
-  const manager = Object.entries(LOCK_FILES).find(([name]) => isFile(join(locked, name)))?.[1] ?? "npm";
+  const manager = findManager(isWorkspace ? project : folder);
   const place = root === undefined ? "" : ` ${FOLDER_FLAGS[manager]} ${shellWord(below)}`;
   const format = (words: string): string =>
     manager === "npm" ? `npm ${words}${place}` : `${manager}${place} ${words}`;
@@ -30,6 +29,14 @@ export function findPreparation(project: string, folder = project): Preparation 
   const script = ["build", "build:prod", "compile"].find((name) => name in scripts);
   const build = script && format(`run ${script}`);
   return isWorkspace ? { install: root.install, build: root.build ?? build } : { install: format("install"), build };
+}
+
+/** The package manager of a package or of its workspace: the one of its lock file, or else the one that it declares. */
+export function findManager(folder: string): PackageManager {
+  const root = findWorkspaceRoot(folder) ?? folder;
+  const locked = Object.entries(LOCK_FILES).find(([name]) => isFile(join(root, name)))?.[1];
+  const declared = Object.values(LOCK_FILES).find((name) => readPackage(root).packageManager?.startsWith(`${name}@`));
+  return locked ?? declared ?? "npm";
 }
 
 /** The folder that declares this one as a workspace. It has the lock file. */
@@ -135,6 +142,8 @@ function listPackages(nodes: readonly NodeDraft[]): string[] {
 
 /** Optional and aliased packages may be absent, so a folder with its own `node_modules` needs only one of them. */
 function isInstalled(folder: string): boolean {
+  // Yarn's Plug'n'Play has no such folder.
+  if (listAncestors(folder).some((ancestor) => isFile(join(ancestor, ".pnp.cjs")))) return true;
   const names = Object.keys(readPackage(folder).dependencies ?? {});
   const isFound = (name: string): boolean =>
     listAncestors(folder).some((ancestor) => isFolder(join(ancestor, "node_modules", name)));

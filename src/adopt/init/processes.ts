@@ -93,7 +93,7 @@ export function createProcesses(
       const hasAliases = readCode(join(action.cwd, "jsconfig.json")).includes('"paths"');
       gaps.add(`${loader} does not run before it${hasAliases ? "; the paths of jsconfig.json stand in for it" : ""}.`);
     }
-    const process = { ...start, files: Object.fromEntries(given), ...environment };
+    const process = { ...start, files: { ...Object.fromEntries(given), ...node.files }, ...environment };
     if (
       findEntryFile(action.file) === undefined &&
       !action.file.includes("node_modules") &&
@@ -102,7 +102,7 @@ export function createProcesses(
       gaps.add(`${formatPath(context.project, action.file)} does not exist; build the project first.`);
     for (const key of own) replaced.add(key);
     if (action === actions.at(-1)) {
-      nodes.push({ ...node, ...process, after });
+      nodes.push({ ...node, ...process, after, isBehindShell: action.isBehindShell });
       continue;
     }
     if (action.output !== undefined && !/^\/dev\/|\blogs?\b/.test(action.output))

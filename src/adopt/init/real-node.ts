@@ -1,4 +1,4 @@
-// Moves a service that needs a native add-on from the simulated Node.js to the real one, as a `command` node.
+// Moves a service that needs a native add-on, or any other refused call, from the simulated Node.js to the real one, as a `command` node.
 import { formatPath } from "./files.ts";
 import type { NodeDraft, StackDraft } from "./stack-draft.ts";
 import { findAddresses, listDatabases, STORE_NAMES, STORES } from "./stores/addresses.ts";

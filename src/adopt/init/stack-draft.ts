@@ -45,10 +45,18 @@ export interface NodeDraft {
   readonly ready?: string | { readonly request: string } | { readonly exec: readonly string[] } | undefined;
   readonly restart?: string | undefined;
   readonly stopGrace?: string | undefined;
+  /** As its container has it. Only a command can get another one than SIGTERM. */
+  readonly stopSignal?: string | undefined;
+  /** True if a shell of its container starts its Node.js file without `exec`, and so keeps the stop signal for itself. */
+  readonly isBehindShell?: boolean | undefined;
+  /** The public images that its own is built from, its base first. */
+  readonly images?: readonly string[] | undefined;
   readonly localhost?: Readonly<Record<string, string>>;
   readonly envFile?: readonly string[];
   /** Files of this machine, by the paths at which the process finds them. */
   readonly files?: Readonly<Record<string, string>> | undefined;
+  /** For a command: the content of further files, by their paths. */
+  readonly texts?: Readonly<Record<string, string>>;
   readonly env?: Readonly<Record<string, string>>;
   readonly config?: Readonly<Record<string, unknown>>;
   /** Files, folders and SQL for `config.init`. */
@@ -86,6 +94,8 @@ export interface StackDraft {
   readonly origin: string;
   readonly nodes: readonly NodeDraft[];
   readonly front: FrontService | undefined;
+  /** In place of `front`: a service that speaks another protocol than HTTP, and so needs a client of the user. */
+  readonly awaitsClient?: Pick<FrontService, "name" | "port">;
   /** Choices that were made for the user, a line each. */
   readonly notes: readonly string[];
   /** Parts of the project that the scenario lacks, a line each. */

@@ -1,7 +1,7 @@
 import type { TestRunner } from "./package-file.ts";
 import type { RepositoryPlace } from "./repository-place.ts";
 import { TICKETS } from "./tickets-template.ts";
-import { formatWorkflow, listWorkflowPaths, type WorkflowStep } from "./workflow-template.ts";
+import { formatWorkflow, listWorkflowPaths, type PackageManager, type WorkflowStep } from "./workflow-template.ts";
 
 /** Files of a new project, by their path in it. */
 export interface FileTemplate {
@@ -57,7 +57,8 @@ export interface ProjectStyle {
   readonly hasTsconfig: boolean;
   /** True for a service without a package.json, which gets none. */
   readonly lacksPackage?: boolean;
-  /** Commands that install and build it. */
+  readonly manager: PackageManager;
+  /** The steps that check out, install and build it. */
   readonly preparation: readonly WorkflowStep[];
   /** The command that only builds it; empty if it has no build. */
   readonly build?: string;
@@ -84,7 +85,7 @@ function createTest(path: string, tests: Readonly<Record<string, string>>, runne
 }
 
 function createSetup(style: ProjectStyle): FileTemplate[] {
-  const { hasTsconfig, lacksPackage = false, preparation, build = "", hasOnlyOurTests, place } = style;
+  const { hasTsconfig, lacksPackage = false, manager, preparation, build = "", hasOnlyOurTests, place } = style;
   const or = ["ts", "mts", "js", "mjs", "yaml", "yml", "json"].map((extension) => `faultline.config.${extension}`);
   return [
     hasTsconfig || lacksPackage
@@ -92,7 +93,7 @@ function createSetup(style: ProjectStyle): FileTemplate[] {
       : { path: "faultline.config.ts", text: formatConfig(build), or },
     {
       ...listWorkflowPaths(place),
-      text: formatWorkflow({ preparation, hasTests: hasOnlyOurTests, place }),
+      text: formatWorkflow({ manager, preparation, hasTests: hasOnlyOurTests, place }),
     },
     { path: ".gitignore", text: IGNORED },
   ];

@@ -2,11 +2,22 @@
 import { posix } from "node:path";
 import type { RepositoryPlace } from "./repository-place.ts";
 
-/** A command, or a step that only the user can write, by what it has to do. That step fails until then. */
-export type WorkflowStep = string | { readonly fillIn: string };
+/** A command, an action with its inputs as YAML, or a step that only the user can write, by what it has to do. That step fails until then. */
+export type WorkflowStep =
+  | string
+  | { readonly uses: string; readonly with: Readonly<Record<string, string>>; readonly note?: string }
+  | { readonly fillIn: string };
+
+export type PackageManager = "npm" | "pnpm" | "yarn";
+
+/** The command that starts the project's own Faultline. */
+export const LAUNCHERS = { npm: "npx faultline", pnpm: "pnpm exec faultline", yarn: "yarn faultline" } as const;
+/** In CI, npx would install a missing package without asking, and the name `faultline` in the registry is not ours. */
+const CI_LAUNCHERS = { ...LAUNCHERS, npm: "npx --no-install faultline" } as const;
 
 interface WorkflowCommands {
-  /** They install and build the project. */
+  readonly manager: PackageManager;
+  /** They check out, install and build the project. */
   readonly preparation: readonly WorkflowStep[];
   /** True if `npm test` is to run too. */
   readonly hasTests: boolean;
@@ -14,18 +25,20 @@ interface WorkflowCommands {
 }
 
 function formatStep(step: WorkflowStep): string {
-  if (typeof step === "string") return `      - run: ${/: | #/.test(step) ? JSON.stringify(step) : step}`;
+  if (typeof step === "string") return `      - run: ${/: | #|^[^\w.(]/.test(step) ? JSON.stringify(step) : step}`;
+  if ("uses" in step) {
+    const lines = [
+      ...(step.note === undefined ? [] : [`# ${step.note}`]),
+      ...Object.entries(step.with).map(([key, value]) => `${key}: ${value}`),
+    ];
+    return [
+      `      - uses: ${step.uses}`,
+      ...(lines.length === 0 ? [] : ["        with:"]),
+      ...lines.map((line) => `          ${line}`),
+    ].join("\n");
+  }
   return `      - name: ${quote(`FILL IN: ${step.fillIn}`)}\n        run: echo "Fill in this step of the workflow." && exit 1`;
 }
-
-const formatSetUp = (commands: readonly WorkflowStep[]): string => `      - uses: actions/checkout@v5
-        with:
-          # In a pull request, the commit before the checked-out merge is the base branch. A merge queue may have rebased many commits.
-          fetch-depth: \${{ github.event_name == 'merge_group' && 200 || 2 }}
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-${commands.map(formatStep).join("\n")}`;
 
 const formatUpload = (name: string, reports: string): string => `      - if: always()
         uses: actions/upload-artifact@v7
@@ -42,7 +55,14 @@ const formatUpload = (name: string, reports: string): string => `      - if: alw
             !${reports}/**/*.tmp
           if-no-files-found: ignore`;
 
-export function formatWorkflow({ preparation, hasTests, place: { subfolder, branch } }: WorkflowCommands): string {
+export function formatWorkflow({
+  manager,
+  preparation,
+  hasTests,
+  place: { subfolder, branch },
+}: WorkflowCommands): string {
+  const setUp = preparation.map(formatStep).join("\n");
+  const faultline = CI_LAUNCHERS[manager];
   const isAtTop = subfolder === "";
   // The paths of actions begin at the top of the repository, whatever the working directory is.
   const reports = posix.join(subfolder, "reports");
@@ -70,17 +90,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # If your table needs more jobs to finish in three minutes, npx faultline run prints the list for this line.
+        # If your table needs more jobs to finish in three minutes, ${LAUNCHERS[manager]} run prints the list for this line.
         shard: [1, 2]
     env:
       SHARD: \${{ matrix.shard }}
       SHARDS: \${{ strategy.job-total }}
       QUEUE_BASE: \${{ github.event.merge_group.base_sha }}
     steps:
-${formatSetUp(preparation)}
+${setUp}
       # With --base, it names the changed lines that made an incident worse.
       # It also runs the cases in scenarios/corpus, with their own seeds. An open case is expected to fail.
-      - run: npx faultline run --require-accepted --base "\${QUEUE_BASE:-HEAD^1}" --shard "$SHARD/$SHARDS" || test -f "reports/shard-$SHARD-of-$SHARDS.json"
+      - run: ${faultline} run --require-accepted --base "\${QUEUE_BASE:-HEAD^1}" --shard "$SHARD/$SHARDS" || test -f "reports/shard-$SHARD-of-$SHARDS.json"
 ${formatUpload("faultline-shard-${{ matrix.shard }}", reports)}
 
   # Make this job the required check. It has the summary, and its artifact has the pages.
@@ -91,16 +111,16 @@ ${formatUpload("faultline-shard-${{ matrix.shard }}", reports)}
     runs-on: ubuntu-latest
     timeout-minutes: 40
     steps:
-${formatSetUp(preparation)}
-      - uses: actions/download-artifact@v7
+${setUp}
+      - uses: actions/download-artifact@v8
         with:
           pattern: faultline-shard-*
           path: ${quote(`${reports}/shards`)}
-      # This fails if an incident is worse than its accepted result, or has none. To accept it: npx faultline run --update
-      - run: npx faultline merge reports/shards --reporter github --output-file.junit=reports/junit.xml${hasTests ? "\n      - run: npm test" : ""}
+      # This fails if an incident is worse than its accepted result, or has none. To accept it: ${LAUNCHERS[manager]} run --update
+      - run: ${faultline} merge reports/shards --reporter github --output-file.junit=reports/junit.xml${hasTests ? `\n      - run: ${manager} test` : ""}
       # Each night, a search for new failures.
       - if: \${{ github.event_name == 'schedule' && !cancelled() }}
-        run: npx faultline explore --for 10m --reporter github
+        run: ${faultline} explore --for 10m --reporter github
 ${formatUpload("faultline", reports)}
 `;
 }

@@ -137,7 +137,14 @@ describe("init --from", () => {
   });
 
   it.each([
-    ["prisma", [/^db: the init script .*init\.sql does not exist/, /^server: prisma migrate deploy does not run/]],
+    [
+      "prisma",
+      [
+        /^db: the init script .*init\.sql does not exist/,
+        /^server: prisma migrate deploy does not run/,
+        /^server: a shell starts server.js without exec/,
+      ],
+    ],
     [
       "unbuilt",
       [/^nest: the env_file \.env does not/, /^nest: "extra_hosts"/, /^nest: dist.main does not exist; build/],

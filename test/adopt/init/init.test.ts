@@ -10,7 +10,6 @@ import { completePackage, newPackage } from "../../../src/adopt/init/package-fil
 import { TEMPLATES } from "./new-project.ts";
 import { loadScenarios } from "../../../src/cli/scenario-files.ts";
 import { loadConfig } from "../../../src/cli/config/load-config.ts";
-import { toolVersion } from "../../../src/lab/run/tool-version.ts";
 import { withSlashes } from "../../../src/text/paths.ts";
 
 const FLAGS = { boot: true, deploy: false, "dry-run": false };
@@ -49,7 +48,7 @@ describe("a new project", () => {
       private: true,
       type: "module",
       scripts: { test: "vitest run" },
-      devDependencies: { faultline: `^${toolVersion()}`, vitest: "^4.1.0" },
+      devDependencies: { vitest: "^4.1.0" },
     });
   });
 
@@ -164,16 +163,16 @@ describe("a project that is there", () => {
 
   it("gets the scripts and packages it lacks, with its own kept and its indentation", () => {
     const text = '{\n\t"name": "shop",\n\t"scripts": { "test": "jest" },\n\t"dependencies": { "vitest": "4.0.0" }\n}\n';
-    const change = completePackage(text, "package.json", "1.2.3");
+    const change = completePackage(text, "package.json", "git+https://example.com/f.git");
     expect(change.added).toEqual(['script "test:faults"', 'script "sweep"', "faultline"]);
     expect(change.kept).toEqual(['script "test"']);
     expect(change.text).toMatch(/^{\n\t"name": "shop",\n\t"scripts": {\n\t\t"test": "jest",/);
     expect(JSON.parse(change.text ?? "")).toMatchObject({
       scripts: { test: "jest", sweep: "faultline sweep" },
       dependencies: { vitest: "4.0.0" },
-      devDependencies: { faultline: "^1.2.3" },
+      devDependencies: { faultline: "git+https://example.com/f.git" },
     });
-    expect(completePackage(change.text ?? "", "package.json", "1.2.3").text).toBeUndefined();
+    expect(completePackage(change.text ?? "", "package.json", "git+https://example.com/f.git").text).toBeUndefined();
   });
 
   it("gets a test in place of the one that npm init writes where there is none", async () => {

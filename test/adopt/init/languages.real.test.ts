@@ -10,6 +10,7 @@ import { writeFiles } from "./run-init.ts";
 
 const root = testFolder().path;
 const GO = process.env["GO"] ?? "go";
+const GO_BUILD = 'CGO_ENABLED=0 go build "-ldflags=-s -w" -o server ./cmd/counter';
 const PYTHON = "/usr/bin/python3";
 const FAILURE = /\n✗ init could not start the service\.[^\n]*\n$/;
 
@@ -51,12 +52,16 @@ describe.runIf(IS_SUPPORTED)("init", () => {
     chmodSync(join(folder, ".venv/bin/gunicorn"), 0o755);
 
     const { stdout, scenario } = await init(folder);
-    expect(stdout).toContain("✓ migrate runs to its end\n✓ web answers GET /health with 200");
+    expect(stdout).toContain("✓ web answers GET /health with 200");
     expect(scenario).toMatchObject({
-      snapshot: true,
       nodes: [
-        { name: "migrate", command: ["python", "-m", "shop.migrate"], after: ["db"] },
-        { name: "web", after: ["migrate"], ready: { request: "GET /health" }, env: { PYTHONPATH: "/app" } },
+        {
+          name: "web",
+          command: ["sh", "/app/deploy/entrypoint.sh", "gunicorn", "--bind", "0.0.0.0:8000", "shop.web:application"],
+          after: ["db"],
+          ready: { request: "GET /health" },
+          env: { PYTHONPATH: "/app" },
+        },
         { name: "db", program: "postgres" },
       ],
     });
@@ -68,7 +73,7 @@ describe.runIf(IS_SUPPORTED)("init", () => {
     const folder = copyFixture("go");
     const before = readdirSync(folder);
     const first = await init(folder);
-    expect(first.stdout).toContain("  go build -o server ./cmd/counter\n  npx faultline init\n");
+    expect(first.stdout).toContain(`  ${GO_BUILD}\n  npx faultline init\n`);
     expect(first.stdout).toMatch(FAILURE);
     expect(readdirSync(folder).sort()).toEqual([...before, "scenarios"].sort());
 
@@ -80,7 +85,7 @@ describe.runIf(IS_SUPPORTED)("init", () => {
       command: ["./server", "/etc/counter/key.txt"],
       ready: { request: "GET /" },
     });
-    expect(readWorkflow(folder)).toContain("- run: go build -o server ./cmd/counter");
+    expect(readWorkflow(folder)).toContain(`- run: ${GO_BUILD}`);
     await runRow(folder, { step: "{ request: GET /visits, expect: 200 }", row: "cache restarts" });
   });
 
@@ -90,7 +95,7 @@ describe.runIf(IS_SUPPORTED)("init", () => {
     expect(stdout).toContain("✓ notes answers GET / with 200");
     expect(stdout).toMatch(/npm install --no-save --prefix \. git\+URL\n {2}npx faultline run\n$/);
     expect(scenario.nodes[0]).toMatchObject({
-      command: ["sh", "-c", "mkdir -p tmp/pids && exec ruby bin/server 4567"],
+      command: ["sh", "-c", "mkdir -p tmp/pids && bin/server $PORT"],
       ready: { exec: ["/bin/sh", "-c", "test -f tmp/pids/server.pid"] },
     });
     expect(["package.json", "test"].filter((name) => existsSync(join(folder, name)))).toEqual([]);
@@ -107,6 +112,52 @@ describe.runIf(IS_SUPPORTED)("init", () => {
     const { stdout, scenario } = await init(folder);
     expect(scenario.nodes).toMatchObject([{ command: ["sh", "/usr/local/bin/start"] }]);
     expect(stdout).toContain("✓ app answers GET / with 200");
+  });
+
+  const SERVE = 'FROM python:3\nWORKDIR /code\nCOPY . .\nEXPOSE 8000\nCMD ["/code/start"]\n';
+
+  it("gives a script its wrappers, its other scripts and its folder, without the files of .dockerignore", async () => {
+    const folder = writeFiles(join(root, "ignored", "shop"), {
+      Dockerfile: SERVE,
+      ".dockerignore": "private\n!private/shared\n",
+      "private/local.py": "",
+      "private/shared": "",
+      start:
+        "#!/bin/sh -e\ntest -f /code/private/shared\ntest ! -f /code/private/local.py\ntouch /code/started\nexec gosu app ./serve\n",
+      serve: "#!/bin/sh\nexec poetry run python -m http.server 8000\n",
+    });
+    expect((await init(folder)).stdout).toContain("✓ app answers GET / with 200");
+  });
+
+  it("stops where a script with -e stops", async () => {
+    const start = "#!/bin/bash -e\nfalse\nexec python3 -m http.server 8000\n";
+    const { stdout } = await init(writeFiles(join(root, "failing", "shop"), { Dockerfile: SERVE, start }));
+    expect(stdout).toContain("✗ app exits with code 1");
+  });
+
+  it("runs a Node.js service as a command after any refused call", async () => {
+    const folder = writeFiles(join(root, "profiled", "shop"), {
+      "package.json": '{ "name": "shop" }',
+      "server.js": `try { new (require("inspector").Session)().connect(); } catch {}
+        require("http").createServer((_, response) => response.end()).listen(3000);`,
+    });
+    const { stdout, scenario } = await init(folder);
+    expect(scenario.nodes).toMatchObject([{ command: ["node", "server.js"] }]);
+    expect(stdout).toContain("✓ app answers GET / with 200");
+  });
+
+  it("writes a client for a port that does not speak HTTP", async () => {
+    const folder = writeFiles(join(root, "binary", "shop"), {
+      "package.json": '{ "name": "shop" }',
+      "server.js": `require("net").createServer((socket) => socket.on("error", () => {}).once("data", () => socket.destroy())).listen(1883);`,
+    });
+    const { stdout, scenario } = await init(folder);
+    expect(stdout).toContain("! app: port 1883 does not speak HTTP");
+    expect(stdout).not.toMatch(FAILURE);
+    expect(scenario).toMatchObject({ workload: [{ run: "./shop-client.mjs" }] });
+    const run = await faultline(folder, ["run", "--seed", "1", "--no-report"]);
+    expect(run.code).toBe(0);
+    expect(run.stdout + run.stderr).not.toContain("Skipped a file");
   });
 
   it("names the packages to install if Python misses a module", async () => {

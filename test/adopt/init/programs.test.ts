@@ -18,12 +18,14 @@ const initPython = (lines: string, files: Files = {}) =>
 describe.runIf(CAN_RUN_COMMANDS)("a service in another language", () => {
   it.each([
     ['CMD ["/opt/venv/bin/gunicorn", "--chdir=/code/src", "app"]', ["gunicorn", "--chdir=/app/src", "app"]],
-    ["ENV PORT=80\nCMD exec gunicorn --bind :$PORT app", ["gunicorn", "--bind", ":80", "app"]],
+    ["ENV PORT=80\nCMD exec gunicorn --bind :$PORT app", ["sh", "-c", "exec gunicorn --bind :$PORT app"]],
     ['ENTRYPOINT ["tini", "--"]\nCMD ["poetry", "run", "gunicorn", "app"]', ["gunicorn", "app"]],
-    ["CMD ./wait-for-it.sh db:5432 -- gunicorn app", ["gunicorn", "app"]],
-    ["CMD python collect.py && gunicorn app", ["sh", "-c", "python collect.py && exec gunicorn app"]],
+    ['CMD ["./wait-for-it.sh", "db:5432", "--", "gunicorn", "app"]', ["gunicorn", "app"]],
+    ["CMD python collect.py && gunicorn app", ["sh", "-c", "python collect.py && gunicorn app"]],
     ['CMD ["gunicorn", "--password", "swordfish", "{name}"]', ["gunicorn", "--password", "not-a-secret", "{{name}}"]],
-    // Only a shell knows what these do.
+    ["CMD gunicorn app", ["sh", "-c", "gunicorn app"]],
+    ['SHELL ["/bin/bash", "-ec"]\nENTRYPOINT gunicorn app', ["bash", "-ec", "gunicorn app"]],
+    ['CMD ["gunicorn", \\\n  # a comment\n\n  "app"]', ["gunicorn", "app"]],
     ["CMD gunicorn $OPTIONS app", ["sh", "-c", "gunicorn $OPTIONS app"]],
     ["CMD gunicorn -w $(nproc) app", ["sh", "-c", "gunicorn -w $(nproc) app"]],
     ["CMD python jobs.py & gunicorn app", ["sh", "-c", "python jobs.py & gunicorn app"]],
@@ -48,25 +50,113 @@ describe.runIf(CAN_RUN_COMMANDS)("a service in another language", () => {
     expect(nodes["web"]).toHaveProperty("config", { folder: "..", volumes: ["/srv/uploads"] });
   });
 
-  it("runs a migration once for the services that share it", async () => {
-    const { nodes, text } = await initPython("CMD python manage.py migrate && gunicorn app", {
-      "compose.yaml": compose(", depends_on: [db]", "  admin: { build: . }\n"),
-    });
-    expect(Object.keys(nodes)).toEqual(["migrate", "web", "db", "admin"]);
-    expect(nodes).toMatchObject({
-      migrate: { after: ["db"] },
-      web: { after: ["migrate"] },
-      admin: { after: ["migrate"] },
-    });
-    expect(text).toContain("\nsnapshot: true");
+  it("migrates at each start, as its container does", async () => {
+    const { nodes } = await initPython("CMD python manage.py migrate && gunicorn app");
+    expect(Object.keys(nodes)).toEqual(["web", "db"]);
+    expect(nodes["web"]).toHaveProperty("command", ["sh", "-c", "python manage.py migrate && gunicorn app"]);
   });
 
-  it("keeps a migration on its own disk if it has no database server", async () => {
-    const { nodes, text } = await initPython("CMD python manage.py migrate && gunicorn app", {
-      "compose.yaml": "services: { web: { build: . } }",
+  it.each([
+    ["#!/bin/sh\ngunicorn app\n", ["sh", "/app/start", "x"]],
+    ["#!/bin/bash -e\nexec gunicorn app\n", ["bash", "-e", "/app/start", "x"]],
+    ["#!/usr/bin/env -S bash -e -u\nexec gunicorn app\n", ["bash", "-e", "-u", "/app/start", "x"]],
+  ])("starts the script %j as Linux does", async (start, command) => {
+    const { nodes } = await initPython('CMD ["/code/start", "x"]', { start });
+    expect(nodes["web"]).toHaveProperty("command", command);
+  });
+
+  it.each([
+    ["STOPSIGNAL SIGINT", "", "SIGINT"],
+    ["STOPSIGNAL SIGINT", ", stop_signal: SIGQUIT", "SIGQUIT"],
+    ["STOPSIGNAL SIGINT", ", stop_signal: SIGTERM", undefined],
+  ])("is stopped with the signal of %s%s", async (line, keys, signal) => {
+    const { nodes, gaps } = await initPython(`${line}\nCMD ["gunicorn"]`, { "compose.yaml": compose(keys) });
+    expect((nodes["web"] as { config?: { stopSignal?: string } }).config?.stopSignal).toBe(signal);
+    expect(gaps).toEqual([]);
+  });
+
+  it("gets the secrets of Compose, and a line for what Compose does otherwise", async () => {
+    const keys = `, secrets: [key, token], post_start: [{ command: warm }], command: 'gunicorn --filter "a|b"; echo done'`;
+    const { nodes, gaps } = await initPython("", {
+      "compose.yaml": compose(keys, "secrets: { key: { file: key.txt }, token: { environment: TOKEN } }"),
+      "key.txt": "",
     });
-    expect(nodes).toMatchObject({ web: { command: ["sh", "-c", "python manage.py migrate && exec gunicorn app"] } });
-    expect(text).not.toContain("snapshot");
+    expect(nodes["web"]).toMatchObject({
+      command: ["gunicorn", "--filter", "a|b"],
+      files: { "/run/secrets/key": "../key.txt" },
+    });
+    expect(gaps).toEqual([
+      expect.stringContaining("Compose starts no shell, so its command ends"),
+      "web: no file of the project has the content of /run/secrets/token; supply one under files.",
+      'web: "post_start" is not simulated.',
+    ]);
+  });
+
+  it("names each instruction that it lacks, without the values in it", async () => {
+    const { gaps } = await initPython(
+      [
+        "RUN apt-get update && apt-get install -y curl && rm -rf /var/lib/apt/lists/*",
+        "RUN pip install -r requirements.txt && mkdir /data",
+        "RUN curl https://ann:swordfish@example.com/a",
+        "ADD https://example.com/tool /bin/tool",
+        "COPY --from=busybox /bin/sh /bin/",
+        "LABEL a=b",
+        "USER app",
+        'CMD ["gunicorn"]',
+      ].join("\n"),
+    );
+    expect(gaps.map((gap) => gap.replace(/^web: Dockerfile:(\d+) is not taken over:/, "$1"))).toEqual([
+      "4 RUN apt-get update",
+      "6 RUN curl …",
+      "7 ADD from a URL",
+      "8 COPY from busybox",
+      "10 USER app",
+    ]);
+  });
+
+  it.each([
+    [
+      'RUN CGO_ENABLED=0 go build -tags pg -ldflags "-s -w" -o /out/shop .',
+      'CGO_ENABLED=0 go build -tags pg -ldflags "-s -w" -o shop .',
+    ],
+    ["RUN go build -o /out/shop cmd/api/main.go", "go build -o shop cmd/api/main.go"],
+    ["RUN cd cmd/api && go build -o /out/shop", "(cd cmd/api && go build -o ../../shop)"],
+    [
+      "WORKDIR cmd/api\nRUN --mount=type=cache,target=/c go build -o=/out/shop .",
+      "(cd cmd/api && go build -o ../../shop .)",
+    ],
+    ["RUN go build -o /out/shop example.test/shop/cmd/api", "go build -o shop example.test/shop/cmd/api"],
+    [
+      'RUN V=$(git describe) && go build -ldflags "-X main.v=$V" -o /out/shop',
+      'go build -ldflags "-X main.v=$(git describe)" -o shop',
+    ],
+    ["RUN cargo build --release --features pg", "cargo build --release --features pg"],
+  ])("repeats the build of %s", async (lines, build) => {
+    const Dockerfile = `FROM golang AS b\nWORKDIR /src\nCOPY . .\n${lines}\nFROM scratch\nCOPY --from=b /out/shop /\nCMD ["/shop"]`;
+    const { stdout, gaps } = await init(
+      { Dockerfile, [lines.includes("cargo") ? "Cargo.toml" : "go.mod"]: "", "cmd/api/main.go": "" },
+      [],
+    );
+    expect(stdout).toContain(`\n  ${build}\n`);
+    expect(gaps).toEqual([]);
+  });
+
+  it.each([
+    [
+      "RUN pip install --no-cache-dir -r requirements/production.txt shop-server",
+      "-r requirements/production.txt shop-server",
+    ],
+    [
+      "COPY requirements /r\nRUN pip wheel --no-deps --wheel-dir /w -r /r/production.txt\nRUN pip install /w/*",
+      "-r requirements/production.txt",
+    ],
+    ["", "-r requirements/production.txt"],
+  ])("repeats the installation of %j", async (lines, args) => {
+    const { stdout } = await init(
+      { Dockerfile: `${PYTHON}${lines}\nCMD ["shop-server"]`, "requirements/production.txt": "" },
+      [],
+    );
+    expect(stdout).toContain(`  python3 -m venv .venv\n  .venv/bin/pip install ${args}\n  npx faultline init\n`);
   });
 
   it("finds a virtual environment above the folder of its image", async () => {
@@ -88,7 +178,8 @@ describe.runIf(CAN_RUN_COMMANDS)("a service in another language", () => {
   ])("finds its compiled program as %s", async (path, word) => {
     const { nodes } = await init({
       "compose.yaml": compose(),
-      Dockerfile: 'FROM golang AS build\nRUN go build -o /server ./cmd/api\nFROM scratch\nCMD ["/server"]',
+      Dockerfile:
+        'FROM golang AS build\nRUN go build -o /server ./cmd/api\nFROM scratch\nCOPY --from=build /server /\nCMD ["/server"]',
       "go.mod": "",
       [path]: ELF,
     });
@@ -143,7 +234,7 @@ describe.runIf(CAN_RUN_COMMANDS)("a service in another language", () => {
     expect(gaps).toEqual([
       "web: a.json stands in for /etc/a.json, which only its image has.",
       "web: only its image has /etc/b.conf; supply that file under files.",
-      "web: the Dockerfile changes /etc/a.json with sed; name a changed copy under files.",
+      "web: Dockerfile:4 is not taken over: RUN sed -i s/a/b/ /etc/a.json",
     ]);
   });
 

@@ -329,7 +329,7 @@ describe("the other files", () => {
     const { devDependencies } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
       devDependencies: object;
     };
-    expect(Object.keys(devDependencies)).toEqual(["@types/node", "faultline"]);
+    expect(Object.keys(devDependencies)).toEqual(["@types/node"]);
     expect(readFileSync(join(folder, "test/shop.sim.test.mjs"), "utf8")).toContain('"faultline/node-test"');
     expect(["ts", "yaml"].map((type) => existsSync(join(folder, `faultline.config.${type}`)))).toEqual([false, true]);
   });

@@ -32,6 +32,8 @@ export interface Start {
   readonly isBackground?: boolean;
   /** True for a seed that no command of the project runs before the service. */
   readonly isOptional?: boolean;
+  /** True if the shell of a container starts it without `exec`, and has no trap that passes signals on. */
+  readonly isBehindShell?: boolean;
 }
 
 export type CommandEffect =
@@ -92,6 +94,7 @@ export function followShellScript(
   args: readonly string[] = [],
   depth = 0,
 ): CommandEffect[] {
+  const keepsSignals = context.isContainerCommand === true && !/^\s*trap\b/m.test(text);
   const follow = (command: ScriptCommand): CommandEffect[] => {
     const actions = followCommand(command.words, command.context, depth);
     if (!command.isCertain) return actions.length === 0 ? [] : [skip(command.words)];
@@ -101,6 +104,7 @@ export function followShellScript(
     return actions.with(-1, {
       ...last,
       ...(isBackground && { isBackground }),
+      ...(keepsSignals && !command.words.includes("exec") && { isBehindShell: true }),
       ...(output !== undefined && { output }),
     });
   };
@@ -215,7 +219,9 @@ function followPackageManager(
   from: ShellContext,
   depth: number,
 ): CommandEffect[] | undefined {
-  let context = from;
+  // How a package manager passes signals on depends on its version.
+  let context: ShellContext = { ...from, isContainerCommand: false };
+  const start = context;
   const plain: string[] = [];
   const rest = [...words];
   // Yarn and pnpm give everything after the script's name to the script, and the others everything after `--`.
@@ -234,7 +240,7 @@ function followPackageManager(
       context = changeFolder(relative(context.folder, folder), context);
     } else if (!word.startsWith("-")) plain.push(word);
   }
-  if (/^(turbo|lerna)$/.test(program) && context === from) return undefined;
+  if (/^(turbo|lerna)$/.test(program) && context === start) return undefined;
   const [name = "", ...args] = [
     ...plain.slice(/^run(-script)?$/.test(plain[0] ?? "") ? 1 : 0),
     ...rest.slice(rest[0] === "--" ? 1 : 0),

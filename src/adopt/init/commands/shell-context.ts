@@ -12,6 +12,8 @@ export interface Copy {
   readonly isIntoFolder?: boolean;
   /** True if `cp` made it inside the container, so its folder says nothing about the place of the code. */
   readonly isInside?: boolean;
+  /** True for a volume of Compose. */
+  readonly isMount?: boolean;
 }
 
 export interface ShellContext {
@@ -27,6 +29,8 @@ export interface ShellContext {
   readonly envFiles?: readonly string[];
   /** The `.env` or its example that Compose took. */
   readonly dotEnv?: string | undefined;
+  /** True while only shells and wrappers lie between this command and the first process of a container. */
+  readonly isContainerCommand?: boolean;
 }
 
 export const PATH = ["/usr/local/bin", "/usr/bin", "/bin"];

@@ -4,7 +4,8 @@ import { listCopiedPaths } from "../commands/shell-context.ts";
 import { createEnvironment } from "../environment.ts";
 import { isExampleEnv, isFolder } from "../files.ts";
 import { ContainerFiles } from "../programs/container-files.ts";
-import { listSteps } from "../programs/steps.ts";
+import { withoutGoRun } from "../programs/find-program.ts";
+import { readContainerCommand } from "../programs/steps.ts";
 import { findVirtualEnvironment, listPythonInstall } from "../programs/toolchains.ts";
 import { OPEN_PROGRAM } from "../stack-draft.ts";
 import { findHealthRequest } from "./health-check.ts";
@@ -22,14 +23,15 @@ export function readCommandService(source: ServiceSource, project: string): Node
   const { variables } = createEnvironment(layers);
   const context = { folder: files.findFolder(workdir), workdir, copies, variables, dotEnv: source.dotEnv };
   const words = listStartWords(service, image);
-  const found = listSteps(words.includes("&&") ? ["sh", "-c", words.join(" ")] : words, context);
-  const steps = found.length > 0 ? found : [{ words: [OPEN_PROGRAM], workdir, env: {} }];
+  const command = readContainerCommand(words.length > 0 ? words : [OPEN_PROGRAM], {
+    ...context,
+    texts: image.texts ?? {},
+  });
   // The image of a monorepo is built from its top, and the manifest lies beside the code.
   const hasOwnManifest = listPythonInstall({ folder: context.folder, project }).length > 0;
-  const code = { folder: hasOwnManifest ? context.folder : folder, project };
+  const code = { folder: hasOwnManifest ? context.folder : folder, project, buildCommands: image.buildCommands ?? [] };
   const isPython = listPythonInstall(code).length > 0 || /python/.test([image.base, ...words].join(" "));
   const environment = isPython ? findVirtualEnvironment({ folder: context.folder, project }) : undefined;
-  const { buildCommands = [], folders = [] } = image;
   const health = findHealthRequest(service, image);
   const ports = [
     ...(service.ports ?? []).map(({ target }) => target),
@@ -41,7 +43,7 @@ export function readCommandService(source: ServiceSource, project: string): Node
   return {
     process: {
       actions: [],
-      start: { steps, files, context, code, environment, buildCommands, folders },
+      start: withoutGoRun({ ...command, files, context, code, environment, image }),
       defaults: [],
       layers,
       context,

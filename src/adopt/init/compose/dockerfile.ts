@@ -1,10 +1,17 @@
-import { join, posix, resolve } from "node:path";
-import { DockerfileParser, Env, From, Arg, type Instruction } from "dockerfile-ast";
+// Reads the image that a Dockerfile would build, without building it.
+import { basename, join, posix, resolve } from "node:path";
 import { listCopiedPaths, type Copy } from "../commands/shell-context.ts";
-import { splitCommands } from "../../../text/shell-words.ts";
 import { isFile, readText } from "../files.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
-import { interpolate } from "../../../lab/scenario/compose/interpolate.ts";
+import { listBuildCommands, type BuildCommand } from "./build-commands.ts";
+import { listInstructions, parseList, type Instruction } from "./dockerfile-instructions.ts";
+import { expandText, expandWord, splitRawWords, type Variables } from "./dockerfile-words.ts";
+
+/** An instruction of which the other facts of an image say nothing. */
+export interface UnreadInstruction {
+  readonly line: number;
+  readonly words: readonly string[];
+}
 
 /** The facts of an image that decide how its container starts. */
 export interface ContainerImage {
@@ -20,8 +27,17 @@ export interface ContainerImage {
   readonly healthTest?: readonly string[];
   /** The folders of its `VOLUME` and `RUN mkdir`. */
   readonly folders?: readonly string[];
-  /** The commands of `RUN` in all stages of its Dockerfile. */
-  readonly buildCommands?: readonly (readonly string[])[];
+  readonly stopSignal?: string;
+  /** The files that here-documents create, by their paths. */
+  readonly texts?: Readonly<Record<string, string>>;
+  /** The commands of `RUN` in its own stage and in those that it needs, apart from the ones that `folders` and `copies` stand for. */
+  readonly buildCommands?: readonly BuildCommand[];
+  readonly unread?: readonly UnreadInstruction[];
+  /** The public images of the stages that it copies from. */
+  readonly builders?: readonly string[];
+  /** The name of its Dockerfile, and the path of the file that keeps parts of the context out of it. */
+  readonly dockerfile?: string;
+  readonly ignoreFile?: string | undefined;
   /** The folder that it is built from; absent for a published image. */
   readonly context?: string;
 }
@@ -33,6 +49,33 @@ interface Build {
   readonly args?: Readonly<Record<string, string | null>> | undefined;
 }
 
+/** An image while it is built. A stage that is built on it inherits all of this. */
+interface Stage extends ContainerImage {
+  readonly args: Variables;
+  readonly shell: readonly string[];
+  /** False while its command is the inherited one. */
+  readonly hasOwnCommand: boolean;
+}
+
+/** What an instruction can see beside its own stage. */
+interface Scope {
+  /** By their numbers and names. */
+  readonly stages: ReadonlyMap<string, Stage>;
+  /** The arguments before the first `FROM`, which a stage sees only if it declares them again. */
+  readonly globals: Variables;
+  readonly given: NonNullable<Build["args"]>;
+}
+
+/** BuildKit defines these for the only platform on which commands run. */
+const PLATFORM_ARGS = {
+  TARGETPLATFORM: "linux/amd64",
+  TARGETOS: "linux",
+  TARGETARCH: "amd64",
+  BUILDPLATFORM: "linux/amd64",
+  BUILDOS: "linux",
+  BUILDARCH: "amd64",
+};
+const REMOTE_SOURCE = /^(https?:\/\/|git@)/;
 const INTO_FOLDER = /(^|\/)\.?$/;
 
 /**
@@ -46,133 +89,214 @@ export function readImage(
 ): ContainerImage {
   if (build === undefined) return { base: image, env: {}, ports: [], copies: [] };
   const { context = folder, dockerfile = "Dockerfile", dockerfile_inline: inline } = build;
-  return readDockerfile(inline ?? readText(resolve(context, dockerfile)) ?? "", { ...build, context, known });
+  const path = resolve(context, dockerfile);
+  return {
+    ...readDockerfile(inline ?? readText(path) ?? "", { ...build, context, known }),
+    dockerfile: inline === undefined ? basename(path) : "dockerfile_inline",
+    ignoreFile: [`${path}.dockerignore`, resolve(context, ".dockerignore")].find(isFile),
+  };
 }
 
 /** The files of this machine that a container has: those of its image, and then its mounts. */
 export function listCopies({ volumes = [] }: Service, { copies }: ContainerImage): Copy[] {
-  return [...copies, ...volumes.flatMap(({ source, target }) => (source === undefined ? [] : { source, target }))];
+  return [
+    ...copies,
+    ...volumes.flatMap(({ source, target }) => (source === undefined ? [] : { source, target, isMount: true })),
+  ];
 }
 
 /** Reads the stage `target`, or the last one, with the stages that it is built on. */
-function readDockerfile(text: string, { context, target, args: given = {}, known: bases }: Build): ContainerImage {
-  const stages = new Map<string, ContainerImage>();
-  const args: Record<string, string> = {};
+function readDockerfile(text: string, { context, target, args: given = {}, known }: Build): ContainerImage {
+  const stages = new Map<string, Stage>();
+  const empty: Stage = {
+    base: "",
+    env: {},
+    ports: [],
+    copies: [],
+    context,
+    args: {},
+    shell: ["/bin/sh", "-c"],
+    hasOwnCommand: false,
+  };
+  let globals: Variables = PLATFORM_ARGS;
   let names: string[] = [];
   let count = 0;
-  let image: ContainerImage = { base: "", env: {}, ports: [], copies: [], context };
-  const empty = image;
-  let hasOwnCommand = false;
-  const buildCommands: string[][] = [];
-  for (const instruction of DockerfileParser.parse(text).getInstructions()) {
-    const known = { ...args, ...image.env };
-    const expand = (value: string): string => expandLeniently(value, known);
-    if (instruction instanceof Arg) {
-      const key = instruction.getProperty()?.getName() ?? "";
-      args[key] = given[key] ?? instruction.getProperty()?.getValue() ?? args[key] ?? "";
-    } else if (instruction instanceof From) {
-      const base = expand(
-        instruction
-          .getArguments()
-          .find((word) => !word.getValue().startsWith("--"))
-          ?.getValue() ?? "",
-      );
-      names = [`${count++}`, (instruction.getBuildStage() ?? "").toLowerCase()];
-      image = stages.get(base.toLowerCase()) ?? { ...empty, base, ...bases?.get(base), context };
-      hasOwnCommand = false;
-    } else {
-      const keyword = instruction.getKeyword();
-      hasOwnCommand ||= keyword === "CMD";
-      if (keyword === "RUN") buildCommands.push(...splitCommands(expand(readArguments(instruction))));
-      // An entry point resets the command that the stage inherited.
-      if (keyword === "ENTRYPOINT" && !hasOwnCommand) image = { ...image, command: undefined };
-      if (keyword === "COPY" || keyword === "ADD")
-        image = {
-          ...image,
-          copies: [...image.copies, ...readCopies(expand(instruction.getTextContent()), image, stages)],
-        };
-      else image = apply(image, instruction, expand);
-    }
-    for (const name of names) if (name !== "") stages.set(name, image);
+  let stage = empty;
+  for (const instruction of listInstructions(text)) {
+    if (instruction.keyword === "FROM") {
+      const [written = "", , name] = splitRawWords(instruction.text);
+      const base = expandWord(written, globals);
+      names = [`${count++}`, ...(name === undefined ? [] : [name.toLowerCase()])];
+      const parent = stages.get(base.toLowerCase()) ?? {
+        ...empty,
+        base,
+        ...known?.get(base),
+        context,
+        buildCommands: [],
+        unread: [],
+      };
+      stage = { ...parent, hasOwnCommand: false };
+    } else if (count === 0) globals = { ...globals, ...readArgs(instruction, globals, { stages, globals, given }) };
+    else stage = apply(stage, instruction, { stages, globals, given });
+    for (const name of names) stages.set(name, stage);
   }
-  return { ...(target === undefined ? image : (stages.get(target.toLowerCase()) ?? empty)), buildCommands };
+  return target === undefined ? stage : (stages.get(target.toLowerCase()) ?? empty);
 }
 
-function readArguments(instruction: Instruction): string {
-  return (instruction.getArgumentsContent() ?? "").replace(/\\\s*\n/g, " ").trim();
-}
-
-function apply(image: ContainerImage, instruction: Instruction, expand: (value: string) => string): ContainerImage {
-  if (instruction instanceof Env) {
-    const added = instruction.getProperties().map((one) => [one.getName(), expand(one.getValue() ?? "")] as const);
-    return { ...image, env: { ...image.env, ...Object.fromEntries(added) } };
-  }
-  const content = readArguments(instruction);
-  switch (instruction.getKeyword()) {
+function apply(stage: Stage, instruction: Instruction, scope: Scope): Stage {
+  const { keyword, text, list, line } = instruction;
+  const { workdir = "/" } = stage;
+  const variables = { ...stage.args, ...stage.env };
+  const expand = (word: string): string => expandWord(word, variables);
+  switch (keyword) {
+    case "ARG":
+      return { ...stage, args: { ...stage.args, ...readArgs(instruction, variables, scope) } };
+    case "ENV":
+      return { ...stage, env: { ...stage.env, ...readEnv(text, variables) } };
     case "WORKDIR":
-      return { ...image, workdir: posix.resolve(image.workdir ?? "/", expand(content.replaceAll('"', ""))) };
+      return { ...stage, workdir: posix.resolve(workdir, expand(text)) };
+    case "SHELL":
+      return { ...stage, shell: list ?? stage.shell };
     case "ENTRYPOINT":
-      // The shell form ignores the command, which `sh -c` does too.
-      return { ...image, entrypoint: parseList(content) ?? ["sh", "-c", content] };
+      // An entry point resets the command that the stage inherited. The shell form ignores the command, which `sh -c` does too.
+      return {
+        ...stage,
+        entrypoint: list ?? [...stage.shell, text],
+        command: stage.hasOwnCommand ? stage.command : undefined,
+      };
     case "CMD":
-      return { ...image, command: parseList(content) ?? ["sh", "-c", content] };
+      return { ...stage, command: list ?? [...stage.shell, text], hasOwnCommand: true };
+    case "STOPSIGNAL":
+      return { ...stage, stopSignal: expand(text) };
     case "RUN":
-      return splitCommands(expand(content)).reduce(
-        (last, words) => applyMkdir(applyCopyCommand(last, words), words),
-        image,
-      );
+      return listBuildCommands(instruction, { workdir, env: variables, copies: stage.copies }).reduce(applyRun, stage);
+    case "COPY":
+    case "ADD":
+      return applyCopy(stage, instruction, scope);
     case "VOLUME":
-      return applyMkdir(image, ["mkdir", ...(parseList(expand(content)) ?? expand(content).split(/\s+/))]);
-    case "HEALTHCHECK": {
-      const command = /(?:^|\s)CMD\s+(.*)/is.exec(content)?.[1];
-      if (command === undefined) return { ...image, healthTest: ["NONE"] };
-      const words = parseList(command);
-      return { ...image, healthTest: words === undefined ? ["CMD-SHELL", command] : ["CMD", ...words] };
-    }
+      return withFolders(stage, (list ?? splitRawWords(text)).map(expand), workdir);
+    case "HEALTHCHECK":
+      return { ...stage, healthTest: readHealthTest(text) };
     case "EXPOSE":
-      return { ...image, ports: [...image.ports, ...(expand(content).match(/(?<![\d-])\d+/g) ?? []).map(Number)] };
+      return { ...stage, ports: [...stage.ports, ...(expand(text).match(/(?<![\d-])\d+/g) ?? []).map(Number)] };
+    // No program can see these.
+    case "LABEL":
+    case "MAINTAINER":
+      return stage;
     default:
-      return image;
+      return withUnread(stage, { line, words: [keyword, ...splitRawWords(text).map(expand)] });
   }
 }
 
-function applyMkdir(image: ContainerImage, [program, ...args]: readonly string[]): ContainerImage {
-  if (program !== "mkdir") return image;
-  const paths = args.filter((word, i) => /^[\w./][\w./-]*$/.test(word) && args[i - 1] !== "-m");
-  const folders = paths.map((path) => posix.resolve(image.workdir ?? "/", path));
-  return { ...image, folders: [...(image.folders ?? []), ...folders] };
+function withUnread(stage: Stage, instruction: UnreadInstruction): Stage {
+  return { ...stage, unread: [...(stage.unread ?? []), instruction] };
 }
 
-/** Follows `cp` and `mv` of one file, by which an image gets a config file from its example. */
-function applyCopyCommand(image: ContainerImage, words: readonly string[]): ContainerImage {
-  const [program = "", from = "", to, ...more] = words.filter((word) => !word.startsWith("-") && word !== "then");
-  if (!/^(cp|mv)$/.test(program) || to === undefined || more.length > 0) return image;
-  const { workdir = "/", copies } = image;
+/** A value of the build wins over the default. Without either, a global argument keeps its value. */
+function readArgs({ text }: Instruction, variables: Variables, { globals, given }: Scope): Variables {
+  const entries = splitRawWords(text).flatMap((word) => {
+    const [key = "", written] = word.split(/=(.*)/s);
+    const value = given[key] ?? (written === undefined ? globals[key] : expandWord(written, variables));
+    return value === undefined ? [] : [[key, value] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** All values see the variables from before the instruction. In the old form, `ENV KEY VALUE`, the value is the rest of the line. */
+function readEnv(text: string, variables: Variables): Variables {
+  const words = splitRawWords(text);
+  const pairs = words[0]?.includes("=") === true ? words.map((word) => word.split(/=(.*)/s)) : [text.split(/\s+(.*)/s)];
+  return Object.fromEntries(
+    pairs.map(([key = "", value = ""]) => [expandWord(key, variables), expandWord(value, variables)]),
+  );
+}
+
+function readHealthTest(text: string): string[] {
+  const command = /^CMD\s+(.*)/is.exec(text)?.[1];
+  if (command === undefined) return ["NONE"];
+  const words = parseList(command);
+  return words === undefined ? ["CMD-SHELL", command] : ["CMD", ...words];
+}
+
+function applyRun(stage: Stage, command: BuildCommand): Stage {
+  const [program, ...args] = command.words;
+  if (program === "mkdir")
+    return withFolders(
+      stage,
+      args.filter((_, i) => args[i - 1] !== "-m"),
+      command.workdir,
+    );
+  return followCopyCommand(stage, command) ?? { ...stage, buildCommands: [...(stage.buildCommands ?? []), command] };
+}
+
+function withFolders(stage: Stage, words: readonly string[], workdir: string): Stage {
+  const folders = words.filter((word) => /^[\w./][\w./-]*$/.test(word)).map((path) => posix.resolve(workdir, path));
+  return { ...stage, folders: [...(stage.folders ?? []), ...folders] };
+}
+
+/** Follows `cp` and `mv` of one file, by which an image gets a config file from its example. `undefined` for any other command. */
+function followCopyCommand(stage: Stage, { words, workdir, isConditional }: BuildCommand): Stage | undefined {
+  const [program = "", from = "", to, ...more] = words.filter((word) => !word.startsWith("-"));
+  if (!/^(cp|mv)$/.test(program) || to === undefined || more.length > 0) return undefined;
+  const { copies } = stage;
   const source = listCopiedPaths(posix.resolve(workdir, from), copies).find(isFile);
+  if (source === undefined) return undefined;
   // The usual condition is that the target is missing.
-  const isSkipped = words[0] === "then" && listCopiedPaths(posix.resolve(workdir, to), copies).some(isFile);
-  if (source === undefined || isSkipped) return image;
+  if (isConditional === true && listCopiedPaths(posix.resolve(workdir, to), copies).some(isFile)) return stage;
   const copy = { source, target: posix.resolve(workdir, to), isIntoFolder: INTO_FOLDER.test(to), isInside: true };
-  return { ...image, copies: [...copies, copy] };
+  return { ...stage, copies: [...copies, copy] };
+}
+
+function applyCopy(stage: Stage, { keyword, text, list, flags, documents, line }: Instruction, scope: Scope): Stage {
+  const variables = { ...stage.args, ...stage.env };
+  const words = (list ?? splitRawWords(text)).filter((word) => !word.startsWith("<<"));
+  const paths = words.map((word) => expandWord(word, variables));
+  const written = paths.pop() ?? ".";
+  const target = posix.resolve(stage.workdir ?? "/", written);
+  const isIntoFolder = INTO_FOLDER.test(written) || paths.length + documents.length > 1;
+  const from = flags["from"] === undefined ? undefined : expandWord(flags["from"], { ...scope.globals, ...variables });
+  const other = from === undefined ? undefined : scope.stages.get(from.toLowerCase());
+  if (from !== undefined && other === undefined) return withUnread(stage, { line, words: [keyword, "from", from] });
+  if (paths.some((path) => REMOTE_SOURCE.test(path)))
+    return withUnread(stage, { line, words: [keyword, "from", "a URL"] });
+
+  const texts = documents.map(
+    ({ name, text: body, isLiteral }) =>
+      [isIntoFolder ? posix.join(target, name) : target, isLiteral ? body : expandText(body, variables)] as const,
+  );
+  const copies = readCopies({ paths, target, isIntoFolder }, stage.context ?? "", other);
+  const copied = {
+    ...stage,
+    copies: [...stage.copies, ...copies],
+    texts: { ...stage.texts, ...Object.fromEntries(texts) },
+  };
+  if (other === undefined) return copied;
+  const unite = <T>(first: readonly T[] = [], second: readonly T[] = []): T[] => [...new Set([...first, ...second])];
+  return {
+    ...copied,
+    buildCommands: unite(other.buildCommands, stage.buildCommands),
+    unread: unite(
+      other.unread?.filter(({ words: [own] }) => own !== "USER"),
+      stage.unread,
+    ),
+    builders: unite([other.base, ...(other.builders ?? [])], stage.builders),
+  };
 }
 
 /** A copy from another stage leads back to the files that this stage got from the project. */
 function readCopies(
-  line: string,
-  { context = "", workdir = "/" }: ContainerImage,
-  stages: ReadonlyMap<string, ContainerImage>,
+  {
+    paths,
+    target,
+    isIntoFolder,
+  }: { readonly paths: readonly string[]; readonly target: string; readonly isIntoFolder: boolean },
+  context: string,
+  stage: Stage | undefined,
 ): Copy[] {
-  const words = parseList(/\[.*/s.exec(line)?.[0] ?? "") ?? splitCommands(line).flat().slice(1);
-  const paths = words.filter((word) => !word.startsWith("--"));
-  const written = paths.pop() ?? ".";
-  const target = posix.resolve(workdir, written);
-  const from = /--from=(\S+)/.exec(line)?.[1]?.toLowerCase();
-  const stage = from === undefined ? undefined : stages.get(from);
   const sources = paths.flatMap((path) => {
     const plain = path.replace(/package\*?\.json\*?$/, "package.json");
-    return from === undefined ? join(context, plain) : listCopiedPaths(posix.resolve("/", plain), stage?.copies ?? []);
+    return stage === undefined ? join(context, plain) : listCopiedPaths(posix.resolve("/", plain), stage.copies);
   });
-  const isIntoFolder = INTO_FOLDER.test(written) || paths.length > 1;
   // A folder of another stage brings the files that were copied into it there.
   const inner = (stage?.copies ?? []).flatMap((copy) =>
     paths
@@ -181,26 +305,4 @@ function readCopies(
       .map((below) => ({ ...copy, target: posix.join(target, below), isInside: true })),
   );
   return [...sources.reverse().map((source) => ({ source, target, isIntoFolder })), ...inner];
-}
-
-function parseList(content: string): string[] | undefined {
-  try {
-    const words: unknown = JSON.parse(content);
-    return Array.isArray(words) ? words.map(String) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Dockerfiles know more expressions than Compose; those stay as they are. */
-function expandLeniently(value: string, known: Readonly<Record<string, string>>): string {
-  try {
-    return interpolate(
-      value,
-      (name) => known[name],
-      () => undefined,
-    );
-  } catch {
-    return value;
-  }
 }

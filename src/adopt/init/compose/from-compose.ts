@@ -6,17 +6,25 @@ import { CAN_RUN_COMMANDS } from "../real-node.ts";
 import { findMain, hasProcess, type ServiceDraft } from "../processes.ts";
 import { findRouteInCode } from "../project.ts";
 import { createBalancer, findFreeName, OPEN_PROGRAM, type FrontService, type NodeDraft } from "../stack-draft.ts";
-import { readCompose, type Service } from "../../../lab/scenario/compose/compose-file.ts";
+import { readCompose, type ComposeProject, type Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { parseGoDuration } from "../../../lab/scenario/compose/service-node.ts";
 import { readCommandService } from "./command-service.ts";
 import { findHealthCommand, findHealthRequest, hasHealthTest } from "./health-check.ts";
 import { readImage, type ContainerImage } from "./dockerfile.ts";
+import { listOmittedInstructions } from "./dockerfile-gaps.ts";
+import { describeContainer } from "./lifecycle.ts";
 import { chooseFront, findGateway } from "./front.ts";
 import { findGroups, type ServiceGroup } from "./groups.ts";
 import { isMailCatcher, readMailService } from "./mail-service.ts";
 import { readMongodbService } from "./mongodb-service.ts";
 import { readMysqlService } from "./mysql-service.ts";
-import { listStartWords, readNodeService, type NodeService, type ServiceSource } from "./node-service.ts";
+import {
+  listCutCommands,
+  listStartWords,
+  readNodeService,
+  type NodeService,
+  type ServiceSource,
+} from "./node-service.ts";
 import { findOwnServices, findProduct, readExtendedImage, readOwnImage } from "./own-image.ts";
 import { readPostgresService } from "./postgres-service.ts";
 import { describeOmitted, readRedisService } from "./redis-service.ts";
@@ -36,15 +44,10 @@ const OTHER_LANGUAGE =
   /^(python|golang|ruby|php|openjdk|eclipse-temurin|amazoncorretto|rust|elixir|perl|aspnet|bun|deno)$/;
 const NODE_PROGRAM = /^(node|npm|npx|yarn|pnpm|next|nuxt)$/;
 /** Keys that change what a program sees, and that have no counterpart. The others only concern Docker. */
-const UNMODELLED = [
-  "network_mode",
-  "extra_hosts",
-  "secrets",
-  "configs",
-  "stop_signal",
-  "external_links",
-  "volumes_from",
-];
+const UNMODELLED = ["network_mode", "extra_hosts", "post_start", "pre_stop", "external_links", "volumes_from"];
+/** A node of the project's own code takes these over, and a store does not. */
+const OF_OWN_SERVICE = ["secrets", "configs", "stop_signal"];
+const CONTENT_FOLDERS = { secrets: "/run/secrets", configs: "/" };
 
 export type PlacedService = ServiceDraft & { readonly context: ShellContext };
 
@@ -73,7 +76,7 @@ type Converted = NodeService &
  * @throws {ScenarioError} for a file that Compose would refuse too.
  */
 export function draftFromCompose(paths: readonly string[], project: string, { keepsOpen = false } = {}): ComposeDraft {
-  const { name, services, dotEnv, gaps: fileGaps } = readCompose(paths, { mask: redact });
+  const { name, services, dotEnv, contents, gaps: fileGaps } = readCompose(paths, { mask: redact });
   const exact = readCompose(paths).services;
   const readNode = (key: string, image: ContainerImage): Converted => {
     const service = services.get(key) as Service;
@@ -113,7 +116,7 @@ export function draftFromCompose(paths: readonly string[], project: string, { ke
     const reason = hasNodeStart ? findReasonToOmit(own, hasNodeService) : undefined;
     if (reason !== undefined) converted.set(key, { kind: "none", gaps: [`left out, because ${reason}.`] });
   }
-  const stack = new ComposeStack(services, converted);
+  const stack = new ComposeStack({ services, contents }, converted);
   const parts = [...services.keys()].flatMap((key) => stack.createPart(key) ?? []);
   const gaps = [...services.keys()].flatMap((key) => stack.listGaps(key).map((gap) => `${key}: ${gap}`));
   const folder = basename(dirname(resolve(paths[0] ?? ".")));
@@ -151,7 +154,7 @@ export function readOwnService(source: ServiceSource, project: string): NodeServ
 function findReasonToOmit({ process }: Converted, isBeside: boolean): string | undefined {
   const start = process?.start;
   if (start === undefined) return undefined;
-  if (start.steps[0]?.words[0] === OPEN_PROGRAM) return "only its base image knows its command";
+  if (start.first.words[0] === OPEN_PROGRAM) return "only its base image knows its command";
   if (!isBeside) return undefined;
   if (!CAN_RUN_COMMANDS) return "a program in another language than Node.js needs Linux on x86-64";
   const { text, commands, advice = `run ${commands?.join(" && ") ?? ""}` } = findMissingProgram(start) ?? {};
@@ -184,13 +187,18 @@ function convert(service: Service, readNode: (image: ContainerImage) => Converte
 class ComposeStack {
   readonly front: FrontService | undefined;
   readonly #services: ReadonlyMap<string, Service>;
+  readonly #contents: ComposeProject["contents"];
   readonly #converted: ReadonlyMap<string, Converted>;
   readonly #groups: readonly ServiceGroup[];
   readonly #balancer: string | undefined;
   /** Services behind the balancer that run the same file, and the name that they share. */
   readonly #twins: { readonly keys: readonly string[]; readonly alias: string };
 
-  constructor(services: ReadonlyMap<string, Service>, converted: ReadonlyMap<string, Converted>) {
+  constructor(
+    { services, contents }: Pick<ComposeProject, "services" | "contents">,
+    converted: ReadonlyMap<string, Converted>,
+  ) {
+    this.#contents = contents;
     this.#services = services;
     this.#converted = converted;
     this.#groups = findGroups(services, converted, (key) => [key, ...findAliases(key, services)]);
@@ -216,7 +224,7 @@ class ComposeStack {
 
   createPart(key: string): NodeDraft | PlacedService | undefined {
     const service = this.#services.get(key) as Service;
-    const { kind, process, server, port, build } = this.#converted.get(key) as Converted;
+    const { kind, process, server, port, build, image } = this.#converted.get(key) as Converted;
     const group = this.#findGroup(key);
     if (group !== undefined) return group.keys[0] === key ? this.#createGroup(group) : undefined;
     if (server?.program === "redis-sentinel") return undefined;
@@ -245,10 +253,27 @@ class ComposeStack {
     const ready = this.#findReady(key) ?? (port === undefined && conditions.length > 0 && !isSetUp ? "1s" : undefined);
     const count = service.deploy?.replicas ?? service.scale;
     const volumes = (service.volumes ?? []).flatMap(({ source = "", target }) => (isFile(source) ? [] : target));
-    const lifecycle = { restart: findRestart(service), stopGrace: findStopGrace(service) };
+    const lifecycle = {
+      restart: findRestart(service),
+      stopGrace: findStopGrace(service),
+      ...(image && describeContainer(service, image)),
+    };
+    const files = Object.fromEntries(
+      this.#listContents(key).flatMap(({ path, file }) => (file === undefined ? [] : [[path, file]])),
+    );
     return {
       ...process,
-      node: { ...common, count, after: this.#listAwaited(key, []), ready, ...lifecycle, isSetUp, volumes, build },
+      node: {
+        ...common,
+        count,
+        after: this.#listAwaited(key, []),
+        ready,
+        ...lifecycle,
+        isSetUp,
+        volumes,
+        build,
+        files,
+      },
     };
   }
 
@@ -266,15 +291,22 @@ class ComposeStack {
     if (kind === "pooler" && pooled === undefined) return ["left out, because its PostgreSQL is not in this file."];
     if (kind === "pooler")
       return [`a pooler is not simulated, so its name leads straight to ${pooled ?? ""}; sessions are never shared.`];
-    const unmodelled =
-      kind === "store" || kind === "node" ? UNMODELLED.filter((one) => one in (this.#services.get(key) ?? {})) : [];
+    const service = this.#services.get(key) as Service;
+    const keys = { store: [...UNMODELLED, ...OF_OWN_SERVICE], node: UNMODELLED }[kind as string] ?? [];
+    const unmodelled = keys.filter((one) => one in service);
+    const unsupplied = kind === "node" ? this.#listContents(key).filter(({ file }) => file === undefined) : [];
     const isUnchecked =
       process?.start !== undefined &&
       image !== undefined &&
-      hasHealthTest(this.#services.get(key) as Service, image) &&
+      hasHealthTest(service, image) &&
       this.#findReady(key) === undefined;
     return [
       ...gaps,
+      ...(kind === "node" ? listCutCommands(service) : []),
+      ...(kind === "store" && server?.program !== "smtp-stub"
+        ? listOmittedInstructions(readImage(service), () => false)
+        : []),
+      ...unsupplied.map(({ path }) => `no file of the project has the content of ${path}; supply one under files.`),
       ...(isUnchecked ? ["its health check is left out, because only its image has that program."] : []),
       ...describeOmitted(omitted, group !== undefined),
       ...unmodelled.map((one) => `"${one}" is not simulated.`),
@@ -288,6 +320,16 @@ class ComposeStack {
         ({ name, keys }) =>
           `${name}: one group of nodes stands for ${keys.join(", ")}, with the settings of the first.`,
       );
+  }
+
+  /** The secrets and configs of a service. One without a file stays out of the scenario, which would have to copy its text. */
+  #listContents(key: string): { path: string; file: string | undefined }[] {
+    return (["secrets", "configs"] as const).flatMap((kind) =>
+      (this.#services.get(key)?.[kind] ?? []).map(({ source, target = source }) => ({
+        path: posix.resolve(CONTENT_FOLDERS[kind], target),
+        file: [this.#contents.get(`${kind}/${source}`)?.file ?? ""].find(isFile),
+      })),
+    );
   }
 
   /** The health check. Only a command node can run one that is no HTTP request. */

@@ -1,15 +1,16 @@
 // A service of a Compose file that runs code of the project.
 import { existsSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
-import { followCommand, followShellScript, type CommandEffect } from "../commands/follow.ts";
+import { followCommand, type CommandEffect } from "../commands/follow.ts";
 import { listCopiedPaths, locateDotEnv, locateProgram, type ShellContext } from "../commands/shell-context.ts";
-import { splitCommands } from "../../../text/shell-words.ts";
+import { splitWords } from "../../../text/shell-words.ts";
 import { createEnvironment, readLayer, type VariableLayer } from "../environment.ts";
 import { findPackageFolder, formatPath, isExampleEnv, isFile, listDependencies } from "../files.ts";
 import { findMain, type ServiceDraft } from "../processes.ts";
 import { DEFAULT_PORT, findPortInCode, findProjectStart, listens, withServerLast } from "../project.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { listCopies, type ContainerImage } from "./dockerfile.ts";
+import { isNodePreparation, listOmittedInstructions } from "./dockerfile-gaps.ts";
 import { findMovedFiles } from "./moved-files.ts";
 import { redact } from "./variables.ts";
 import { OPEN_FILE } from "../stack-draft.ts";
@@ -71,6 +72,15 @@ export function readNodeService(source: ServiceSource): NodeService {
       ];
     }
   }
+  gaps.push(
+    ...listOmittedInstructions(
+      { ...image, unread: image.unread?.filter(({ words: own }) => own.join(" ") !== "USER node") ?? [] },
+      isNodePreparation,
+    ),
+    ...Object.keys(image.texts ?? {}).map(
+      (path) => `the Dockerfile writes ${path}; save that text as a file, and supply it under files.`,
+    ),
+  );
   const main = findMain(actions);
   const folder = findPackageFolder(main?.cwd ?? context.folder) ?? context.folder;
   const readsEnvFile = listDependencies(folder).some((name) => ENV_READERS.test(name));
@@ -100,12 +110,24 @@ function explainOpenStart(last: CommandEffect | undefined, context: ShellContext
   return { reason: reason.startsWith(`"${program}`) ? reason : `${reason}, but to "${last.text}"` };
 }
 
+/** Compose starts no shell. It reads a command only up to the first operator outside quotes. */
+function cutAtOperator(line: string): string {
+  return /^(?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|(?!\d>)[^;&|<>'"\\])*/s.exec(line)?.[0] ?? "";
+}
+
+export function listCutCommands({ entrypoint, command }: Service): string[] {
+  return Object.entries({ entrypoint, command })
+    .filter(([, line]) => typeof line === "string" && cutAtOperator(line) !== line)
+    .map(
+      ([key]) =>
+        `Compose starts no shell, so its ${key} ends at the first of ; & | < > outside quotes. Write sh -c "…" if it should go on.`,
+    );
+}
+
 /** The entry point and the command of a container. Empty if only its base image knows them. */
 export function listStartWords(service: Service, image: ContainerImage): string[] {
   const toWords = (given: Service["command"]): readonly string[] | undefined =>
-    typeof given === "string"
-      ? splitCommands(given).flatMap((words, i) => (i === 0 ? words : ["&&", ...words]))
-      : (given ?? undefined);
+    typeof given === "string" ? splitWords(cutAtOperator(given)) : (given ?? undefined);
   const entrypoint = toWords(service.entrypoint);
   const command = toWords(service.command) ?? (entrypoint === undefined ? image.command : undefined) ?? [];
   return [...(entrypoint ?? image.entrypoint ?? []), ...command];
@@ -118,10 +140,7 @@ function followService(
 ): { words: readonly string[]; actions: readonly CommandEffect[] } {
   const given = listStartWords(service, image);
   const words = given.length === 0 ? ["npm", "start"] : given;
-  return {
-    words,
-    actions: words.includes("&&") ? followShellScript(words.join(" "), context) : followCommand(words, context),
-  };
+  return { words, actions: followCommand(words, { ...context, isContainerCommand: true }) };
 }
 
 /** The variables of the image, and then those of Compose. The `.env` supplies the secrets that it passes on. */

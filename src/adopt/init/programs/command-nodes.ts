@@ -1,75 +1,196 @@
-// A service in another language than Node.js, as `command` nodes: the service itself, and the migrations before it.
+// A service in another language than Node.js, as a `command` node.
 //
 // An example. An image has `WORKDIR /code`, `COPY . .` and `CMD python manage.py migrate && gunicorn shop.wsgi`:
 //
-// 1. `steps.ts` divides that command into two steps.
+// 1. The node gets that command as it is, with its shell. So it migrates at each start, and its shell decides who gets SIGTERM.
 // 2. `container-files.ts` finds that /code is the project's folder, which a command node has at /app.
-// 3. `find-program.ts` finds both programs in the project's `.venv`, or says how to install them.
-// 4. The migration becomes a set-up node, if the stack has a database. Any other step needs the service's disk, and stays in its command.
+// 3. `steps.ts` finds that the shell runs two programs.
+// 4. `find-program.ts` finds both in the project's `.venv`, or says how to install them.
+import { statSync } from "node:fs";
 import { basename, join, posix } from "node:path";
 import { findInstalled, SYSTEM_PATH } from "../../../hosts/command/installed.ts";
 import { listCopiedPaths } from "../commands/shell-context.ts";
-import { joinWords } from "../../../text/shell-words.ts";
+import { listOmittedInstructions } from "../compose/dockerfile-gaps.ts";
 import { maskArguments } from "../compose/variables.ts";
 import { createEnvironment } from "../environment.ts";
 import { formatPath, isFile } from "../files.ts";
-import type { ProcessContext, Processes, ServiceDraft } from "../processes.ts";
-import { findFreeName, type NodeDraft, type Obstacle } from "../stack-draft.ts";
-import { listDatabases } from "../stores/addresses.ts";
-import { findProgram, type ContainerStart } from "./find-program.ts";
-import type { ProgramStep } from "./steps.ts";
-import { listPythonInstall } from "./toolchains.ts";
+import type { Processes, ServiceDraft } from "../processes.ts";
+import type { NodeDraft, Obstacle } from "../stack-draft.ts";
+import { findProgram, type ContainerStart, type FoundProgram } from "./find-program.ts";
+import { createStandIns, listMissingProbes, STAND_IN_FOLDER } from "./stand-ins.ts";
+import { SHELL, type CalledScript } from "./steps.ts";
+import { isPythonInstall, listPythonInstall } from "./toolchains.ts";
 
-const MIGRATION =
-  /migrat|\b(alembic|db) upgrade\b|\bdb:(prepare|setup|schema:load)\b|\binit[-_]?db\b|^(goose|dbmate)\b/i;
-const SEED = /\b(seeds?|loaddata)\b/i;
 const CONFIG_FILE = /^(?:--?[\w.-]+=)?(\/[\w./-]+\.(?:conf|cfg|ini|json|toml|ya?ml|xml|properties))$/;
 /** These name installations that only the image has. */
 const OF_IMAGE = /^(PATH|VIRTUAL_ENV|PYTHONHOME|JAVA_HOME|GEM_HOME|BUNDLE_(PATH|DEPLOYMENT)|GO(ROOT|PATH))$/;
 /** A command has these folders of the system already, and cannot write to most of them. */
 const SYSTEM_FOLDER = /^\/(usr|s?bin|lib|lib64|dev|proc|run|var\/run)(\/|$)|^\/(app|etc|tmp)?$/;
+const READ_ONLY_FOLDER = /^\/(usr|s?bin|lib|lib64)\//;
 /** The place of a virtual environment that lies outside the copied folder. */
 const MOUNTED_ENVIRONMENT = "/venv";
 
-/** The first thing that this machine lacks to run a container's programs. */
-export function findMissingProgram(start: ContainerStart): Obstacle | undefined {
-  // The last program of a script is a guess, so only the service's own counts.
-  const steps = [...start.steps, ...[start.steps.at(-1)?.inner ?? []].flat()];
-  return steps.map((step) => findProgram(step, start).missing).findLast((missing) => missing !== undefined);
+/** A script names the virtual environment of its image by such a path. */
+const IMAGE_ENVIRONMENT = /(?<![\w.$}])\/[\w./-]*venv(?=\/bin\/)/g;
+
+/** The programs that the container needs for certain. A bare name before the service may be any tool of the image, so it needs no build. */
+function listNeededPrograms(start: ContainerStart): FoundProgram[] {
+  const { first, steps } = start;
+  return [...new Set([first, ...steps])].flatMap((step) => {
+    const found = findProgram(step, start);
+    const isKnown = step.words[0]?.includes("/") === true || (found.missing?.kind ?? "install") === "install";
+    return step === first || step === steps.at(-1) || (step.isCertain && isKnown) ? found : [];
+  });
 }
 
-export function createCommandNodes(
-  service: ServiceDraft,
+/** The first thing that this machine lacks to run a container's programs. */
+export function findMissingProgram(start: ContainerStart): Obstacle | undefined {
+  return listNeededPrograms(start).findLast(({ missing }) => missing !== undefined)?.missing;
+}
+
+export function createCommandNode({ node, defaults, layers }: ServiceDraft, start: ContainerStart): Processes {
+  const { files, code, environment, first } = start;
+  const { replaced, env, ...others } = createEnvironment([...defaults, ...layers]);
+  const own = Object.entries(env)
+    .filter(([key]) => !OF_IMAGE.test(key))
+    .map(([key, value]) => [key, files.translate(value)] as const);
+  const onNode = environment && (files.findOnNode(environment) ?? MOUNTED_ENVIRONMENT);
+  const standIns = createStandIns(start);
+  const ownPath = [
+    ...(Object.keys(standIns).length > 0 ? [STAND_IN_FOLDER] : []),
+    ...(onNode ? [`${onNode}/bin`] : []),
+  ];
+  const given = { ...listGivenFiles(start), ...node.files };
+  const install = listPythonInstall(code, environment);
+  const locked = listLockedScripts(start)
+    .map(({ path }) => files.translate(path))
+    .filter((path) => !SYSTEM_FOLDER.test(path));
+  const process: NodeDraft = {
+    ...node,
+    ...others,
+    cwd: files.findFolder(first.workdir),
+    files: given,
+    texts: { ...listTexts(start), ...standIns },
+    env: {
+      ...(ownPath.length > 0 && {
+        PATH: [...ownPath, ...SYSTEM_PATH.filter((path) => path.endsWith("/bin"))].join(":"),
+      }),
+      ...Object.fromEntries(own),
+    },
+    config: createConfig(start, { volumes: node.volumes ?? [], given }),
+    real: {
+      command: maskArguments(findProgram(first, start).words),
+      init: locked.length === 0 ? [] : [["chmod", "+x", ...new Set(locked)]],
+      project: files.root,
+    },
+    foreign: {
+      missing: findMissingProgram(start),
+      install,
+      isInstalledInProject: environment !== undefined && install.length > 0,
+      builds: [...new Set(listNeededPrograms(start).flatMap(({ build }) => build ?? []))],
+    },
+  };
+  return {
+    nodes: [process],
+    sql: [],
+    replaced,
+    gaps: [...listStartGaps(start), ...listFileGaps(start), ...listImageGaps(start)],
+  };
+}
+
+function createConfig(
   start: ContainerStart,
-  { others }: ProcessContext,
-): Processes {
-  const { node } = service;
-  const hasDatabase = listDatabases(others).length > 0;
-  const nodes: NodeDraft[] = [];
-  const local: ProgramStep[] = [];
-  let after = node.after ?? [];
-  for (const step of start.steps.slice(0, -1)) {
-    const role = hasDatabase ? findRole(step) : undefined;
-    if (role === undefined) {
-      local.push(step);
-      continue;
-    }
-    const { process } = createProcess(service, { ...start, steps: [...local, step] });
-    const isSame = ({ isSetUp, cwd, real }: NodeDraft): boolean =>
-      isSetUp === true && cwd === process.cwd && String(real?.command) === String(process.real?.command);
-    const earlier = others.find(isSame);
-    const name = earlier?.name ?? findFreeName([role, `${node.name}-${role}`], [...others, node, ...nodes]);
-    if (earlier === undefined) nodes.push({ name, ...process, after, owner: node.name, isSetUp: true });
-    after = [name];
-  }
-  const { process, replaced } = createProcess(service, { ...start, steps: [...local, ...start.steps.slice(-1)] });
-  return { nodes: [...nodes, { ...node, ...process, after }], sql: [], replaced, gaps: listFileGaps(start) };
+  { volumes, given }: { readonly volumes: readonly string[]; readonly given: Readonly<Record<string, string>> },
+): Record<string, unknown> {
+  const { files, environment, image, texts, first } = start;
+  const ignoreFile = files.isCopied ? image.ignoreFile : undefined;
+  const { links, mounts } = files.listOtherPaths();
+  // The image builds these for itself, so its `.dockerignore` often lists them.
+  const outputs =
+    ignoreFile === undefined ? [] : listNeededPrograms(start).flatMap(({ binary, archive }) => binary ?? archive ?? []);
+  const onNode = environment && files.findOnNode(environment);
+  const named = texts.length === 0 ? [] : ([...texts, ...first.words].join("\n").match(IMAGE_ENVIRONMENT) ?? []);
+  const environments = [...named.map((path) => files.translate(path)), onNode ?? MOUNTED_ENVIRONMENT].filter(
+    (path) => path !== onNode,
+  );
+  const added = [
+    ...outputs.map((file) => [files.findOnNode(file), file]),
+    ...environments.map((path) => [path, environment]),
+  ].flatMap(([path, source]) =>
+    path === undefined || source === undefined ? [] : [[path, formatPath(files.root, source)] as const],
+  );
+  const allMounts = { ...mounts, ...listProgramMounts(start), ...Object.fromEntries(added) };
+  const folders = [...volumes, ...(image.folders ?? [])].map((path) => files.translate(path.replace(/\/$/, "")));
+  return {
+    dockerignore: ignoreFile && formatPath(files.root, ignoreFile),
+    links,
+    mounts: allMounts,
+    volumes: [...new Set(folders)].filter(
+      (path) => !SYSTEM_FOLDER.test(path) && !(path in given) && !(path in allMounts) && !(path in links),
+    ),
+  };
+}
+
+/** The scripts that only the Dockerfile makes executable. */
+function listLockedScripts({ scripts }: ContainerStart): CalledScript[] {
+  return scripts.filter(({ source }) => (statSync(source).mode & 0o100) === 0);
+}
+
+/** The files of here-documents, by their paths on the node. */
+function listTexts({ image, files }: ContainerStart): Record<string, string> {
+  const entries = Object.entries(image.texts ?? {}).filter(([path]) => !READ_ONLY_FOLDER.test(path));
+  return Object.fromEntries(entries.map(([path, text]) => [files.translate(path), maskArguments([text]).join()]));
+}
+
+/** The ways in which the node starts otherwise than its container. */
+function listStartGaps(start: ContainerStart): string[] {
+  const { dropped, first, steps, image, code, files } = start;
+  const [program = "", flag, text = ""] = first.words;
+  const isShell = SHELL.test(posix.basename(program));
+  const unknown = steps.slice(0, -1).filter((step) => step.isCertain && !step.words[0]?.includes("/"));
+  const tools = unknown.filter((step) => /^(source|build)$/.test(findProgram(step, start).missing?.kind ?? ""));
+  const missing = [...new Set([...listMissingProbes(start), ...tools.map(({ words }) => words[0])])];
+  const standIns = Object.keys(createStandIns(start)).map((path) => posix.basename(path));
+  // Debian's sh starts a child even for a lone command, and that of Alpine does not.
+  const isAlpineShell = isShell && flag === "-c" && image.base.includes("alpine") && !/\bexec\b/.test(text);
+  const locked = listLockedScripts(start).filter(({ path }) => SYSTEM_FOLDER.test(files.translate(path)));
+  return [
+    ...dropped.map(
+      (name) =>
+        `it starts without ${name}${name === "dumb-init" && isShell ? ", which would also send signals to the children of its shell" : ""}.`,
+    ),
+    ...standIns.map((name) => `a script that only runs its arguments stands in for ${name}.`),
+    ...missing.map((name) => `its start script calls ${name}, which is not on this machine.`),
+    ...locked.map(
+      ({ source }) => `its start script calls ${formatPath(code.project, source)}; make that file executable.`,
+    ),
+    ...(isAlpineShell
+      ? [
+          "the sh of Alpine lets its last command receive the stop signal, and that of this machine may not; write exec before that command.",
+        ]
+      : []),
+  ];
+}
+
+function listImageGaps(start: ContainerStart): string[] {
+  const { image, code } = start;
+  const repeated = listNeededPrograms(start).map(({ repeats }) => repeats);
+  const variables = Object.keys(image.env).filter((key) => OF_IMAGE.test(key));
+  const texts = Object.keys(image.texts ?? {}).filter((path) => READ_ONLY_FOLDER.test(path));
+  return [
+    ...listOmittedInstructions(image, (command) => repeated.includes(command) || isPythonInstall(command, code)),
+    ...(variables.length === 0
+      ? []
+      : [`its image sets ${variables.join(", ")} for its own installations, which is not taken over.`]),
+    ...texts.map((path) => `the Dockerfile writes ${path}; save that text as a file, and supply it under files.`),
+  ];
 }
 
 /** The files that a command names by their absolute paths, and that no `COPY` takes from the project. */
-function listImageFiles({ steps, files, context }: ContainerStart): string[] {
+function listImageFiles({ steps, files, context, image }: ContainerStart): string[] {
   const paths = steps.flatMap(({ words }) => words.slice(1).flatMap((word) => CONFIG_FILE.exec(word)?.[1] ?? []));
-  const isCopied = (path: string): boolean => listCopiedPaths(path, context.copies ?? []).some(isFile);
+  const isCopied = (path: string): boolean =>
+    listCopiedPaths(path, context.copies ?? []).some(isFile) || path in (image.texts ?? {});
   return [...new Set(paths)].filter((path) => !isCopied(path) && !(files.translate(path) in files.listFiles()));
 }
 
@@ -79,81 +200,20 @@ function findNamesake(path: string, { code }: ContainerStart): string | undefine
 }
 
 function listFileGaps(start: ContainerStart): string[] {
-  const { files, buildCommands, code } = start;
-  const ofImage = listImageFiles(start);
-  const unknown = ofImage.map((path) => {
+  return listImageFiles(start).map((path) => {
     const namesake = findNamesake(path, start);
     return namesake === undefined
       ? `only its image has ${path}; supply that file under files.`
-      : `${formatPath(code.project, namesake)} stands in for ${path}, which only its image has.`;
+      : `${formatPath(start.code.project, namesake)} stands in for ${path}, which only its image has.`;
   });
-  const edited = buildCommands
-    .filter(([program, ...args]) => program === "sed" && args.some((word) => word.startsWith("-i")))
-    .flatMap((words) => words.filter((word) => ofImage.includes(word) || files.translate(word) in files.listFiles()));
-  const changes = edited.map((path) => `the Dockerfile changes ${path} with sed; name a changed copy under files.`);
-  return [...unknown, ...new Set(changes)];
-}
-
-function findRole({ words }: ProgramStep): "migrate" | "seed" | undefined {
-  const text = words.map((word) => posix.basename(word)).join(" ");
-  // Django's makemigrations and a mkdir write files, which the service needs on its own disk.
-  if (/makemigrations|^(mkdir|cp|mv|ln|rm)\b/.test(text)) return undefined;
-  if (MIGRATION.test(text)) return "migrate";
-  return SEED.test(text) ? "seed" : undefined;
-}
-
-function createProcess(
-  { node, defaults, layers }: ServiceDraft,
-  start: ContainerStart,
-): { process: Omit<NodeDraft, "name">; replaced: readonly string[] } {
-  const { files, code, environment, steps } = start;
-  const main = steps.at(-1) as ProgramStep;
-  const { replaced, env, ...others } = createEnvironment([...defaults, ...layers, { exact: main.env }]);
-  const own = Object.entries(env).flatMap(([key, value]) =>
-    OF_IMAGE.test(key) ? [] : [[key, files.translate(value)]],
-  );
-  const onNode = environment && (files.findOnNode(environment) ?? MOUNTED_ENVIRONMENT);
-  const mounts = {
-    ...files.listMounts(),
-    ...listProgramMounts(start),
-    ...(environment && onNode === MOUNTED_ENVIRONMENT && { [onNode]: formatPath(files.root, environment) }),
-  };
-  const folders = [...(node.volumes ?? []), ...start.folders].map((path) => files.translate(path.replace(/\/$/, "")));
-  const given = listGivenFiles(start);
-  const install = listPythonInstall(code, environment);
-  const builds = steps.flatMap((step) => findProgram(step.inner ?? step, start).build ?? []);
-  return {
-    replaced,
-    process: {
-      ...others,
-      cwd: files.findFolder(main.workdir),
-      files: given,
-      env: {
-        ...(onNode && { PATH: [`${onNode}/bin`, ...SYSTEM_PATH.filter((path) => path.endsWith("/bin"))].join(":") }),
-        ...(Object.fromEntries(own) as Record<string, string>),
-      },
-      config: {
-        mounts,
-        volumes: [...new Set(folders)].filter((path) => !SYSTEM_FOLDER.test(path) && !(path in given)),
-      },
-      real: { command: joinSteps(start), init: [], project: files.root },
-      foreign: {
-        missing: findMissingProgram(start),
-        install,
-        isInstalledInProject: environment !== undefined && install.length > 0,
-        builds: [...new Set(builds)],
-      },
-    },
-  };
 }
 
 function listGivenFiles(start: ContainerStart): Record<string, string> {
-  const { files, steps } = start;
-  const hasScript = steps.some(({ inner }) => inner !== undefined);
-  const named = steps.flatMap(({ words }) => words).join(" ");
-  const binaries = steps.map((step) => findProgram(step.inner ?? step, start).binary);
+  const { files, first, texts } = start;
+  const named = first.words.join(" ");
+  const binaries = listNeededPrograms(start).map(({ binary }) => binary);
   const isNeeded = (path: string, source: string): boolean =>
-    !binaries.includes(source) && (hasScript || !path.endsWith(".sh") || named.includes(basename(path)));
+    !binaries.includes(source) && (texts.length > 0 || !path.endsWith(".sh") || named.includes(basename(path)));
   const copied = Object.entries(files.listFiles()).filter(([path, source]) => isNeeded(path, source));
   const namesakes = listImageFiles(start).flatMap((path) => {
     const source = findNamesake(path, start);
@@ -162,32 +222,18 @@ function listGivenFiles(start: ContainerStart): Record<string, string> {
   return Object.fromEntries([...copied, ...namesakes]);
 }
 
-/** A script that runs as it is written looks for its program under the name and the path that the image has. */
+/** A script looks for its programs under the names and the paths that the image has. */
 function listProgramMounts(start: ContainerStart): Record<string, string> {
-  const { files, steps } = start;
-  const mounts = steps.flatMap(({ inner }) => {
-    if (inner === undefined) return [];
-    const [word = ""] = inner.words;
-    const { binary, words } = findProgram(inner, start);
-    const path = word.includes("/") ? files.translate(posix.resolve(inner.workdir, word)) : `/usr/local/bin/${word}`;
+  const { files, first, steps } = start;
+  const mounts = steps.flatMap((step) => {
+    const [word = ""] = step.words;
+    const { binary, words, missing } = findProgram(step, start);
+    if (step === first || (missing !== undefined && step !== steps.at(-1) && !word.includes("/"))) return [];
+    const path = word.includes("/") ? files.translate(posix.resolve(step.workdir, word)) : `/usr/local/bin/${word}`;
     if (binary !== undefined) return files.findOnNode(binary) === path ? [] : [[path, formatPath(files.root, binary)]];
-    const renamed = word.includes("/") || words[0] === word ? undefined : findInstalled(words[0] ?? "");
-    return renamed === undefined ? [] : [[path, renamed]];
+    const isInPlace = words[0] === word || (word.includes("/") && (isFile(path) || path.includes("venv/bin/")));
+    const installed = isInPlace ? undefined : findInstalled(words[0] ?? "");
+    return installed === undefined ? [] : [[path, installed]];
   });
   return Object.fromEntries(mounts) as Record<string, string>;
-}
-
-/** One step is the node's command. Several are joined by a shell, which the last one replaces so that it receives the signals. */
-function joinSteps(start: ContainerStart): string[] {
-  const { files, steps } = start;
-  const main = steps.at(-1) as ProgramStep;
-  const toWords = (step: ProgramStep): string[] => maskArguments(findProgram(step, start).words);
-  const earlier = steps.slice(0, -1).map((step) => {
-    const own = Object.entries(step.env).filter(([key, value]) => main.env[key] !== value && !OF_IMAGE.test(key));
-    const assignments = maskArguments(own.map(([key, value]) => `${key}=${value}`));
-    const line = joinWords([...(own.length > 0 ? ["env", ...assignments] : []), ...toWords(step)]);
-    return step.workdir === main.workdir ? line : `(${joinWords(["cd", files.translate(step.workdir)])} && ${line})`;
-  });
-  if (earlier.length === 0) return toWords(main);
-  return ["sh", "-c", [...earlier, `exec ${joinWords(toWords(main))}`].join(" && ")];
 }

@@ -8,12 +8,16 @@ import type { Copy } from "../commands/shell-context.ts";
 import { formatPath, isFile, isFolder } from "../files.ts";
 
 const APP = "/app";
+/** A node has these folders already, or may only read them. */
+const NO_PLACE_FOR_LINK = /^\/(usr|s?bin|lib|lib64|app)\/|^\/(usr|data|tmp|etc)$/;
 /** Only the build of an image reads these. */
 const OF_BUILD = /^(requirements.*\.txt|go\.(mod|sum)|.*\.lock|Pipfile|Dockerfile|LICENSE.*|README.*)$/;
 
 export class ContainerFiles {
   /** The folder of this machine that becomes /app. */
   readonly root: string;
+  /** True if that folder comes from the image, and not from a mount, which `.dockerignore` does not touch. */
+  readonly isCopied: boolean;
   /** The path of that folder in the container. */
   readonly #target: string;
   /** Each with the whole path of its target, and without patterns. */
@@ -26,6 +30,7 @@ export class ContainerFiles {
     this.#copies = own.flatMap(expandCopy);
     const covering = this.#copies.findLast(({ source, target }) => isFolder(source) && isBelow(place.workdir, target));
     this.root = covering?.source ?? place.context;
+    this.isCopied = covering?.isMount !== true;
     this.#target = covering?.target ?? place.workdir;
   }
 
@@ -61,10 +66,16 @@ export class ContainerFiles {
     return Object.fromEntries(entries);
   }
 
-  /** The other paths at which the container has the whole folder, for code that names them. They are read-only. */
-  listMounts(): Record<string, string> {
+  /** The other paths at which the container has the whole folder, for scripts and code that name them. A mount is read-only. */
+  listOtherPaths(): { links: Record<string, string>; mounts: Record<string, string> } {
     const whole = this.#copies.filter(({ source, target }) => this.#isWhole(source) && !["/", APP].includes(target));
-    return Object.fromEntries(whole.map(({ target, source }) => [target, formatPath(this.root, source)]));
+    const isLink = ({ source, target }: Copy): boolean => source === this.root && !NO_PLACE_FOR_LINK.test(target);
+    return {
+      links: Object.fromEntries(whole.filter(isLink).map(({ target }) => [target, APP])),
+      mounts: Object.fromEntries(
+        whole.filter((copy) => !isLink(copy)).map(({ target, source }) => [target, formatPath(this.root, source)]),
+      ),
+    };
   }
 
   /** The file of the project that a build has yet to write, if the container has it at this path. */
@@ -78,7 +89,7 @@ export class ContainerFiles {
   }
 }
 
-function expandCopy({ source, target, isIntoFolder = false }: Copy): Copy[] {
+function expandCopy({ source, target, isIntoFolder = false, isMount = false }: Copy): Copy[] {
   const pattern = /^([^*?]*[\\/])(.*[*?].*)$/.exec(source);
   const matches = pattern
     ? globSync((pattern[2] ?? "").replaceAll("\\", "/"), { cwd: pattern[1] ?? "" }).map((name) =>
@@ -88,6 +99,6 @@ function expandCopy({ source, target, isIntoFolder = false }: Copy): Copy[] {
   const path = target.replace(/(?<=.)\/$/, "");
   return (matches.length > 0 ? matches.sort() : [source]).map((file) => {
     const keepsName = isIntoFolder && (isFile(file) || !existsSync(file));
-    return { source: file, target: keepsName ? posix.join(path, basename(file)) : path };
+    return { source: file, target: keepsName ? posix.join(path, basename(file)) : path, isMount };
   });
 }

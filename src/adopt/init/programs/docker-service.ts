@@ -2,12 +2,14 @@
 import { join } from "node:path";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { locateDotEnv, type ShellContext } from "../commands/shell-context.ts";
-import { readImage } from "../compose/dockerfile.ts";
+import { readImage, type ContainerImage } from "../compose/dockerfile.ts";
+import { describeContainer } from "../compose/lifecycle.ts";
+import { listStartWords, type NodeService } from "../compose/node-service.ts";
 import { readOwnService, type PlacedService } from "../compose/from-compose.ts";
 import { findHealthRequest } from "../compose/health-check.ts";
 import { createEnvironment, readLayer } from "../environment.ts";
 import { isFile } from "../files.ts";
-import { findFreeName, OPEN_PROGRAM, type FrontService, type NodeDraft } from "../stack-draft.ts";
+import { findFreeName, type FrontService, type NodeDraft } from "../stack-draft.ts";
 import { createDefaultVariables, createMissingStores } from "../stores/connect.ts";
 import { listStoreClients } from "./toolchains.ts";
 
@@ -17,12 +19,14 @@ interface DockerService {
   readonly gaps: string[];
 }
 
-/**
- * @param nodes  The stores of the Compose file.
- * @returns `undefined` unless the Dockerfile starts a program in another language than Node.js.
- */
-export function draftDockerService(place: ShellContext, nodes: readonly NodeDraft[]): DockerService | undefined {
-  const { folder } = place;
+/** What `docker run` would start from the Dockerfile at the top of a project. */
+export interface OwnContainer extends NodeService {
+  readonly service: Service;
+  readonly image: ContainerImage;
+}
+
+/** @returns `undefined` if there is no Dockerfile, or only its base image knows its command. */
+export function readOwnContainer(folder: string): OwnContainer | undefined {
   if (!isFile(join(folder, "Dockerfile"))) return undefined;
   const service: Service = {
     build: { context: folder },
@@ -33,8 +37,21 @@ export function draftDockerService(place: ShellContext, nodes: readonly NodeDraf
     isActive: true,
   };
   const image = readImage(service);
-  const { process, port } = readOwnService({ service, exactVariables: {}, image, dotEnv: undefined }, folder);
-  if (process?.start === undefined || process.start.steps[0]?.words[0] === OPEN_PROGRAM) return undefined;
+  if (listStartWords(service, image).length === 0) return undefined;
+  return { ...readOwnService({ service, exactVariables: {}, image, dotEnv: undefined }, folder), service, image };
+}
+
+/**
+ * @param nodes  The stores of the Compose file.
+ * @returns `undefined` unless the Dockerfile starts a program in another language than Node.js.
+ */
+export function draftDockerService(
+  { process, port, service, image }: OwnContainer,
+  place: ShellContext,
+  nodes: readonly NodeDraft[],
+): DockerService | undefined {
+  const { folder } = place;
+  if (process?.start === undefined) return undefined;
 
   // These stand for the variables that `docker run` would get, so they override those of the image.
   const given = [...process.layers, ...[locateDotEnv(place) ?? []].flat().map(readLayer)];
@@ -48,7 +65,12 @@ export function draftDockerService(place: ShellContext, nodes: readonly NodeDraf
   return {
     parts: [
       ...stores,
-      { ...process, layers, context: { ...process.context, variables }, node: { name, after, ready } },
+      {
+        ...process,
+        layers,
+        context: { ...process.context, variables },
+        node: { name, after, ready, ...describeContainer(service, image) },
+      },
     ],
     front: port === undefined ? undefined : { name, port, health },
     gaps: [],

@@ -2,14 +2,18 @@
 import { basename, join, posix } from "node:path";
 import { findInstalled } from "../../../hosts/command/installed.ts";
 import { locateProgram, type ShellContext } from "../commands/shell-context.ts";
+import type { BuildCommand } from "../compose/build-commands.ts";
+import type { ContainerImage } from "../compose/dockerfile.ts";
 import { formatPath, isFile, isFolder } from "../files.ts";
 import { OPEN_PROGRAM, type Obstacle } from "../stack-draft.ts";
 import type { ContainerFiles } from "./container-files.ts";
-import type { ProgramStep } from "./steps.ts";
+import type { ContainerCommand, ProgramStep } from "./steps.ts";
 import {
   findBinary,
   findCompilation,
   findGoBuild,
+  findOtherBuild,
+  GO_OPTION_WITH_VALUE,
   isLinuxProgram,
   listPythonInstall,
   type CodeFolder,
@@ -20,18 +24,13 @@ export interface ProgramPlace {
   readonly context: ShellContext;
   /** The folder that the image is built from. */
   readonly code: CodeFolder;
-  /** The commands of its Dockerfile's `RUN`. */
-  readonly buildCommands: readonly (readonly string[])[];
   /** The folder of the project's virtual environment of Python. */
   readonly environment: string | undefined;
 }
 
 /** The programs that a container runs. */
-export interface ContainerStart extends ProgramPlace {
-  /** The last one is the service itself. */
-  readonly steps: readonly ProgramStep[];
-  /** The folders that its image creates for the program's data. */
-  readonly folders: readonly string[];
+export interface ContainerStart extends ProgramPlace, ContainerCommand {
+  readonly image: ContainerImage;
 }
 
 export interface FoundProgram {
@@ -39,8 +38,11 @@ export interface FoundProgram {
   readonly words: readonly string[];
   /** The program, if it is a compiled file of the project. It may not exist yet. */
   readonly binary?: string;
-  /** The command that compiles what it runs. */
+  /** The archive that it runs, if a build writes that into the project. */
+  readonly archive?: string | undefined;
+  /** The command that compiles what it runs, and the one of the Dockerfile that this repeats. */
   readonly build?: string | undefined;
+  readonly repeats?: BuildCommand | undefined;
   readonly missing?: Obstacle | undefined;
 }
 
@@ -51,7 +53,6 @@ export function findProgram(step: ProgramStep, place: ProgramPlace): FoundProgra
   const { files, context, code, environment } = place;
   const [first = "", ...written] = step.words;
   if (first === OPEN_PROGRAM) return { words: [first] };
-  if (first === "go" && written[0] === "run") return findGoRun(step, place);
   const name = posix.basename(first);
   const args = written.map((word) => files.translate(word));
   const copied = locateProgram(first, { ...context, workdir: step.workdir });
@@ -59,7 +60,7 @@ export function findProgram(step: ProgramStep, place: ProgramPlace): FoundProgra
   if (isOnPath && environment !== undefined && isFile(join(environment, "bin", name)))
     return { words: [name, ...args] };
 
-  const go = RUNTIME.test(name) ? undefined : findGoBuild(code.folder, { name, commands: place.buildCommands });
+  const go = RUNTIME.test(name) ? undefined : findGoBuild(code, name);
   const unbuilt = files.findUnbuilt(posix.resolve(step.workdir, first));
   const names = [name, ...(unbuilt === undefined ? [] : [basename(unbuilt)])];
   const own = copied !== undefined && isLinuxProgram(copied) ? copied : findBinary(code.folder, names);
@@ -69,8 +70,9 @@ export function findProgram(step: ProgramStep, place: ProgramPlace): FoundProgra
   const binary = own ?? findBinary(code.folder, go?.names ?? []);
   const file = binary ?? findOutputPath(code.folder, name);
   const build = RUNTIME.test(name) ? undefined : findCompilation(code, file, go);
+  const repeats = build === undefined ? undefined : (go?.command ?? findOtherBuild(code));
   const words = [formatProgram(file, files.findFolder(step.workdir)), ...args];
-  if (binary !== undefined) return { words, binary, build };
+  if (binary !== undefined) return { words, binary, build, repeats };
 
   const install = isOnPath && !RUNTIME.test(name) ? listPythonInstall(code, environment) : [];
   if (install.length > 0 && go === undefined)
@@ -80,7 +82,7 @@ export function findProgram(step: ProgramStep, place: ProgramPlace): FoundProgra
     };
   if (build !== undefined) {
     const text = `The program ${name} is not built for Linux.`;
-    return { words, binary: file, build, missing: { kind: "build", text, commands: [build] } };
+    return { words, binary: file, build, repeats, missing: { kind: "build", text, commands: [build] } };
   }
   const advice = isOnPath
     ? `install ${name}, or name its folder in FAULTLINE_COMMANDS`
@@ -96,28 +98,55 @@ function findInstalledName(name: string): string | undefined {
 }
 
 /** `java -jar` and the like need a file that a build writes. */
-function findArchive(words: readonly string[], step: ProgramStep, { files, code }: ProgramPlace): FoundProgram {
+function findArchive(
+  words: readonly string[],
+  step: ProgramStep,
+  { files, code, context }: ProgramPlace,
+): FoundProgram {
   const archive = step.words.find((word) => /\.(jar|war)$/.test(word));
   if (archive === undefined) return { words };
   const unbuilt = files.findUnbuilt(posix.resolve(step.workdir, archive));
   const build = findCompilation(code, unbuilt ?? archive);
-  if (unbuilt === undefined) return { words, build };
+  const repeats = findOtherBuild(code);
+  if (unbuilt === undefined)
+    return { words, build, repeats, archive: locateProgram(archive, { ...context, workdir: step.workdir }) };
   const text = `${formatPath(code.project, unbuilt)} does not exist.`;
   return {
     words,
     build,
+    repeats,
     missing:
       build === undefined ? { kind: "source", text, advice: "build it" } : { kind: "build", text, commands: [build] },
   };
 }
 
-/** `go run` would compile the program at each start of each run. */
-function findGoRun(step: ProgramStep, place: ProgramPlace): FoundProgram {
-  const { folder } = place.code;
-  const source = step.words.findIndex((word, i) => i > 1 && !word.startsWith("-"));
-  const name = basename(join(folder, step.words[source] ?? "."), ".go");
-  const words = [`./${name}`, ...step.words.slice(source + 1)];
-  return findProgram({ ...step, words }, { ...place, buildCommands: [step.words] });
+/** `go run` would compile the program at each start of each run. So a container that runs nothing else gets the compiled program. */
+export function withoutGoRun(start: ContainerStart): ContainerStart {
+  const { steps, code, context, dropped } = start;
+  const [step] = steps;
+  if (step === undefined || steps.length > 1 || !step.words.join(" ").startsWith("go run ")) return start;
+  const { words, workdir } = step;
+  const source = words.findIndex(
+    (word, i) => i > 1 && !word.startsWith("-") && !GO_OPTION_WITH_VALUE.test(words[i - 1] ?? ""),
+  );
+  const end = words.findIndex((word, i) => i > source && !word.endsWith(".go"));
+  const name = basename(join(code.folder, words[source] ?? "."), ".go");
+  const first = { ...step, words: [`./${name}`, ...(end < 0 ? [] : words.slice(end))] };
+  const build = {
+    words: end < 0 ? words : words.slice(0, end),
+    workdir,
+    env: start.image.env,
+    copies: context.copies ?? [],
+    line: 0,
+  };
+  return {
+    ...start,
+    first,
+    steps: [first],
+    texts: [],
+    dropped: [...dropped, "go run"],
+    code: { ...code, buildCommands: [build] },
+  };
 }
 
 /** A package of Go often has the name of its program. */

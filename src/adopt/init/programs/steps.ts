@@ -1,109 +1,148 @@
-// Divides the command of a container into the programs that it runs in turn. A script that is too intricate for that stays as it is,
-// because a command node has a real shell.
+// The command of a container, and the programs that it seems to run. The command stays as it is written, because a command node has a
+// real shell. The list of its programs only tells what must be installed, built or mounted.
 import { posix } from "node:path";
 import { AS_USER, dropFlags, readScript, WAITER, WRAPPERS } from "../commands/follow.ts";
 import { listCopiedPaths, locateProgram, PATH, type ShellContext } from "../commands/shell-context.ts";
 import { listScriptCommands } from "../commands/shell-script.ts";
-import { parseShell } from "../../../text/shell-words.ts";
 
 /** One program with its arguments. Its paths are those of the container. */
 export interface ProgramStep {
   readonly words: readonly string[];
   readonly workdir: string;
-  /** The variables that the commands before it have set. */
-  readonly env: Readonly<Record<string, string>>;
-  /** Present for a script that runs as it is written: the program that it seems to end with. */
-  readonly inner?: ProgramStep | undefined;
+  /** False under a condition that cannot be decided. */
+  readonly isCertain: boolean;
+}
+
+/** A script of the project that a shell starts by its name, so that it must be executable. */
+export interface CalledScript {
+  /** In the container, and on this machine. */
+  readonly path: string;
+  readonly source: string;
+}
+
+export interface ContainerCommand {
+  /** The first process. */
+  readonly first: ProgramStep;
+  /** The wrappers before that process, which only the image has. */
+  readonly dropped: readonly string[];
+  /** The programs that it runs in turn, or else that process itself. The last one is the service. */
+  readonly steps: readonly ProgramStep[];
+  /** The texts that its shells run. */
+  readonly texts: readonly string[];
+  readonly scripts: readonly CalledScript[];
+}
+
+export interface StartContext extends ShellContext {
+  /** The files that the Dockerfile writes, by their paths. */
+  readonly texts: Readonly<Record<string, string>>;
 }
 
 export const SHELL = /^(ba|a|da|z)?sh$/;
-/** Commands that only print, wait for a store, or prepare the container's user. */
-const WITHOUT_EFFECT =
-  /^(sleep|echo|printf|set|exit|true|:|shopt|umask|ulimit|chown|chmod|nc|pg_isready|mysqladmin|break|continue)$/;
-/** Conditions that only look at something. */
-const TEST = /^(\[\[?|test|nc|pg_isready|mysqladmin|redis-cli|psql|curl|wget)$/;
-const NEEDS_SHELL = /^(\.|source|eval|trap|wait|shift|read|unset|for)$/;
+/** These pass signals on to their program, and reap its orphans. */
+export const INIT = /^(tini(-static)?|dumb-init|catatonit)$/;
 /** These run a program of the virtual environment, which is on the PATH of its node. */
-const ENVIRONMENT_RUNNER = /^(poetry|uv|pipenv|pdm)$/;
-const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
+export const ENVIRONMENT_RUNNER = /^(poetry|uv|pipenv|pdm)$/;
+/** Commands of the shell itself, and those that only print or wait. */
+const NO_PROGRAM =
+  /^(sleep|echo|printf|set|exit|true|false|:|shopt|umask|ulimit|chown|chmod|nc|pg_isready|mysqladmin|break|continue|\.|source|eval|trap|wait|shift|read|unset|command|type)$/;
+const ASSIGNMENT = /^[A-Za-z_]\w*=/;
 const DEPTH_MAX = 12;
 
-/** @returns no step for a command that only waits or prints. */
-export function listSteps(words: readonly string[], context: ShellContext, depth = 0): ProgramStep[] {
-  const [first, ...rest] = words;
-  if (first === undefined) return [];
-  const step = { words, workdir: context.workdir ?? "/", env: context.env ?? {} };
-  if (depth > DEPTH_MAX) return [step];
-  const next = (others: readonly string[], from = context): ProgramStep[] => listSteps(others, from, depth + 1);
-  const [, key, value = ""] = ASSIGNMENT.exec(first) ?? [];
-  if (key !== undefined) return next(rest, { ...context, env: { ...context.env, [key]: value } });
-
-  const program = posix.basename(first);
-  if (WITHOUT_EFFECT.test(program)) return [];
-  if (WAITER.test(program) && rest.includes("--")) return next(rest.slice(rest.indexOf("--") + 1));
-  const own = locateProgram(first, context);
-  const script = own === undefined ? undefined : readScript(own);
-  if (script !== undefined) {
-    // The Dockerfile may have made it executable, and its interpreter may lie elsewhere on this machine.
-    const interpreter = /^#!\s*(?:\S*\/env\s+(?:-S\s+)?)?(\S+)/.exec(script)?.[1] ?? "sh";
-    // Unlike Docker, an interpreter does not search the PATH.
-    const onPath = first.includes("/") ? [] : PATH.map((folder) => `${folder}/${first}`);
-    const path = onPath.find((one) => listCopiedPaths(one, context.copies ?? []).includes(own ?? "")) ?? first;
-    const written = { ...step, words: [posix.basename(interpreter), path, ...rest] };
-    return SHELL.test(written.words[0] ?? "")
-      ? followScript(written, { script, args: rest, context, depth })
-      : [written];
+export function readContainerCommand(given: readonly string[], context: StartContext): ContainerCommand {
+  const dropped: string[] = [];
+  let words = given;
+  for (let rest = unwrap(words, context); rest !== undefined && rest.length > 0; rest = unwrap(words, context)) {
+    dropped.push(posix.basename(words[0] ?? ""));
+    words = rest;
   }
-  if (WAITER.test(program)) return [];
-  if (WRAPPERS.test(program)) return next(dropFlags(rest));
-  if (AS_USER.test(program)) return next(rest.slice(1));
-  if (ENVIRONMENT_RUNNER.test(program) && rest[0] === "run") return next(dropFlags(rest.slice(1)));
-  if (!SHELL.test(program)) return [step];
-
-  const written = { ...step, words: [program, ...rest] };
-  const flag = rest.findIndex((word) => /^-\w*c$/.test(word));
-  if (flag >= 0)
-    return followScript(written, { script: rest[flag + 1] ?? "", args: rest.slice(flag + 3), context, depth });
-  const [path = "", ...args] = dropFlags(rest);
-  const file = locateProgram(path.includes("/") ? path : `./${path}`, context);
-  const text = file === undefined ? undefined : readScript(file);
-  return text === undefined ? [written] : followScript(written, { script: text, args, context, depth });
+  const first = { words: withInterpreter(words, context) ?? words, workdir: context.workdir ?? "/", isCertain: true };
+  const reader = new StepReader(context.texts);
+  reader.read(first, context, 0);
+  const { steps, texts, scripts } = reader;
+  return { first, dropped, steps: steps.length > 0 ? steps : [first], texts, scripts };
 }
 
-interface ScriptCall {
-  readonly script: string;
-  readonly args: readonly string[];
-  readonly context: ShellContext;
-  readonly depth: number;
+/** @returns the command that a wrapper of the image runs; `undefined` for any other program, and for a file of the project. */
+function unwrap([first = "", ...rest]: readonly string[], context: StartContext): readonly string[] | undefined {
+  const program = posix.basename(first);
+  if (findScript(first, context) !== undefined) return undefined;
+  if (INIT.test(program) || program === "docker-entrypoint.sh") return dropFlags(rest);
+  if (AS_USER.test(program)) return rest.slice(1);
+  if (ENVIRONMENT_RUNNER.test(program) && rest[0] === "run") return dropFlags(rest.slice(1));
+  return WAITER.test(program) ? afterDashes(rest) : undefined;
 }
 
-function followScript(written: ProgramStep, { script, args, context, depth }: ScriptCall): ProgramStep[] {
-  const commands = listScriptCommands(script, args, { context, isSkipped: () => false });
-  const followed = commands.map((command) => ({
-    command,
-    steps: listSteps(command.words, command.context, depth + 1),
-  }));
-  const isPlain = followed.every(({ command: { words, isCertain, isBackground, output }, steps }) => {
-    if (output !== undefined && !/^(\/dev\/|&)/.test(output)) return false;
-    // The shell would drop or split the value of a variable, or expand a pattern.
-    const isExpanded = (word: string): boolean =>
-      /[*~]/.test(word) || (/^$|\s/.test(word) && !args.includes(word) && (word === "" || !script.includes(word)));
-    return steps.length === 0 || (isCertain && !isBackground && !words.some(isExpanded));
-  });
-  const steps = followed.flatMap((one) => one.steps);
-  if (isPlain && !hasIntricateSyntax(script)) return steps;
-  const last = steps.at(-1);
-  return [{ ...written, inner: last?.inner ?? last }];
+/** The command that a script such as wait-for-it.sh runs in the end. */
+function afterDashes(words: readonly string[]): readonly string[] {
+  return words.includes("--") ? words.slice(words.indexOf("--") + 1) : [];
 }
 
-/** True if the list of a script's commands may lack something that it does. */
-function hasIntricateSyntax(script: string): boolean {
-  if (/\$\(|`|<|\$[$!?]/.test(script.replace(/^\s*#.*/gm, ""))) return true;
-  return parseShell(script).some(({ words, before, after }) => {
-    const [first = "", ...others] = words.filter((word) => !/^(then|else|do|!|\{)$/.test(word));
-    const isCondition = /^(if|elif|while|until)$/.test(first);
-    if (isCondition) return !TEST.test(others.find((word) => !ASSIGNMENT.test(word)) ?? "");
-    const isFallback = before === "||" && first !== "exit";
-    return NEEDS_SHELL.test(first) || after === "|" || isFallback;
-  });
+/** The script that a first word means, with its path in the container. */
+function findScript(word: string, context: StartContext): { path: string; text: string; source?: string } | undefined {
+  const { workdir = "/", copies = [], texts } = context;
+  const paths = word.includes("/") ? [posix.resolve(workdir, word)] : PATH.map((folder) => `${folder}/${word}`);
+  const written = paths.find((path) => Object.hasOwn(texts, path));
+  if (written !== undefined) return { path: written, text: texts[written] as string };
+  const source = locateProgram(word, context);
+  const text = source === undefined ? undefined : readScript(source);
+  if (source === undefined || text === undefined) return undefined;
+  const path = paths.find((one) => listCopiedPaths(one, copies).includes(source)) ?? posix.resolve(workdir, word);
+  return { path, text, source };
+}
+
+/**
+ * The words with which Linux starts a script: its interpreter, the options after `#!`, its path and its arguments (execve(2)). The
+ * node gets these, because the Dockerfile may have made the script executable, and its interpreter may lie elsewhere on this machine.
+ */
+function withInterpreter([first = "", ...args]: readonly string[], context: StartContext): string[] | undefined {
+  const script = findScript(first, context);
+  if (script === undefined) return undefined;
+  const [, interpreter = "sh", option = ""] = /^#![ \t]*(\S+)[ \t]*(.*)/.exec(script.text) ?? [];
+  const options = option.trim() === "" ? [] : [option.trim()];
+  const [program = "sh", ...flags] =
+    posix.basename(interpreter) === "env" ? dropFlags(option.trim().split(/\s+/)) : [interpreter, ...options];
+  // Unlike Docker, an interpreter does not search the PATH.
+  return [posix.basename(program), ...flags, first.includes("/") ? first : script.path, ...args];
+}
+
+/** Collects the programs and the scripts that a command leads to. */
+class StepReader {
+  readonly steps: ProgramStep[] = [];
+  readonly texts: string[] = [];
+  readonly scripts: CalledScript[] = [];
+  readonly #written: StartContext["texts"];
+
+  constructor(written: StartContext["texts"]) {
+    this.#written = written;
+  }
+
+  read(step: ProgramStep, from: ShellContext, depth: number): void {
+    const [first, ...rest] = step.words;
+    if (first === undefined || depth > DEPTH_MAX) return;
+    const context = { ...from, texts: this.#written };
+    const next = (words: readonly string[]): void => this.read({ ...step, words }, from, depth + 1);
+    const program = posix.basename(first);
+    if (ASSIGNMENT.test(first)) return next(rest);
+    if (NO_PROGRAM.test(program)) return;
+    const script = findScript(first, context);
+    if (script?.source !== undefined) this.scripts.push({ path: script.path, source: script.source });
+    if (WAITER.test(program)) return next(afterDashes(rest));
+    const inner = withInterpreter(step.words, context) ?? unwrap(step.words, context);
+    if (inner !== undefined) return next(inner);
+    if (WRAPPERS.test(program)) return next(dropFlags(rest));
+    if (!SHELL.test(program)) return void this.steps.push(step);
+
+    const flag = rest.findIndex((word) => /^-\w*c$/.test(word));
+    const [path = "", ...args] = dropFlags(rest);
+    const text = flag >= 0 ? rest[flag + 1] : findScript(path.includes("/") ? path : `./${path}`, context)?.text;
+    if (text === undefined) return void this.steps.push(step);
+    if (flag < 0 && WAITER.test(posix.basename(path))) return next(afterDashes(args));
+    this.texts.push(text);
+    const commands = listScriptCommands(text, flag >= 0 ? rest.slice(flag + 3) : args, {
+      context: from,
+      isSkipped: () => false,
+    });
+    for (const { words, context: own, isCertain } of commands)
+      this.read({ words, workdir: own.workdir ?? "/", isCertain: isCertain && step.isCertain }, own, depth + 1);
+  }
 }
