@@ -69,9 +69,8 @@ export async function eachFile(paths: readonly string[], listener: FileListener)
 
 /** The JSON files of a report have keys like those of a scenario, and would each give dozens of errors. */
 function refuseReport(path: string): void {
-  if (!REPORT_PAGES.some((page) => existsSync(join(path, page))) || !existsSync(join(path, "result.json"))) return;
-  const message =
-    "The folder is the report of a run. Open its page, or give it to faultline report or faultline replay.";
+  if (!REPORT_FILES.some((names) => names.every((name) => existsSync(join(path, name))))) return;
+  const message = "The folder is a report. Open its page in a browser, or name the scenario that it is about.";
   throw new ScenarioError({
     code: "SCENARIO_NOT_FOUND",
     file: path,
@@ -88,7 +87,11 @@ function listTexts(value: unknown): string[] {
 }
 
 const NAMES_SHOWN = 5;
-const REPORT_PAGES = ["timeline.html", "index.html"];
+/** The page and the result in the report of a run, and in that of a suite. */
+const REPORT_FILES = [
+  ["timeline.html", "result.json"],
+  ["index.html", "suite.json"],
+];
 
 function passedOverLine(files: readonly string[]): string {
   const more = files.length - NAMES_SHOWN;

@@ -61,6 +61,14 @@ describe("files of a folder", () => {
     expect(written.mock.calls).toEqual([[`Skipped files without scenarios: ${names}\n`]]);
   });
 
+  it.each([
+    ["timeline.html", "result.json"],
+    ["index.html", "suite.json"],
+  ])("beside the %s of a report are refused with one error", async (page, result) => {
+    const folder = folderOf({ [result]: '{ "nodes": [{}] }', [page]: "" });
+    await expect(loadScenarios([folder])).rejects.toThrow(/^[^\n]*The folder is a report\.[^\n]*\n[^\n]*$/);
+  });
+
   it("that export their scenario by a name are not skipped", async () => {
     const named = `import { defineScenario } from "faultline";
       export const scenario = defineScenario({ name: "named", nodes: [{ program: "ha-node" }], duration: "1s" });`;
