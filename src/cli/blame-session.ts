@@ -44,7 +44,7 @@ export function blameSuites(suites: readonly SuiteRun[], options: SessionOptions
   });
 }
 
-/** A row that cannot run on the base stays uncompared, and its table says so. */
+/** A row that cannot run on the base stays "not comparable". */
 export function measureBase(suites: readonly SuiteRun[], options: SessionOptions): Promise<void> {
   return inSession(suites, options, async (session) => {
     for (const suite of suites) for (const run of suite.listUncomparedRows()) await session.measure(suite, run);

@@ -66,7 +66,7 @@ export function diffTables(flags: Paths): number | undefined {
       : compareCosts;
     const compared =
       old && now
-        ? compare(old, now, margins)
+        ? compare(old, now, margins, { row: name })
         : { change: old ? ("gone" as const) : ("new" as const), differences: now?.fails ?? [], notices: [] };
     const { change, differences, notices } = compared;
     shown.set(name, listShownDifferences(compared));

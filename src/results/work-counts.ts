@@ -13,8 +13,6 @@ export interface WorkCount {
   readonly check?: string;
   /** One of the ids that were lost or repeated. */
   readonly example?: string;
-  /** True if a different call, such as a reminder, has named a lost unit later. */
-  readonly hasLaterCall?: true;
   /** True if another unit of this flow took more than five minutes to arrive. */
   readonly hasLateUnit?: true;
 }

@@ -180,10 +180,9 @@ function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) =
 }
 
 function withWorkCounts(result: RunResult, counts: RunResult["workCounts"], mask: (text: string) => string): RunResult {
-  const workCounts = counts?.map(({ metric, work, text, check, example, hasLaterCall, hasLateUnit }) => ({
+  const workCounts = counts?.map(({ metric, work, text, check, example, hasLateUnit }) => ({
     metric,
     ...(work !== undefined && { work: mask(maskSecrets(work)) }),
-    ...(hasLaterCall && { hasLaterCall }),
     ...(hasLateUnit && { hasLateUnit }),
     text: mask(maskSecrets(text)),
     ...(check !== undefined && { check: mask(maskSecrets(check)) }),

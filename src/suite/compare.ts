@@ -1,16 +1,17 @@
 // Compares the cost of a row with its accepted cost: its failures, the metrics of each kind of work, and those of the components.
 import { labelMetric, METRIC_UNITS, nameWork, type MetricDefinition } from "../results/metrics.ts";
-import { listWords } from "../text/words.ts";
 import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
 import { formatAmount } from "./incidents/row-words.ts";
 import { exceeds, findLimit, judgeRange, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
-import { listRedefinedMetrics } from "./revisions.ts";
+import { findRedefinition, type Revision } from "./revisions.ts";
 import type { Change, Cost, Margins, Move, Range, WorkCost } from "./suite.ts";
 
 /** Gaps that differ by less are those of the same work. */
 const GAP_TOLERANCE = 0.05;
+const UPGRADE_DOUBT =
+  "another release of Faultline measured the accepted cost in another way; --base tells whether your change is the cause";
 
 export interface Comparison {
   readonly change: Extract<Change, "worse" | "incomparable" | "better" | "same">;
@@ -21,7 +22,7 @@ export interface Comparison {
   readonly regressions: readonly Move[];
   /** The costs that exceed their limits at too few timings to be worse. */
   readonly rare: readonly Move[];
-  /** The metrics that the two sides have measured in different ways. */
+  /** If only a change of Faultline keeps the row from being worse: the metrics and the known failures that have grown. */
   readonly uncompared: readonly string[];
   /** The ids of the failures that are new, or have spread. */
   readonly worseFailures: readonly string[];
@@ -32,8 +33,10 @@ export interface Comparison {
 export interface CompareOptions {
   /** True if a timing has failed, or its outage has not ended. No cost of the row is then called better. */
   readonly isDoubtful?: boolean;
-  /** Further metrics that the accepted results have measured in another way. */
-  readonly redefined?: readonly string[];
+  /** The name of the row, which a release between the two sides may have changed. */
+  readonly row?: string;
+  /** Default: those of this release. */
+  readonly revisions?: readonly Revision[] | undefined;
   /** Of the metrics that packs and rules have added, for their titles. */
   readonly definitions?: ReadonlyMap<string, MetricDefinition> | undefined;
 }
@@ -51,7 +54,9 @@ interface Pair extends Subject {
 }
 
 export function compareCosts(accepted: Cost, now: Cost, margins: Margins, options: CompareOptions = {}): Comparison {
-  const redefined = [...listRedefinedMetrics(accepted.revision, now.revision), ...(options.redefined ?? [])];
+  const redefinition = findRedefinition(options.row ?? "", [accepted.revision, now.revision], options.revisions);
+  const isRedefined = ({ metric }: Pick<Move, "metric">): boolean =>
+    redefinition.isRowChanged || redefinition.metrics.includes(metric);
   const fresh = now.fails.filter((id) => !accepted.fails.includes(id));
   const spread = listSpreadFailures(accepted, now);
   const resolved = accepted.fails.filter((id) => !now.fails.includes(id)).map((id) => `no longer fails: ${id}`);
@@ -60,31 +65,36 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const work = pairWork(accepted, now, margins);
   const overall = pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 });
   const pairs = allowForReplicas([...work.pairs, ...overall], accepted, now);
-  const compared = pairs.filter(({ metric }) => !redefined.includes(metric));
   const list = (hasMoved: (pair: Pair, after: Range) => boolean): Move[] =>
-    listMoves(compared, hasMoved).map((move) => ({ ...move, label: labelMetric(move.metric, options.definitions) }));
+    listMoves(pairs, hasMoved).map((move) => ({ ...move, label: labelMetric(move.metric, options.definitions) }));
   const regressions = list((pair, after) => judgeRange(after, findAllowed(pair), pair) === "worse");
   const rare = list((pair, after) => judgeRange(after, findAllowed(pair), pair) === "rare");
-  const lowered = list((pair, after) => isGain(pair, after, options));
+  const lowered = list((pair, after) => !isRedefined(pair) && isGain(pair, after, options));
   const gains = [...resolved, ...lowered.map(describeMove)];
   // Work that has stopped for good has no downtime to measure.
-  const lacking = now.fails.length > 0 ? [] : compared.filter(({ after }) => after === undefined);
+  const lacking = now.fails.length > 0 ? [] : pairs.filter(({ after }) => after === undefined);
   const missing = [
     ...new Set(lacking.filter(isDemanded).map(({ metric }) => `${metric} is no longer measured`)),
     ...(work.hasLostAll && now.fails.length === 0 ? ["none of its accepted work is measured any more"] : []),
   ];
+
+  const hasGrown = regressions.length + spread.length > 0;
+  const mayBeOfUpgrade = regressions.every(isRedefined) && (spread.length === 0 || redefinition.isRowChanged);
+  const needsBase = hasGrown && mayBeOfUpgrade && fresh.length + conditions.length === 0;
+  const grown = [...regressions.map(({ metric }) => metric), ...spread.map(({ id }) => id)];
 
   const differences = [
     ...fresh.map((id) => `new failure: ${id}`),
     ...spread.map(({ text }) => text),
     ...conditions,
     ...regressions.map(describeMove),
+    ...(needsBase ? [UPGRADE_DOUBT] : []),
     ...missing,
     ...gains,
   ];
   const decide = (): Comparison["change"] => {
     if (fresh.length > 0) return "worse";
-    if (regressions.length + spread.length > 0) return conditions.length === 0 ? "worse" : "incomparable";
+    if (hasGrown) return conditions.length === 0 && !needsBase ? "worse" : "incomparable";
     if (missing.length > 0) return "incomparable";
     return resolved.length > 0 || (lowered.length > 0 && conditions.length === 0) ? "better" : "same";
   };
@@ -94,13 +104,13 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
     ...listResizedGroups(accepted, now).map(
       ({ group, before, after }) => `The replicas of ${group} changed from ${before} to ${after}.`,
     ),
-    ...describeUncompared(accepted, now, redefined),
+    ...describeUnaccepted(accepted, now),
     ...work.notices,
     ...work.rhythms,
     ...lacking.filter((pair) => !isDemanded(pair)).map(({ metric }) => `No longer measured: ${metric}.`),
   ];
   const worseFailures = [...fresh, ...spread.map(({ id }) => id)];
-  const uncompared = Object.keys(now.metrics).filter((metric) => redefined.includes(metric));
+  const uncompared = needsBase ? [...new Set(grown)] : [];
   return { change: decide(), differences, gains, regressions, rare, uncompared, worseFailures, notices };
 }
 
@@ -322,17 +332,8 @@ function listChangedSettings(accepted: Cost, now: Cost): string[] {
   );
 }
 
-function describeUncompared(accepted: Cost, now: Cost, redefined: readonly string[]): string[] {
-  const isOlder = (accepted.revision ?? 0) !== (now.revision ?? 0);
-  const stored = [accepted, ...Object.values(accepted.byWork ?? {})];
-  const lacking = Object.keys(now.metrics).filter((metric) => !stored.some(({ metrics }) => metric in metrics));
-  if (isOlder) {
-    const metrics = Object.keys(now.metrics).filter((metric) => redefined.includes(metric) || lacking.includes(metric));
-    return metrics.length === 0
-      ? []
-      : [`Another version of Faultline accepted these results, so not compared: ${listWords(metrics)}.`];
-  }
-  const parts = Object.values(now.byWork ?? {});
-  const fresh = lacking.filter((metric) => !parts.some(({ metrics }) => metric in metrics));
+function describeUnaccepted(accepted: Cost, now: Cost): string[] {
+  const known = [accepted, ...Object.values(accepted.byWork ?? {}), ...Object.values(now.byWork ?? {})];
+  const fresh = Object.keys(now.metrics).filter((metric) => !known.some(({ metrics }) => metric in metrics));
   return fresh.map((metric) => `Measured, but not yet accepted, and so not compared: ${metric}.`);
 }

@@ -5,11 +5,10 @@ import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { groupBy } from "../data/maps.ts";
 import { plural } from "../text/words.ts";
 import { compareCosts, describeMove, type CompareOptions, type Comparison } from "./compare.ts";
-import { followsRevision2, isAddedSince, REVISION, type Revision } from "./revisions.ts";
+import { isAddedSince, REVISION, type Revision } from "./revisions.ts";
 import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import { findHighest, findWorst, readMove } from "./worst-timing.ts";
-import { TIMES } from "../service/times.ts";
 
 const FAILED = exitCodeOf("violated");
 const INCONCLUSIVE = exitCodeOf("inconclusive");
@@ -24,7 +23,7 @@ const FURTHER_FACTOR = 3;
 
 export interface RowContext {
   readonly accepted: Accepted | undefined;
-  /** The row's cost on the base branch. It stands in for accepted costs whose metrics have been redefined since. */
+  /** The row's cost on the base branch. It decides about a cost above its limit, if a release has changed the metric or the row since. */
   readonly onBase?: Cost | undefined;
   readonly margins: Margins;
   /** Known failures fail too, and a warning is inconclusive. */
@@ -72,14 +71,15 @@ export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context
   ]);
   const undecided = judged.verdict === "inconclusive" ? INCONCLUSIVE : 0;
   const exitCode = worstExitCode([...refusals, undecided, isUpdate ? 0 : acceptable]);
-  const isExcused = !isUpdate && exitCode !== 0 && passedBeforeUpgrade(row, all, context);
+  const isExcused =
+    !isUpdate && exitCode !== 0 && accepted !== undefined && isAddedSince(row, accepted, context.revisions);
   const warnings = [
     ...listIds(failures.strays).map(
       (id) => `At one timing, it has a failure that only another row has accepted: ${id}`,
     ),
     ...describeFurtherFailures(further, old),
     ...(rare === undefined || change === "worse" || isUpdate ? [] : [describeRare(rare, all)]),
-    ...(isExcused ? ["Faultline has added or changed this incident since the last update, so it only warns."] : []),
+    ...(isExcused ? ["Faultline has added this incident since the last update, so it only warns."] : []),
   ];
 
   // The build is red whatever further timings show. A failure that any row has accepted is judged by its number of timings.
@@ -157,15 +157,6 @@ function hasGrownCost(row: PlannedRow, outcomes: readonly TimingOutcome[], { acc
   return regressions.some(({ after }) => after.isOpen !== true);
 }
 
-/** True if the release that wrote the accepted results would pass the row, or did not have it. */
-function passedBeforeUpgrade(row: PlannedRow, all: readonly TimingOutcome[], context: RowContext): boolean {
-  const { accepted, revisions } = context;
-  if (accepted !== undefined && isAddedSince(row, accepted, revisions)) return true;
-  if (all.every(({ former }) => former === undefined)) return false;
-  const formerOutcomes = all.map((outcome) => outcome.former ?? outcome);
-  return judgeRow(row, formerOutcomes, context).exitCode === 0;
-}
-
 /** The accepted results have not met the further timings, and `--update` could not accept their failures. So those only warn. */
 function describeFurtherFailures(further: readonly TimingOutcome[], old: Cost | undefined): string[] {
   const seen = further.flatMap(({ verdict, failures, reason = "the run failed", seed }) => {
@@ -189,7 +180,7 @@ interface JudgedTimings {
 
 function compareRow(
   { row, outcomes, judged, failures, cost }: JudgedTimings,
-  { accepted, margins, onBase, definitions }: RowContext,
+  { accepted, margins, onBase, definitions, revisions }: RowContext,
 ): Partial<Omit<Comparison, "change">> & { readonly change?: Change } {
   const old = accepted?.get(row.name);
   if (old === undefined) return accepted !== undefined && isDecided(judged) ? { change: "new" } : {};
@@ -205,17 +196,11 @@ function compareRow(
   const isDoubtful = outcomes.some(
     ({ verdict, metrics = {} }) => verdict === "failed" || Object.values(metrics).some((own) => own?.isOpen),
   );
-  // Before revision 1, any later call with the id of a lost unit hid that loss. Before revision 3, one to its own route made it a delay.
-  const wasDelay = followsRevision2(old) && (old.metrics["extra-delay"]?.most ?? 0) > TIMES.outage;
-  const wasHidden =
-    (old.revision === undefined || wasDelay) &&
-    outcomes.some(({ workCounts }) => workCounts?.some((count) => count.hasLaterCall));
-  const comparison = compareCosts(old, now, margins, { isDoubtful, definitions, redefined: wasHidden ? ["lost"] : [] });
-  if (onBase === undefined || comparison.change in CHANGE_EXIT_CODES) return comparison;
-  const { fails, failedTimings } = now;
-  const withBase = compareCosts({ ...onBase, fails, failedTimings }, now, margins, { isDoubtful: true, definitions });
+  const comparison = compareCosts(old, now, margins, { isDoubtful, definitions, row: row.name, revisions });
+  if (onBase === undefined || comparison.uncompared.length === 0) return comparison;
+  const withBase = compareCosts({ ...onBase, fails: now.fails }, now, margins, { isDoubtful: true, definitions });
   const notices = [`Another version of Faultline accepted these results, so their costs were compared with the base.`];
-  return { ...(withBase.change === "worse" ? withBase : comparison), uncompared: [], notices };
+  return { ...withBase, notices };
 }
 
 function isDecided({ verdict }: Verdict): boolean {

@@ -23,10 +23,8 @@ import {
 } from "./incidents/incident-base.ts";
 import { formatLength, type Incident } from "./incidents/incident.ts";
 import { applyRenames, findRenames } from "./renames.ts";
-import { followsRevision2, waitsWholeTurn } from "./revisions.ts";
-import type { Accepted, Cost, Margins, PlannedRow } from "./suite.ts";
+import type { Accepted, Margins, PlannedRow } from "./suite.ts";
 import { describeWrittenFaults } from "./written-title.ts";
-import type { KeptConditions } from "./incidents/timings.ts";
 import { describeLease } from "./incidents/list/lengths.ts";
 
 const NO_INCIDENTS =
@@ -46,18 +44,17 @@ export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
 
 export interface PlanJob {
   readonly hasIncidents: boolean;
-  readonly isUpdate?: boolean;
   /** The caller needs no rows of a scenario that fails without faults. */
   readonly endsAtFailure?: boolean;
 }
 
 export async function planSuite(
   loaded: LoadedScenario,
-  { hasIncidents, isUpdate = false, endsAtFailure = false }: PlanJob,
+  { hasIncidents, endsAtFailure = false }: PlanJob,
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<SuitePlan> {
   const withoutRows = { rows: [], renames: [], margins: findMargins(loaded.scenario), notes: [] };
-  if (!hasIncidents) return { ...withoutRows, rows: planWrittenRow(loaded, { isUpdate }) };
+  if (!hasIncidents) return { ...withoutRows, rows: planWrittenRow(loaded) };
 
   checkIncidentNames(loaded);
   if (endsAtFailure && isSurveyedAsWritten(loaded)) {
@@ -65,22 +62,21 @@ export async function planSuite(
     if (failure !== undefined) return { ...withoutRows, faultless: failure.result, failedStart: failure.written };
     if (signal?.aborted === true) return withoutRows;
   }
-  const plan = await planIncidents(loaded, { isUpdate });
-  return { ...plan, rows: [...plan.rows, ...planWrittenRow(loaded, { isUpdate })] };
+  const plan = await planIncidents(loaded);
+  return { ...plan, rows: [...plan.rows, ...planWrittenRow(loaded)] };
 }
 
 /** Random faults change with the code, so their costs cannot be compared, and they get no row. */
-function planWrittenRow(loaded: LoadedScenario, { isUpdate }: { readonly isUpdate: boolean }): PlannedRow[] {
+function planWrittenRow(loaded: LoadedScenario): PlannedRow[] {
   const { faults = [], plan, found } = loaded.input;
   if ((plan ?? found) !== undefined || faults.every(isStartOrder)) return [];
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const conditions = { load: describeLoad(loaded.scenario), faults: describeFaults(faults) };
-  const kept = keepConditions(isUpdate ? undefined : readAccepted(findAcceptedPath(loaded))?.get(WRITTEN_ROW));
   const title = describeWrittenFaults(loaded);
-  return [{ name: WRITTEN_ROW, title, target: "", timings, ...listSettings(loaded), ...conditions, ...kept }];
+  return [{ name: WRITTEN_ROW, title, target: "", timings, ...describeSettings(loaded), ...conditions }];
 }
 
-async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly isUpdate: boolean }): Promise<SuitePlan> {
+async function planIncidents(loaded: LoadedScenario): Promise<SuitePlan> {
   const { scenario } = loaded;
   const surveyed = await runExclusively(() => surveyScenario(loaded));
   const measured = await runExclusively(() => measureFailover(loaded, surveyed.survey));
@@ -98,7 +94,7 @@ async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly is
   const lengths = listLengths(accepted);
   return {
     rows: chooseIncidents(base, lengths).map((incident) => {
-      const row = planRow(incident, base, isUpdate ? undefined : accepted.get(incident.name));
+      const row = planRow(incident, base);
       const { length = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
       return length > incident.length ? { ...row, outgrown: { length, longestTimer: describeLease(base) } } : row;
     }),
@@ -115,8 +111,7 @@ async function planIncidents(loaded: LoadedScenario, { isUpdate }: { readonly is
   };
 }
 
-/** @param accepted  The result that the row will be compared with. */
-function planRow(incident: Incident, { loaded, template }: IncidentBase, accepted: Cost | undefined): PlannedRow {
+function planRow(incident: Incident, { loaded, template }: IncidentBase): PlannedRow {
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const { name, target, length, describe, obstacle, isUnused, own, timingsMax = timings } = incident;
   const count = isUnused === true ? 1 : Math.min(timings, timingsMax);
@@ -129,22 +124,8 @@ function planRow(incident: Incident, { loaded, template }: IncidentBase, accepte
     isUnused,
     load: describeLoad(template.scenario),
     ...(own ? { faults: describeFaults(own.faults) } : length > 0 && { length }),
-    ...listSettings(loaded),
-    ...keepConditions(accepted),
+    ...describeSettings(loaded),
   };
-}
-
-function keepConditions(accepted: Cost | undefined): KeptConditions {
-  if (accepted === undefined) return {};
-  return {
-    ...(waitsWholeTurn(accepted) && { waitsWholeTurn: true }),
-    ...(followsRevision2(accepted) && { followsRevision2: true }),
-  };
-}
-
-function listSettings(loaded: LoadedScenario): Pick<PlannedRow, "checks" | "margin" | "nodes" | "hasCommandService"> {
-  const hasCommandService = loaded.scenario.nodes.some(({ service }) => service === true);
-  return { ...describeSettings(loaded), ...(hasCommandService && { hasCommandService }) };
 }
 
 export function listLengths(accepted: Accepted = new Map()): Lengths {

@@ -32,7 +32,7 @@ export function measureCost(
 ): Cost {
   const { length, load, faults, timings, checks, margin, nodes } = row;
   const samples = groupBy(
-    [...outcomes, ...further].flatMap((outcome) => listSamples(outcome, row)),
+    [...outcomes, ...further].flatMap((outcome) => listSamples(outcome)),
     ({ work }) => work,
   );
   const byWork = [...samples].flatMap(([work, own]): [string, WorkCost][] => {
@@ -61,12 +61,12 @@ export function measureCost(
 }
 
 /** The deployment decides for how long the old and the new process of a single replica both work, so that is no cost of the code. */
-function listSamples({ metrics = {}, verdict }: TimingOutcome, { followsRevision2 }: PlannedRow): Sample[] {
+function listSamples({ metrics = {}, verdict }: TimingOutcome): Sample[] {
   const hasFailed = verdict === "failed";
   const all = Object.entries(metrics) as [string, Measurement][];
   const own = all.map(([metric, measured]): [string, Measurement] => [
     metric,
-    measured.isOfDeployment === true && followsRevision2 !== true ? { ...measured, value: 0 } : measured,
+    measured.isOfDeployment === true ? { ...measured, value: 0 } : measured,
   ]);
   return own.flatMap(([metric, { byWork = {}, ...overall }]) => [
     { ...overall, metric, hasFailed },

@@ -7,7 +7,6 @@ import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
 import type { Cost, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import type { Blame, Regression } from "../results/regression.ts";
 import { listGrownCounts } from "./causes.ts";
-import { findRevision } from "./revisions.ts";
 import { judgeSample, listSampledTimings } from "./sample-row.ts";
 import { findCulprit } from "./culprit.ts";
 
@@ -78,19 +77,16 @@ export class RowRun {
 
   /** @returns false after an interruption. */
   async runNext(): Promise<boolean> {
-    const { survey, accepted, isUpdate } = this.#settings;
+    const { survey, accepted } = this.#settings;
     const startedAtMs = performance.now();
-    // What only this release finds needs its proof at each timing, which shows that the former release would not have found it.
-    const proven = this.outcomes.map((outcome) => outcome.former ?? outcome);
     const played = await this.#doJob("timing", {
       row: this.planned,
       timing: this.#sampled[this.played.length] ?? this.played.length + 1,
       survey,
       known: this.known,
       isAccepted: accepted?.has(this.planned.name) === true,
-      revision: isUpdate ? undefined : findRevision(this.planned.name, accepted),
-      confirmed: proven.flatMap(({ failures }) => failures),
-      confirmedCounts: proven.flatMap(({ workCounts = [] }) => workCounts),
+      confirmed: this.outcomes.flatMap(({ failures }) => failures),
+      confirmedCounts: this.outcomes.flatMap(({ workCounts = [] }) => workCounts),
       identified: this.played.flatMap(({ failureKey: key, outcome: { failures } }) =>
         key === undefined ? [] : { key, failures },
       ),

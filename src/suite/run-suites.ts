@@ -19,7 +19,7 @@ export interface SuiteSession {
   onChosen(suites: readonly SuiteRun[]): void;
   /** A row has news: its first timing has ended, or its state has changed. */
   onRowNews(suite: SuiteRun, name: string, row: SuiteIncident): void;
-  /** Runs the rows with redefined metrics on the base, if the command has one. */
+  /** Runs the rows that an upgrade has left undecided on the base, if the command has one. */
   measureBase(suites: readonly SuiteRun[]): Promise<void>;
   /** Looks for the changed lines behind the rows that have got worse, if the command has a base. */
   blame(suites: readonly SuiteRun[]): Promise<void>;
@@ -81,7 +81,7 @@ async function planSuites(tests: readonly SuiteTest[], session: SuiteSession): P
   const entries = tests.map(async (test) => {
     const options = session.optionsOf(test);
     const hasIncidents = test.loaded.input.incidents !== undefined;
-    const plan = await options.doJob("plan", { hasIncidents, isUpdate: options.isUpdate, endsAtFailure: true });
+    const plan = await options.doJob("plan", { hasIncidents, endsAtFailure: true });
     if (plan === undefined) return [];
     const suite = new SuiteRun(test.loaded, plan, options);
     // `--update` passes over a scenario that has no faults to measure.

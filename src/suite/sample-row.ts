@@ -24,7 +24,7 @@ export function judgeSample(
   if (!hasPassed || result.exitCode !== 0) return undefined;
 
   const accepted = context.accepted?.get(row.name);
-  const comparison = accepted && compareCosts(accepted, measureCost(row, sample), context.margins);
+  const comparison = accepted && compareCosts(accepted, measureCost(row, sample), context.margins, { row: row.name });
   if (comparison?.change === "worse" || comparison?.change === "incomparable") return undefined;
   const { worst } = result;
   return {

@@ -13,11 +13,10 @@ import { nearest } from "../text/nearest.ts";
 import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
 import type { RunResult } from "../results/result.ts";
 import type { WorkCount } from "../results/work-counts.ts";
-import { findFormerOutcome, type JudgedTiming } from "./former-timing.ts";
 import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 import { playTiming, playWritten, readUsual } from "./incidents/incident-run.ts";
-import { blameLoad, findRuleRevision, judgeTiming } from "./incidents/judge-timing.ts";
+import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
 import { planSuite } from "./plan-suite.ts";
@@ -36,8 +35,6 @@ export interface TimingJob {
   readonly known: readonly string[];
   /** True if the row has an accepted result. A failure is then no reason to leave it out. */
   readonly isAccepted?: boolean;
-  /** That of the accepted results with which the row will be compared. */
-  readonly revision?: number | undefined;
   /** See {@link Incident.onlyBreaks}. */
   readonly onlyBreaks?: readonly string[];
   /** The failures of the row's earlier timings, which need no second proof. */
@@ -48,7 +45,8 @@ export interface TimingJob {
   readonly identified?: readonly { readonly key: string; readonly failures: readonly IdentifiedFailure[] }[];
 }
 
-export interface PlayedTiming extends JudgedTiming {
+export interface PlayedTiming {
+  readonly outcome: TimingOutcome;
   /** The run as an ordinary scenario. */
   readonly written: ScenarioInput;
   /** The files that it has loaded. Of a package, only its `package.json`. */
@@ -124,18 +122,6 @@ async function makeSharedRuns(
 
 async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
   if (job.sharedRuns !== undefined) importSharedRuns(loaded.scenario.catalog, job.sharedRuns);
-  const { row, revision } = job;
-  const played = await playAndJudge(loaded, job, watch);
-  if (revision === undefined || watch.signal.aborted) return played;
-  const former = await findFormerOutcome(loaded, played, {
-    row,
-    revision,
-    play: (scenario, survey) => playAndJudge(scenario, { ...job, survey }, watch),
-  });
-  return former === undefined ? played : { ...played, outcome: { ...played.outcome, former } };
-}
-
-async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
   const { row, timing, survey, known, confirmed, confirmedCounts, identified = [] } = job;
   const { signal } = watch;
   const base = row.name === WRITTEN_ROW ? undefined : findIncidentBase(loaded, survey as Survey);
@@ -156,9 +142,7 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
     ...watch,
   };
   const run = await runExclusively(() =>
-    subject
-      ? playTiming(subject.base, { incident: subject.incident, timing, kept: row }, options)
-      : playWritten(loaded, options, row),
+    subject ? playTiming(subject.base, { incident: subject.incident, timing }, options) : playWritten(loaded, options),
   );
   const { result } = run.trial;
   const written = run.trial.written();
@@ -170,9 +154,6 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
   const outcome: TimingOutcome = { ...judgeTiming(run, advised), failures: [], judged };
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
     outcome: { ...outcome, ...more },
-    stricterRules: result.verdicts.flatMap(({ checker, violation }) =>
-      findRuleRevision(violation) > (job.revision ?? 0) ? checker : [],
-    ),
     written: written.input,
     files: Object.keys(result.files ?? {}),
     ...(base === undefined && timing === 1 && { result }),
@@ -187,7 +168,7 @@ async function playAndJudge(loaded: LoadedScenario, job: TimingJob, watch: JobWa
   const failed = { ...finish({ failures }), failureKey };
   if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
   if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
-    return playAndJudge(loaded, { ...job, confirmed: [] }, watch);
+    return runTiming(loaded, { ...job, confirmed: [] }, watch);
   if (base !== undefined) {
     const ofLoad = await runExclusively(() => blameLoad(run.trial, base, options));
     return ofLoad === undefined ? failed : finish(ofLoad);
@@ -214,13 +195,12 @@ async function replayTiming(
     known,
     confirmed,
     confirmedCounts,
-    row,
-  }: WrittenTiming & Pick<TimingJob, "known" | "confirmed" | "confirmedCounts" | "row">,
+  }: WrittenTiming & Pick<TimingJob, "known" | "confirmed" | "confirmedCounts">,
   { signal }: JobWatch,
 ): Promise<TimingOutcome> {
   const written = recheck(loaded, input);
   const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), confirmedCounts, signal };
-  const run = await runExclusively(() => playWritten(written, options, row));
+  const run = await runExclusively(() => playWritten(written, options));
   const outcome = judgeTiming(run);
   const failures = outcome.verdict === "failed" ? await identifyFailures(run.trial, { written, known, signal }) : [];
   return { ...outcome, failures, judged: [] };
@@ -251,9 +231,8 @@ export async function writeOutTiming(loaded: LoadedScenario, seed: string): Prom
             incidents.map(({ name }) => nameTimingSeed(name, timing)),
           ),
     });
-  const row = rows.find(({ name }) => name === incident.name);
   const { trial } = await runExclusively(() =>
-    playTiming(base, { incident, timing, kept: row }, { seed, createOtherRuns: undefined }),
+    playTiming(base, { incident, timing }, { seed, createOtherRuns: undefined }),
   );
   return trial.written();
 }

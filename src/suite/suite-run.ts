@@ -115,11 +115,11 @@ export class SuiteRun {
     return groupByCause(this.chosen.map((run) => run.judge())).map(([worst]) => this.#findRun(worst));
   }
 
-  /** The rows that pass although some of their metrics could not be compared. */
+  /** The rows that only the base can decide. */
   listUncomparedRows(): RowRun[] {
     return this.chosen.filter((run) => {
-      const { exitCode, uncompared, cost } = run.judge();
-      return exitCode === 0 && uncompared !== undefined && cost !== undefined && !run.context.isUpdate;
+      const { uncompared, cost } = run.judge();
+      return uncompared !== undefined && cost !== undefined && !run.context.isUpdate;
     });
   }
 

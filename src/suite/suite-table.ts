@@ -72,7 +72,7 @@ export function buildSuiteTable(
   return {
     rows,
     measured: [...measured, ...(isAdviceDue ? [] : advice)],
-    summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}${describeUncompared(suite.rows)}`,
+    summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}`,
     notices: suite.notices,
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
@@ -98,11 +98,6 @@ function describeBreaks(rows: readonly RowResult[]): string[] {
 function describeMissedBreaks(rows: readonly RowResult[]): string[] {
   const missed = rows.flatMap(({ worst }) => worst?.breaks?.missed ?? []);
   return missed.length === 0 ? [] : [`Not broken in every way: ${missed.join("; ")}.`];
-}
-
-function describeUncompared(rows: readonly RowResult[]): string {
-  const metrics = [...new Set(rows.flatMap(({ uncompared = [] }) => uncompared))];
-  return metrics.length === 0 ? "" : ` (not compared: ${metrics.join(", ")})`;
 }
 
 /** The rows whose worst timings cost most, each with its largest cost in words. A single row needs no ranking. */

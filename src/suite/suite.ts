@@ -21,7 +21,6 @@ import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";
-import type { KeptConditions } from "./incidents/timings.ts";
 
 /** Version of `suite.json`. */
 export const SUITE_VERSION = 1;
@@ -109,7 +108,7 @@ export interface Cost extends Conditions, Settings {
 /** By the names of rows. */
 export type Accepted = ReadonlyMap<string, Cost>;
 
-export interface PlannedRow extends Conditions, KeptConditions, Pick<Settings, "checks" | "margin" | "nodes"> {
+export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin" | "nodes"> {
   readonly name: string;
   /** With the length and the role: `the leader of worker is paused for 13 s`. */
   readonly title: string;
@@ -119,8 +118,6 @@ export interface PlannedRow extends Conditions, KeptConditions, Pick<Settings, "
   /** Why it cannot run, as a clause. */
   readonly obstacle?: string | undefined;
   readonly isUnused?: boolean | undefined;
-  /** True if a service of its scenario runs as a command. */
-  readonly hasCommandService?: true;
   /** If its fault keeps an accepted length that has become too short: the length that it would get today, and the timer behind that. */
   readonly outgrown?: { readonly length: Micros; readonly longestTimer: string };
 }
@@ -131,11 +128,9 @@ export interface TimingOutcome extends IncidentOutcome {
   readonly judged: readonly string[];
   /** Of a failure that cannot be accepted, such as an error of the run: its exit code. */
   readonly exitCode?: number;
-  /** Its outcome without what Faultline has added since the results were accepted. Absent if there is no such addition. */
-  readonly former?: TimingOutcome;
 }
 
-/** `incomparable`: the load or the faults have changed, or a metric is no longer measured. `gone` includes a row that is no longer exercised. */
+/** `incomparable`: it costs more under another load, other faults or another release, or something is no longer measured. `gone` includes a row that is no longer exercised. */
 export type Change = "worse" | "gone" | "incomparable" | "new" | "better" | "same";
 
 export interface RowResult extends PlannedRow {
@@ -154,7 +149,7 @@ export interface RowResult extends PlannedRow {
   readonly worst?: WorstTiming | undefined;
   /** For each metric of `worst`: its measurement in the timing that has the highest value. */
   readonly highest?: Metrics | undefined;
-  /** The accepted metrics that another release has measured in another way, and that were therefore not compared. */
+  /** The metrics and known failures that have grown, but that another release has measured in another way. A base can decide them. */
   readonly uncompared?: readonly string[];
   /** Of a red row that breaks single calls: a sentence about the break that gives its finding alone. */
   readonly culprit?: string | undefined;

@@ -23,7 +23,7 @@ export function findWorst(outcomes: readonly TimingOutcome[], focus: Focus): Row
   const most = Math.max(...weights);
   const worst = most - (weights[0] ?? 0) < slack ? candidates[0] : candidates[weights.indexOf(most)];
   if (worst === undefined) return undefined;
-  const { failures, judged: _, exitCode: __, former: ___, metrics, ...outcome } = worst;
+  const { failures, judged: _, exitCode: __, metrics, ...outcome } = worst;
   // A table has no room for the metrics of all components.
   const shown = [...Object.keys(margins.own), ...regressions.map(({ metric }) => metric)];
   return {

@@ -235,14 +235,6 @@ describe("the rule", () => {
       warnings: [expect.stringMatching(/3 further timings: no-uncaught-exception: w\..*9, 10, 11$/)],
     });
   });
-
-  it("compares a redefined metric with the base, and otherwise lists it", () => {
-    const old = parseAccepted(`version: 1\nrows:\n  ${ROW.name}:\n    metrics: { downtime: [1s, 1s, 1s] }`, "a");
-    expect(judge(eight(usage(20)), old)).toMatchObject({ exitCode: 0, uncompared: ["downtime"] });
-    const onBase = (value: number) => ({ context: { onBase: judge(eight(usage(value))).cost } });
-    expect(judge(eight(usage(20)), old, onBase(3)).change).toBe("worse");
-    expect(judge(eight(usage(20)), old, onBase(20))).not.toHaveProperty("uncompared");
-  });
 });
 
 it("a further replica may add its share to the metric of a component, and no more", () => {
@@ -321,17 +313,40 @@ describe("an upgrade", () => {
       "a",
     );
 
-  it("keeps the known failures of version 1, and does not compare a redefined metric", () => {
-    expect(judge(eight(usage(20), [stalled(), stalled()]), version1(ROW.name))).toMatchObject({
+  it("keeps the known failures of version 1, and passes a cost within its limit", () => {
+    expect(judge(eight(usage(1), [stalled(), stalled()]), version1(ROW.name))).toMatchObject({
       exitCode: 0,
-      notices: [expect.stringMatching(/not compared: downtime\.$/)],
+      known: [STALL],
     });
   });
 
-  it("does not say that it left out a metric which it has compared for each kind of work", () => {
-    const older = new Map([[ROW.name, { ...accept(eight(usage(3))).get(ROW.name)!, revision: 1 }]]);
-    expect(judge(eight(usage(9)), older).exitCode).toBe(1);
-    expect(judge(eight(usage(3)), older).notices ?? []).toEqual([]);
+  it("is not comparable above the limit of a row that runs differently now", () => {
+    expect(judge(eight(usage(20)), version1(ROW.name))).toMatchObject({
+      exitCode: 3,
+      change: "incomparable",
+      differences: [
+        expect.stringMatching(/^downtime 1 s → 20 s/),
+        expect.stringContaining("--base"),
+        `no longer fails: ${STALL}`,
+      ],
+    });
+  });
+
+  it("lets the base decide such a row", () => {
+    const onBase = (value: number) => ({ context: { onBase: judge(eight(usage(value))).cost } });
+    expect(judge(eight(usage(20)), version1(ROW.name), onBase(3))).toMatchObject({ exitCode: 1, change: "worse" });
+    expect(judge(eight(usage(20)), version1(ROW.name), onBase(20))).toMatchObject({ exitCode: 0, change: "same" });
+  });
+
+  it.each([
+    [{ metrics: ["downtime"] }, 3],
+    [{ rows: ["* is down"] }, 3],
+    [{ metrics: ["wait"], rows: ["* is paused"] }, 1],
+  ])("after the change %j, a grown downtime gives exit code %i", (change, exitCode) => {
+    const older = new Map([[ROW.name, { ...accept(eight(usage(3))).get(ROW.name)!, revision: 0 }]]);
+    const context = { revisions: [{ metrics: [], rows: [], incidents: [], ...change }] };
+    expect(judge(eight(usage(9)), older, { context }).exitCode).toBe(exitCode);
+    expect(judge(eight(usage(3)), older, { context })).toMatchObject({ exitCode: 0, change: "same" });
   });
 
   it("only warns of an incident that was added since", () => {
@@ -343,16 +358,6 @@ describe("an upgrade", () => {
       warnings: [expect.any(String)],
     });
     expect(judge(failing, accept(eight(usage(3))), { context: { revisions } }).exitCode).toBe(1);
-  });
-
-  it("only warns of a failure that the older version did not call one", () => {
-    const stricter = eight({ ...stalled([]), former: usage(3) });
-    expect(judge(stricter, version1(ROW.name))).toMatchObject({ exitCode: 0, warnings: [expect.any(String)] });
-  });
-
-  it("fails a row of which the older version would have failed one timing", () => {
-    const outcomes = eight({ ...stalled([]), former: usage(3) }, [{ ...stalled([]), former: stalled([]) }]);
-    expect(judge(outcomes, version1(ROW.name)).exitCode).toBe(1);
   });
 
   it("fails a row that the older version had, whatever its name", () => {
@@ -445,10 +450,6 @@ describe("a failure before the last timing", () => {
     const outcomes = [stalled(), stalled()];
     expect(judge(outcomes, healthy).exitCode).toBe(1);
     expect(countNeededTimings(ROW, outcomes, context(healthy))).toBe(8);
-  });
-
-  it("does not end a row that only warns because its incident has changed", () => {
-    expect(countNeededTimings(ROW, [{ ...stalled([]), former: usage(3) }], context(healthy))).toBe(8);
   });
 });
 

@@ -2,7 +2,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { REVISION } from "../../src/suite/revisions.ts";
 import type { SuiteResult } from "../../src/suite/suite.ts";
 import type { RunResult } from "../../src/results/result.ts";
 import { createFolder, POLLER, SHOP } from "./folder.ts";
@@ -68,16 +67,10 @@ describe("a job that runs each minute", () => {
     expect(row?.cost?.metrics["downtime"]?.least).toBeGreaterThan(59e6);
   });
 
-  it("meets its fault a turn sooner, unless an earlier revision has accepted the row", SLOW, () => {
+  it("meets its fault within its first turn", SLOW, () => {
     const folder = createWorker(`${job}\nrun();`, keys);
-    const findStart = () =>
-      runJson(folder, "run w.yaml --no-report --seed incident.bank-is-unreachable.2").faults[0]?.startedAt;
-    folder.run("run w.yaml --update --no-report");
-    expect(findStart()).toBeLessThan(60e6);
-    folder.edit("w.accepted", `revision: ${REVISION}`, "revision: 1");
-    expect(findStart()).toBeGreaterThan(90e6);
-    folder.run("run w.yaml --update --no-report");
-    expect(findStart()).toBeLessThan(60e6);
+    const { faults } = runJson(folder, "run w.yaml --no-report --seed incident.bank-is-unreachable.2");
+    expect(faults[0]?.startedAt).toBeLessThan(60e6);
   });
 });
 

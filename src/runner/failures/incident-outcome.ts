@@ -51,8 +51,6 @@ export interface IncidentOutcome extends IncidentCost {
   readonly timing?: number;
   /** In a search: true if all its failures are known. */
   readonly isKnown?: true;
-  /** Set if suites had a milder verdict for such a run before this revision. See `suite/revisions.ts`. */
-  readonly sinceRevision?: number;
   readonly chart?: OutageChart;
   /** What is behind `lost` and `repeated`, where they are not 0. Absent unless the run was one of a service. */
   readonly workCounts?: readonly WorkCount[] | undefined;

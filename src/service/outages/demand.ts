@@ -36,8 +36,6 @@ export interface Loss {
 export class Demand {
   /** The times of the failed attempts whose step a retry has served. */
   readonly curedAt: Micros[] = [];
-  /** True counts as version 0.11 did: a round whose last step is served has lost nothing. */
-  followsRevision2 = false;
   readonly #facts: LoadFacts;
   readonly #losses: Loss[] = [];
   readonly #turns = new Map<string, Turn>();
@@ -123,7 +121,6 @@ export class Demand {
   }
 
   #findLoss({ last, failure, begunAt, servedSteps }: Turn): Loss | undefined {
-    if (last?.grade === "served" && this.followsRevision2) return undefined;
     const attempt = last?.grade === "served" ? failure : last;
     if (attempt === undefined) return undefined;
     return { attempt, begunAt, servedSteps, requests: Math.max(1, this.#facts.roundSize - servedSteps.length) };

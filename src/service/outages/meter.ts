@@ -36,7 +36,6 @@ export function readRequestHistory({ loads }: RequestLog, now: Micros): RequestH
 export class OutageMeter implements TraceListener {
   readonly triggers = [];
   baseline: MeterBaseline = { work: [], replies: undefined };
-  #followsRevision2 = false;
   /** The rules fill this in, perhaps after their verdicts. `isWorkBack`: whatever is still silent was not due any more. */
   readonly later: { requests?: RequestHistory; work?: WorkHistory; isWorkBack?: boolean } = {};
   readonly #faults: readonly StartedFault[];
@@ -95,7 +94,7 @@ export class OutageMeter implements TraceListener {
 
   /** The part of {@link consult} that needs no service. */
   async consultAboutCluster(runs: OtherRuns): Promise<void> {
-    if (!this.#followsRevision2) await confirmStandbys(this.#serving, runs);
+    await confirmStandbys(this.#serving, runs);
   }
 
   /** The reason why a run with faults has no downtime, as a clause. */
@@ -137,7 +136,7 @@ export class OutageMeter implements TraceListener {
       const { requests = own.requests, work = own.work, isWorkBack = false } = this.later;
       const ofSteps = readStepSeries(requests, { from, lulls, usual, served: serving?.outages ?? [] });
       const isLongRun = this.later.work !== undefined;
-      const circumstances = { from, lulls, finalRest, isWorkBack, isLongRun, countsLateStart: !this.#followsRevision2 };
+      const circumstances = { from, lulls, finalRest, isWorkBack, isLongRun };
       // The peers of a cluster cannot reach each other during a cut, and only its clients show whether that matters.
       const isCluster = serving?.outages.some((outages) => outages !== undefined) === true;
       const felt = this.#listWork().filter(({ name, cluster }) => !isCluster || !name.startsWith(`${cluster} `));
@@ -158,19 +157,10 @@ export class OutageMeter implements TraceListener {
     };
   }
 
-  /**
-   * Measures as version 0.11 did: the nodes of a cluster as one server, without the late starts of work, and each round
-   * by its last step. Call it before the run begins.
-   */
-  followRevision2(): void {
-    this.#followsRevision2 = true;
-    for (const { demand } of this.#requests.loads) demand.followsRevision2 = true;
-  }
-
   /** What the clients of clusters have got. @param since  Leaves out the faults that began earlier. */
   readServing(now: Micros, since: Micros = 0): Serving | undefined {
     const from = Math.min(...this.#faults.flatMap((fault) => (fault.from < since ? [] : fault.from)));
-    return !this.#followsRevision2 && from < Infinity ? readServing(this.#serving, { from, to: now }) : undefined;
+    return from < Infinity ? readServing(this.#serving, { from, to: now }) : undefined;
   }
 
   #measureOverlap(span: Span): Metrics {

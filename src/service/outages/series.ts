@@ -66,7 +66,6 @@ interface WorkCircumstances extends Circumstances {
   /** True if the rules have found that whatever is still silent was not due any more. */
   readonly isWorkBack: boolean;
   readonly isLongRun: boolean;
-  readonly countsLateStart: boolean;
 }
 
 export function readStepSeries(
@@ -103,7 +102,7 @@ export function readStepSeries(
 
 export function readWorkSeries(work: RegularWork, history: WorkHistory, circumstances: WorkCircumstances): Series {
   const { name, label, rhythm, firstAt, needsLoad } = work;
-  const { from, lulls, finalRest, isWorkBack, isLongRun, countsLateStart } = circumstances;
+  const { from, lulls, finalRest, isWorkBack, isLongRun } = circumstances;
   const pauseMax = findPauseMax(rhythm.gapMax);
   const rests = finalRest.to - finalRest.from > pauseMax ? [...lulls, finalRest] : lulls;
   const never: KindHistory = { routes: new Map(), silences: [{ after: -Infinity, to: history.now, isOpen: true }] };
@@ -111,7 +110,7 @@ export function readWorkSeries(work: RegularWork, history: WorkHistory, circumst
   const lastSuccessAt = kind.silences.at(-1)?.after ?? -Infinity;
 
   const usual = { rhythm, firstAt, rests };
-  const found = [...listWorkOutages(kind, usual), ...(countsLateStart ? listLateStarts(kind, usual) : [])];
+  const found = [...listWorkOutages(kind, usual), ...listLateStarts(kind, usual)];
   const outages = found.flatMap((outage): Outage[] => {
     const hasStopped = outage.isOpen && lastSuccessAt <= outage.from;
     if (hasStopped && isWorkBack && (outage.isSilent || isLongRun)) return [];

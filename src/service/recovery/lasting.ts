@@ -180,7 +180,7 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
       type: isCertain ? "failure" : "warning",
       failures,
       ending,
-      facts: isUnexplained ? { isUnexplainedWait: true } : {},
+      facts: {},
     };
   }
 

@@ -174,7 +174,7 @@ export async function findRemedy(run: LongRun, isBack: () => boolean, plan: Reme
   return isLong ? { type: "long-lease", lease } : { type: "clock-step" };
 }
 
-/** True if only the passing of time helped, although no lease of the run explains that wait. Version 0.10 only warned of this. */
+/** True if only the passing of time helped, although no lease of the run explains that wait. */
 export function isUnexplainedWait({ type }: { readonly type: string }): boolean {
   return type === "long-stop" || type === "clock-step";
 }

@@ -8,7 +8,7 @@ import { listDoing, listIdTallies } from "../regular/normal.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { hasSucceeded, type SuccessLog } from "../regular/success-log.ts";
 import type { Sighting } from "../regular/tally.ts";
-import { isUnexplainedWait, type Remedy, type Silence } from "./probes.ts";
+import { type Remedy, type Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
 import {
   adviseOnBound,
@@ -80,7 +80,6 @@ export function describeStall(
     operation: work.operation,
     calls: [...new Set([stall, ...others].map((stopped) => nameWork(stopped.work, log.run)))].join("\n"),
     ...(end.type === "provisional" && { isProvisional: true }),
-    ...(isUnexplainedWait(end) && { isUnexplainedWait: true }),
     ...(last === undefined && { isSilenced: true }),
   };
   const text = sentence(capitalize(message));

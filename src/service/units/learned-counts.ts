@@ -24,7 +24,6 @@ export interface Progress {
   readonly missing: readonly Unit[];
   /** The sites of the unusual writes that have taken units aside, such as a dead-letter list. */
   readonly detours: readonly string[];
-  readonly hasLaterCall: boolean;
   /** See {@link findFront}. It includes later units. */
   readonly front: Micros;
 }
@@ -60,8 +59,7 @@ export class LearnedCounts {
     const late = byLateness.get(true) ?? [];
     const inTime = applyAll(byLateness.get(false) ?? []);
     // An hourly job may charge every customer at the same route, for another invoice.
-    let hasLaterCall = isRoutine(late, inTime);
-    const all = late.length === 0 || hasLaterCall ? inTime : applyAll(alike);
+    const all = late.length === 0 || isRoutine(late, inTime) ? inTime : applyAll(alike);
     const units = [...all.values()].filter(({ acknowledged }) => acknowledged.time <= endTime);
     // An answer such as `{ paid: false }` has promised nothing.
     const open = units.filter((unit) => (unit.ending ?? unit.doubt) === undefined && isUsual(unit.start, flow.answers));
@@ -73,10 +71,7 @@ export class LearnedCounts {
       const ids = arrived.flatMap(({ request }) => listRequestIds(request));
       if (!ids.some((id) => missing.has(id))) continue;
       // A call that finished units get as well, such as a reminder an hour later, makes up for nothing.
-      if (isRoutine(arrived, all)) {
-        hasLaterCall = true;
-        continue;
-      }
+      if (isRoutine(arrived, all)) continue;
       for (const id of ids) missing.delete(id);
       if (site !== flow.to) detours.add(site);
     }
@@ -85,7 +80,6 @@ export class LearnedCounts {
       units,
       missing: [...missing.values()],
       detours: [...detours],
-      hasLaterCall,
       front: findFront(all.values()),
     };
   }
@@ -115,7 +109,6 @@ export class LearnedCounts {
       text: `${share} ${waited === undefined ? `never reached ${to}` : `had not reached ${to} after ${formatRoughly(waited)}`}`,
       check: `{ leads-to: { from: ${quote(flow.from)}, id: ${quote(flow.id)}, call: ${quote(flow.to)}${or} } }`,
       isOpen: lost.length < all.length,
-      ...(progress.hasLaterCall && { hasLaterCall: true }),
       ...((slowest ?? 0) > TIMES.outage && { hasLateUnit: true }),
       slowest,
       usualSlowest: Math.max(flow.slowest, findSlowestBefore(units, this.#faults.effective[0]?.from ?? 0) ?? 0),

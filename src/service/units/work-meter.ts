@@ -117,17 +117,14 @@ export class WorkMeter implements TraceListener {
     return () => {
       const ofChecks = declared.flatMap((read) => read() ?? []).map((count) => this.#withUsualDelay(count));
       const all = [...ofChecks, ...soFar, ...Object.values(this.#settled ?? {}).flat()];
-      const counts = all
-        .filter(hasIds)
-        .map(({ metric, work, text, check, hasLaterCall, hasLateUnit, ids: [example = ""] }) => ({
-          metric,
-          text,
-          ...(hasLaterCall && { hasLaterCall }),
-          ...(hasLateUnit && { hasLateUnit }),
-          ...(check && { check }),
-          work,
-          example: truncate(example),
-        }));
+      const counts = all.filter(hasIds).map(({ metric, work, text, check, hasLateUnit, ids: [example = ""] }) => ({
+        metric,
+        text,
+        ...(hasLateUnit && { hasLateUnit }),
+        ...(check && { check }),
+        work,
+        example: truncate(example),
+      }));
       return {
         metrics: measureCounts(all),
         counts: this.#learned === undefined && all.length === 0 ? undefined : counts,

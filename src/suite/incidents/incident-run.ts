@@ -1,6 +1,6 @@
 // The run of an incident, which lasts until the service is back to normal.
 import { keepAwaited, measureSharedControl, findGapMax } from "../../service/recovery/control.ts";
-import type { RunExtension, RunHooks } from "../../lab/run/extension.ts";
+import type { RunHooks } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
@@ -25,9 +25,8 @@ import { findLease } from "./list/lengths.ts";
 import { OpenEnd, withOpenEnd } from "./open-end.ts";
 import { ChartRecorder } from "./outage-chart.ts";
 import { IncidentPlayer, type PlayerOptions } from "./player.ts";
-import { aimTiming, findPhase, type Aim, type KeptConditions } from "./timings.ts";
+import { aimTiming, findPhase, type Aim } from "./timings.ts";
 import type { RunOptions } from "../../runner/run-options.ts";
-import { outageMeter } from "../../service/outages/meter.ts";
 import { ProbeSpan, withProbes } from "./probe-span.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { createFollower } from "../../service/runs/following.ts";
@@ -42,13 +41,11 @@ export interface IncidentRun {
   readonly evidence: Evidence;
   readonly cost: IncidentCost;
   readonly chart: OutageChart | undefined;
-  readonly kept?: KeptConditions | undefined;
   /** What is probably wrong although no rule shows it, as a clause. */
   readonly doubt?: string | undefined;
 }
 
 export interface Timing {
-  readonly kept?: KeptConditions | undefined;
   readonly incident: Incident;
   /** From 1. */
   readonly timing: number;
@@ -56,30 +53,26 @@ export interface Timing {
 
 export async function playTiming(
   base: IncidentBase,
-  { incident, timing, kept }: Timing,
+  { incident, timing }: Timing,
   options: TrialOptions,
 ): Promise<IncidentRun> {
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
-    const aim = aimTiming(incident, timing, { work, window: base.survey.window }, kept);
-    const watch = timing === 1 && kept?.followsRevision2 !== true ? incident.watch : undefined;
-    return playIncidents(base, [{ ...aim, kept, watch }], options);
+    const aim = aimTiming(incident, timing, { work, window: base.survey.window });
+    const watch = timing === 1 ? incident.watch : undefined;
+    return playIncidents(base, [{ ...aim, watch }], options);
   }
   // The scenario's own incidents do not need a load that goes on.
   const [from, to] = base.survey.window;
   const start = from + (to - from) * (FIXED_START.from + FIXED_START.spread * findPhase(timing));
-  return playWritten(withListedFaults(base, withoutPlan(base.template), { incident, start }), options, kept);
+  return playWritten(withListedFaults(base, withoutPlan(base.template), { incident, start }), options);
 }
 
 /** Runs a scenario with the faults and the length that it states. */
-export async function playWritten(
-  loaded: LoadedScenario,
-  options: TrialOptions,
-  kept?: KeptConditions,
-): Promise<IncidentRun> {
+export async function playWritten(loaded: LoadedScenario, options: TrialOptions): Promise<IncidentRun> {
   const recorder = new ChartRecorder();
   const activity = new ActivityWatch();
-  const extensions = [recorder.extension, activity.extension, ...keepMeasures(kept)];
+  const extensions = [recorder.extension, activity.extension];
   const run = await runWritten(loaded, { purpose: "timing", ...options, extensions });
   const faults = loaded.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
   const trial = { ...run, family: findFamily(faults, loaded.scenario.catalog.faultKinds), written: () => loaded };
@@ -89,7 +82,6 @@ export async function playWritten(
     trial,
     faultIds: faults.map(({ id = "" }) => id),
     evidence,
-    kept,
     cost: {},
     chart: recorder.draw(run.result),
   };
@@ -103,10 +95,10 @@ export async function playIncidents(
 ): Promise<IncidentRun> {
   const { template, survey } = base;
   const usual = await readUsual(base, options);
-  const [{ incident, delay, kept }] = aims;
+  const [{ incident, delay }] = aims;
   const start = survey.window[0] + PROOF_MIN / 2 + findGapMax(usual.work) + delay;
   const unwatched = withListedFaults(base, prepare(base, aims), { incident, start });
-  const open = kept?.followsRevision2 === true ? unwatched : withLaterSteps(withProbes(unwatched, survey));
+  const open = withLaterSteps(withProbes(unwatched, survey));
   const listed = open.input.faults?.slice(template.scenario.faults.length) ?? [];
   const listedIds = listed.map(({ id = "" }) => id);
   const settings = {
@@ -150,7 +142,6 @@ export async function playIncidents(
     ...(follower === undefined ? [] : [follower.extension]),
     recorder.extension,
     activity.extension,
-    ...keepMeasures(kept),
     ...(options.extensions ?? []),
   ];
   const run = await runWritten(open, { purpose: "timing", ...options, extensions });
@@ -169,7 +160,6 @@ export async function playIncidents(
     evidence,
     cost,
     doubt,
-    kept,
     chart: recorder.draw(run.result, endedAt),
   };
 }
@@ -183,11 +173,6 @@ function withLaterSteps(loaded: LoadedScenario): LoadedScenario {
     return canGoOn ? { ...entry, laterSteps: entry.laterSteps ?? ("send" as const) } : entry;
   });
   return workload?.some((entry, i) => entry !== input.workload?.[i]) ? recheck(loaded, { ...input, workload }) : loaded;
-}
-
-function keepMeasures({ followsRevision2 }: KeptConditions = {}): RunExtension[] {
-  const connect: RunHooks["connect"] = ({ readView }) => readView(outageMeter).followRevision2();
-  return followsRevision2 === true ? [() => ({ allowsLongRun: true, views: [outageMeter], connect })] : [];
 }
 
 /** A closure inside {@link playIncidents} would keep all programs of the run in memory. */

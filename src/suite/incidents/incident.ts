@@ -73,8 +73,8 @@ export interface Incident {
   readonly length: Micros;
   /** @param length  As a scenario writes it. */
   readonly draftFaults: (victim: string, length: string) => readonly FaultDraft[];
-  /** @param timing  From 1. @param isFormer  True if the row runs as in version 0.11. */
-  readonly draftPrelude?: (timing: number, length: string, isFormer?: boolean) => Prelude | undefined;
+  /** @param timing  From 1. */
+  readonly draftPrelude?: (timing: number, length: string) => Prelude | undefined;
   /** Its faults act on one call, after the effect of that call. They hit up to so many calls in a row. */
   readonly hitCalls?: number | undefined;
   /** In place of its own faults, it breaks each of its sites in each of these ways. */

@@ -18,7 +18,6 @@ import type { IncidentRun } from "./incident-run.ts";
 import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
-import type { Violation } from "../../results/verdict.ts";
 import { findEarliestViolated } from "../../results/headline.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
@@ -61,7 +60,7 @@ export function judgeTiming(
       : Object.entries(whole).filter(([, own]) => own?.measuredBy);
   const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
   const hidden = Object.entries(own ?? {}).filter(([metric]) => metric in INCIDENT_COUNTS);
-  const felt = run.kept?.followsRevision2 === true ? all : keepFeltWork({ ...Object.fromEntries(hidden), ...all });
+  const felt = keepFeltWork({ ...Object.fromEntries(hidden), ...all });
   const metrics = subject?.incident.ways === undefined ? dropMissedOverlap(felt, result) : keepCounts(felt);
   const { workCounts } = result;
   // Breaks of single calls follow each other, so their backlog may take any time to drain.
@@ -72,10 +71,6 @@ export function judgeTiming(
   const isOfService = overlap !== undefined && overlap.nodes === undefined;
   const ofLeaders = isOfService ? withDoubt(ofRules, describeOverlap(overlap)) : withSplitBrain(ofRules, result);
   const verdict = run.doubt === undefined ? ofLeaders : withDoubt(ofLeaders, run.doubt);
-  const sinceRevision = Math.max(
-    ofLeaders.verdict === ofRules.verdict ? 0 : 1,
-    ...result.verdicts.map(({ violation }) => findRuleRevision(violation)),
-  );
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
   const listing =
     subject && verdict.verdict === "inconclusive" ? adviseOnListing(subject.base.loaded, result) : undefined;
@@ -83,7 +78,6 @@ export function judgeTiming(
   const details = {
     ...(workCounts && { workCounts }),
     ...(chart && { chart }),
-    ...(sinceRevision > 0 && { sinceRevision }),
   };
   return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
 }
@@ -99,12 +93,6 @@ function dropMissedOverlap(metrics: Metrics, { verdicts }: RunResult): Metrics {
   const { overlap, ...others } = metrics;
   const isDoubled = verdicts.some(({ violation }) => violation?.facts?.["isDoubling"] === true);
   return isDoubled && overlap?.value === 0 ? others : metrics;
-}
-
-/** The revision of suites since which this violation fails; 0 if it always did. See `../revisions.ts`. */
-export function findRuleRevision(violation: Violation | undefined): number {
-  if (violation?.facts?.["isOpenFence"] === true) return 3;
-  return violation?.facts?.["isUnexplainedWait"] === true ? 1 : 0;
 }
 
 /** A failure of a cluster says for how long it had two leaders. */

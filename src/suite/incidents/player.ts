@@ -88,10 +88,9 @@ export class IncidentPlayer {
       this.#leaders.set(incident, watch);
       run.cluster.trace.listen(watch);
     }
-    const [{ incident, kept }, other] = options.aims;
+    const [{ incident }, other] = options.aims;
     this.#sweep = options.follower && new CallSweep(incident, options.follower);
-    this.#hidden =
-      other === undefined && kept?.followsRevision2 !== true ? new HiddenCounts(run, incident, survey) : undefined;
+    this.#hidden = other === undefined ? new HiddenCounts(run, incident, survey) : undefined;
     this.#watch = new RoundWatch(run, {
       ...options,
       sweep: this.#sweep,
@@ -135,7 +134,7 @@ export class IncidentPlayer {
 
   /** The rules compare with what a run has shown before its first fault. @returns false if it has failed by then. */
   *#awaitStart(): Course<boolean> {
-    const { scenario, survey, aims, work } = this.#options;
+    const { scenario, survey, work } = this.#options;
     const { board } = this.#run.cluster;
     const isWorking = (id: string): boolean =>
       board.get(id, "process") !== undefined && board.get(id, "workload")?.value !== "setup";
@@ -146,7 +145,7 @@ export class IncidentPlayer {
     yield* this.#watch.waitUntil(Math.min(wholeTurnAt, this.#now + LEAD));
     // If a slow job met its first fault before its first success, its missed turn would not count as downtime.
     const hasBegun = (kind: RegularWork): boolean => findLastSuccess(kind, this.#run.readView(successLog)) > -Infinity;
-    yield* this.#watch.waitUntil(wholeTurnAt, () => aims[0].kept?.waitsWholeTurn !== true && work.every(hasBegun));
+    yield* this.#watch.waitUntil(wholeTurnAt, () => work.every(hasBegun));
     return this.#run.listViolated().length === 0;
   }
 

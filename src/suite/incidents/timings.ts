@@ -16,14 +16,6 @@ const BURST_MAX: Micros = 30_000_000;
 const SLUG_MAX = 42;
 const TIMING_SEED = /^incident\.[a-z\d-]+\.([1-9]\d{0,3})$/;
 
-/** How a row runs while it is compared with a result of an earlier release. See `../revisions.ts`. */
-export interface KeptConditions {
-  /** True if it keeps the later timings of version 0.10. */
-  readonly waitsWholeTurn?: true | undefined;
-  /** True if it runs as in version 0.11: without probes, with rounds that end at a failed step, and with the costs of all calls. */
-  readonly followsRevision2?: true | undefined;
-}
-
 /** When an incident begins, once the service is at work. */
 export interface Aim {
   readonly incident: Incident;
@@ -34,8 +26,6 @@ export interface Aim {
   readonly phase: "before" | "after";
   /** See {@link Incident.watch}. */
   readonly watch?: Micros | undefined;
-  /** Set to repeat a timing of an earlier release. */
-  readonly kept?: KeptConditions | undefined;
 }
 
 /** `incident.redis-is-down.3`. A name that a seed cannot spell gets a hash. @param timing  From 1. */
@@ -86,14 +76,13 @@ function findDelay(timing: number, { work, window: [from, to] }: Rhythm): Micros
  * Each timing begins in another part of the slowest cycle. The odd ones then wait for a call, since a job of a few milliseconds would
  * otherwise never be hit. The even ones do not, since idle connections have bugs too.
  */
-export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm, kept?: KeptConditions): Aim {
+export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm): Aim {
   const delay = findDelay(timing, rhythm);
-  const isFormer = kept?.followsRevision2 === true;
-  const prelude = incident.draftPrelude?.(timing, formatDuration(incident.length), isFormer);
+  const prelude = incident.draftPrelude?.(timing, formatDuration(incident.length));
   if (incident.hitCalls !== undefined) {
     const { sites } = incident;
     // The first call after an outage is the probe of a breaker, whatever its site.
-    const site = prelude === undefined ? sites[Math.max(0, timing - (isFormer ? 2 : 1)) % sites.length] : undefined;
+    const site = prelude === undefined ? sites[(timing - 1) % sites.length] : undefined;
     return { incident, delay, prelude, site, phase: "after" };
   }
   const turn = (timing + 1) / 2;

@@ -143,7 +143,7 @@ describe("a deployment", () => {
 
 it("fails work that a renewed marker blocks, and claims no long lease", async () => {
   const { trial, ...outcome } = await play(createStack("renews a marker", {}, { nodes: [REDIS] }), "app is killed");
-  expect(outcome).toMatchObject({ verdict: "failed", sinceRevision: 1 });
+  expect(outcome).toMatchObject({ verdict: "failed" });
   expect(trial.result.verdicts.find(({ violation }) => violation)?.violation?.message).toMatch(/15 s.*keep renewing/);
 });
 

@@ -161,7 +161,6 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     ...UNANSWERED,
     kind: "no-answer",
     name: "{target} never answers some calls",
-    formerPrelude: refuseFirst,
     timingsMax: 4,
   },
   {

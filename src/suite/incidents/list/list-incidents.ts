@@ -214,12 +214,7 @@ class IncidentList {
       strikesBefore: aim === "before-write",
       length: typeof length === "string" ? subject.lengths[length] : length(subject),
       draftFaults,
-      draftPrelude: (timing, written, isFormer) =>
-        (isFormer === true && timing === 2 ? (row.formerPrelude ?? row.prelude) : row.prelude)?.(
-          createParts("", written, users),
-          subject,
-          timing,
-        ),
+      draftPrelude: (timing, written) => row.prelude?.(createParts("", written, users), subject, timing),
       hitCalls,
       ways: row.ways?.filter(({ fault }) => subject.nodes.some((node) => this.#permitsWay(fault.kind, node))),
       watch: row.watch,

@@ -26,8 +26,6 @@ export interface Row<Subject>
   readonly length: IncidentLength | ((subject: Subject) => Micros);
   readonly faults: (parts: IncidentParts, subject: Subject) => readonly Draft[];
   readonly prelude?: (parts: IncidentParts, subject: Subject, timing: number) => Prelude | undefined;
-  /** In version 0.11, its timing 2 was another incident, which began with these faults. */
-  readonly formerPrelude?: Row<Subject>["prelude"];
   /** The calls at which it may begin. Default: all calls of the subject. */
   readonly sites?: (subject: Subject) => readonly Site[];
   /** Default: every subject has this row. */

@@ -108,7 +108,7 @@ export class FenceWriters implements CheckerFold {
       expected: "one node that may write",
       observed: `${both} may both write`,
       related: [own.record],
-      facts: { epoch: own.epoch, otherEpoch: successor.epoch, isOpenFence: true },
+      facts: { epoch: own.epoch, otherEpoch: successor.epoch },
     };
     const times = { since: own.time, replacedAt: successor.time };
     this.#context.violated(violation, ...this.#exposeOldLeader({ node: own.node, time }, times));
