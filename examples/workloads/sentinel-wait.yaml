@@ -6,5 +6,6 @@ nodes:
     program: redis-sentinel
     count: 3
     config: { monitor: redis, settings: { down-after-milliseconds: 2000, failover-timeout: 2000 } }
-workload: [{ kind: set, client: ./redis.js, target: redis, env: { COPIES: 1 } }]
+# WAIT protects only acknowledged writes. A reader may see another element that a failover then loses.
+workload: [{ kind: set, client: ./redis.js, target: redis, env: { COPIES: 1 }, durableReads: false }]
 faults: [{ kind: partition, shape: split, groups: [[redis1], [redis2, sentinel]], at: 3s, for: 8s }]

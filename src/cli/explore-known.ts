@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
+import { listAllKnownFailures } from "../suite/known-failures.ts";
 import { readAccepted } from "../suite/accepted-file.ts";
 import { listLengths } from "../suite/plan-suite.ts";
 import type { SweepOptions } from "../search/sweep/sweep.ts";
@@ -26,7 +27,7 @@ export async function readKnown(
       const isOwn = found?.scenario !== undefined && resolve(found.scenario) === resolve(loaded.source?.path ?? "");
       return isOwn && found.fixedBy === undefined ? (found.failures ?? []) : [];
     });
-    const ids = [...[...(accepted?.values() ?? [])].flatMap(({ fails }) => fails), ...ofCases];
+    const ids = [...listAllKnownFailures(accepted), ...ofCases];
     return { known: loaded.input.strict === true ? [] : [...new Set(ids)].sort(), lengths: listLengths(accepted) };
   });
 }

@@ -156,7 +156,12 @@ function joinSuite(shards: readonly [StoredSuite, ...StoredSuite[]], settings: S
   const [{ folder, sample }] = shards;
   const { facts } = (shards.find(({ parts }) => parts.facts.update === "written") ?? shards[0]).parts;
   const rows = shards.flatMap(({ parts }) => parts.rows).sort((a, b) => a.place - b.place);
-  const parts = { facts, rows };
+  const note = `Each shard has updated its own copy of ${facts.accepted ?? ""}, and merge does not write that file. Run --update without --shard, or merge those copies.`;
+  const parts = {
+    facts:
+      facts.update === "written" ? { ...facts, update: "in shards" as const, notes: [...facts.notes, note] } : facts,
+    rows,
+  };
   const result = judgeSuite(parts, { isShard: false });
   const all = shards.flatMap((shard) => shard.explained);
   const explained = result.rows.flatMap(({ worst, sameFailureAs }) =>

@@ -172,6 +172,12 @@ async function withPresentSource(result: RunResult): Promise<RunResult> {
   return original?.source === undefined ? result : { ...result, source: original.source };
 }
 
+/** An upgrade of any package changes the project's `package.json`, and Faultline's own. Neither is code, and the digest shows a change that matters. */
+function isOwnManifest(path: string): boolean {
+  const folder = dirname(path);
+  return basename(path) === "package.json" && (!folder.includes("node_modules") || basename(folder) === "faultline");
+}
+
 async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   const { schema, tool, source } = result;
   if ((schema as number) !== RESULT_VERSION || isLater(tool.version, toolVersion())) {
@@ -184,7 +190,9 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
     if (now?.source?.sha256 !== source?.sha256 && !hasSourceHash(codeFile, source?.sha256))
       throw refusal("RESULT_CODE", file, `${codeFile} has changed since the result was written.`, "unchanged code");
   }
-  const changed = Object.entries(result.files ?? {}).find(([path, sha256]) => !hasSourceHash(path, sha256));
+  const changed = Object.entries(result.files ?? {}).find(
+    ([path, sha256]) => !isOwnManifest(path) && !hasSourceHash(path, sha256),
+  );
   if (changed !== undefined && !existsSync(changed[0])) {
     const message = `The run used ${changed[0]}, which does not exist. Paths are relative to the folder in which the run was started.`;
     throw refusal("RESULT_CODE", file, message, "that folder as the working directory, with the same files");

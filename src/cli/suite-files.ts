@@ -11,6 +11,7 @@ import { makeFolder, writing } from "../output/reports-folder.ts";
 import { fromSuite } from "../output/results/from-suite.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
 import { runScenario } from "../runner/run-scenario.ts";
+import { commandLine, shellWord } from "../results/replay-line.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import { verifyRun } from "../runner/verify.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
@@ -90,6 +91,9 @@ function replaceBrokenSuite(test: SuiteTest, suite: SuiteRun, isUpdate: boolean)
   const { name } = test.loaded.scenario;
   stderr.write(
     `${name} does not pass without faults, so no incident was run${isUpdate ? " and nothing was accepted" : ""}.\n`,
+  );
+  stderr.write(
+    `That run has the seed ${SURVEY_SEED}. If other seeds pass, ${commandLine(`sweep ${shellWord(test.loaded.source?.path ?? name)} --seeds 1..100`)} says how rare its failure is. To get the rows before it is fixed, excuse it with allowErrors or skipChecks.\n`,
   );
   const advice = suite.plan.faultless && adviseOnListing(test.loaded, suite.plan.faultless);
   if (advice !== undefined) stderr.write(`${advice}\n`);

@@ -1,4 +1,7 @@
 // What `faultline run` gives to its suites while their rows run: workers, a status line, and the handling of signals.
+import { existsSync } from "node:fs";
+import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
+import { isOnBase } from "../suite/blame/repository.ts";
 import { availableParallelism } from "node:os";
 import "../lab/catalog/all-packs.ts";
 import { formatRowNews } from "../output/console/incident-lines.ts";
@@ -51,13 +54,17 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
     workers,
     signal,
     optionsOf({ loaded, folder }) {
+      const { base } = settings;
       const output = report ? { reports, name: folder, isBare: bare } : undefined;
       const doJob: DoJob = async (type, job, onProgress = (simulation) => (planning = simulation)) => {
         const answer = await pool.jobsOf(loaded)(type, job, onProgress);
         settings.coverage?.add((answer as { readonly coverage?: Coverage } | undefined)?.coverage ?? []);
         return answer as never;
       };
-      return { doJob, output, isUpdate, requiresAccepted, isQuick };
+      // A change that deletes the accepted results would otherwise be compared with nothing.
+      const path = findAcceptedPath(loaded);
+      const isDeleted = base !== undefined && path !== undefined && !existsSync(path) && isOnBase(path, base.ref);
+      return { doJob, output, isUpdate, requiresAccepted: requiresAccepted || isDeleted, isQuick };
     },
     onChosen(suites) {
       running = suites.flatMap(({ chosen }) => chosen);

@@ -1,4 +1,5 @@
 // The start of every explanation: the data, the request or the error that a violation is about.
+import { NO_REPEATED_WORK } from "../results/damage.ts";
 import { CRASH_RULES, findError, listOwnVerdicts } from "../results/findings.ts";
 import type { ErrorOutcome, RunResult } from "../results/result.ts";
 import type { Verdict, Violation } from "../results/verdict.ts";
@@ -88,7 +89,7 @@ export function findDamage({ checker }: Verdict, violation: Violation, run: Logg
   }
 
   const named = listNamedSteps(violation, log);
-  if (checker.startsWith("at-most-once") && named.length > 1) {
+  if ((checker.startsWith("at-most-once") || checker === NO_REPEATED_WORK) && named.length > 1) {
     const steps = [named[0], named.at(-1)] as RequestStep[];
     return { ...base, kind: "twice", steps, requests: listOwners(steps, result) };
   }

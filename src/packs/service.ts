@@ -11,11 +11,15 @@ import { requestsTimeOut } from "../service/calls/requests-time-out.ts";
 import { clientsSucceed } from "../service/failures/clients-succeed.ts";
 import { noFailedExit } from "../service/failures/no-failed-exit.ts";
 import { noUncaughtException } from "../service/failures/no-uncaught-exception.ts";
+import { failsOver } from "../service/serving/fails-over.ts";
+import { noSplitBrain } from "../service/serving/no-split-brain.ts";
+import { noLostWork, noRepeatedWork } from "../service/units/work-rules.ts";
 
 export const SERVICE_ANALYSIS: Analysis = {
   rules: [requestsEnd, requestsTimeOut, recovers],
   errorRule: noUncaughtException,
   unaskedRules: [noFailedExit, clientsSucceed],
+  damageRules: [noSplitBrain, noLostWork, noRepeatedWork, failsOver],
   createCallRules({ checks }) {
     if (checks === "all") return [];
     return [

@@ -1,3 +1,4 @@
+import { findDamageMetric } from "./damage.ts";
 import type { ErrorOutcome, Outcome, RunResult } from "./result.ts";
 import type { Violation, Verdict } from "./verdict.ts";
 import { listWarnings } from "./warnings.ts";
@@ -36,8 +37,14 @@ export function readFound({ scenario }: FoundRun): Found {
 export function listOwnVerdicts(result: FoundRun & Pick<RunResult, "verdicts">): readonly Verdict[] {
   const { verdicts } = result;
   const own = verdicts.find(({ checker, violation }) => violation !== undefined && checker === readFound(result).rule);
-  if (own === undefined) return verdicts;
+  if (own === undefined) return withoutGenericDamage(verdicts);
   return own.violation?.anomaly === undefined ? [own] : verdicts.filter(({ violation }) => violation?.anomaly);
+}
+
+/** The rules about damage apply to any program. Another rule that fails in the same run says more about this one. */
+function withoutGenericDamage(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const others = verdicts.filter(({ checker }) => findDamageMetric(checker) === undefined);
+  return others.some(({ violation }) => violation !== undefined) ? others : verdicts;
 }
 
 /** The ids of the faults without which the shrinker saw the failure of this run disappear. */

@@ -21,13 +21,3 @@ export interface WorkCount {
 export function isLossProven(counts: readonly WorkCount[]): boolean {
   return counts.length > 0 && counts.every(({ metric, hasLateUnit }) => metric === "lost" && hasLateUnit !== true);
 }
-
-/** A sentence and a line of YAML, if any of these counts was learned. */
-export function adviseOnCounts(counts: readonly WorkCount[]): [sentence: string, yaml: string] | undefined {
-  const checks = new Set(counts.flatMap(({ check }) => check ?? []));
-  if (checks.size === 0) return undefined;
-  return [
-    "For a rule that fails on such a count, add this to the scenario, or to its list of checks:",
-    `checks: [all, ${[...checks].join(", ")}]`,
-  ];
-}

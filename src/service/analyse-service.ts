@@ -16,6 +16,7 @@ import { mayHaveFaults } from "../lab/checkers/stack/views.ts";
 import type { AnalysisContext, AnalysisExtension, Conclusion, RunAnalysis } from "../lab/run/analysis.ts";
 import type { AssembledRun } from "../lab/run/assemble.ts";
 import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
+import { findDamageMetric } from "../results/damage.ts";
 import { maskLabels, type Metrics } from "../results/metrics.ts";
 import type { RunResult } from "../results/result.ts";
 import { maskSecrets } from "../text/secrets/masks.ts";
@@ -37,8 +38,6 @@ export interface ServiceOptions {
   readonly confirmedCounts?: RunResult["workCounts"];
   /** The run matters only if it breaks this rule. Once it is clear that it does not, no rule gets a further run. */
   readonly soughtRule?: string | undefined;
-  /** Only the verdict will be read, so lost and repeated work is learned only if `expect` limits a metric. */
-  readonly skipsLearnedCounts?: boolean | undefined;
   /** Called at the end of a run without an error, while its programs are still alive. */
   readonly atEnd?: (world: EndedWorld) => Promise<void>;
   /** Lets the world of the run that is being judged stay open beside this one. */
@@ -116,7 +115,6 @@ class ServiceAnalysis implements RunAnalysis {
     return {
       metrics: { ...(needsZero && { overlap: { value: 0, unit: "us" } }), ...measure?.(), ...countWork?.().metrics },
       hasFaults: outage?.hasFaults === true,
-      warnings: [serving?.warning ?? []].flat(),
       countSkipped: outage && ((span) => outage.countSkipped(span)),
       complete: async (judged, trace, mask) => {
         let result = judged;
@@ -142,7 +140,9 @@ class ServiceAnalysis implements RunAnalysis {
   async #consultOtherRuns(loaded: LoadedScenario): Promise<void> {
     if (this.#createOtherRuns === undefined) return;
     const run = this.#run;
-    const { seed, isLive, signal, confirmedRules, soughtRule, skipsLearnedCounts = false } = this.#options;
+    const { seed, isLive, signal, confirmedRules } = this.#options;
+    // The rules about damage read the meters, which consult their runs last.
+    const soughtRule = findDamageMetric(this.#options.soughtRule ?? "") ? undefined : this.#options.soughtRule;
     const { scenario } = loaded;
     const endTime = run.kernel.now;
     const limitsMetric = scenario.expect.some(({ metric }) => metric !== undefined);
@@ -167,7 +167,6 @@ class ServiceAnalysis implements RunAnalysis {
     await run.checkers.consult(others, endTime, soughtRule);
     if (soughtRule !== undefined) return;
     await this.#meters?.outage.consult(others);
-    if (skipsLearnedCounts && !limitsMetric) return;
     const hasFailed = run.checkers.hasFailed(endTime);
     const { confirmedCounts = [] } = this.#options;
     await this.#meters?.work.consult(others, { endTime, hasFailed, confirmedCounts });

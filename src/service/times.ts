@@ -12,6 +12,8 @@ export const TIMES = {
   outage: 5 * MINUTE,
   /** An outage of this length does not end by itself. It is no round number, so that no lease ends together with it. */
   wait: 21 * MINUTE,
+  /** If setting the clocks ahead by this much cures an outage, a run waits for that long. */
+  claim: 120 * MINUTE,
   afterRestart: 7 * MINUTE,
   /** A control is measured after its lead, by which a short backlog has run out. */
   control: { lead: 2 * MINUTE, length: 3 * MINUTE },

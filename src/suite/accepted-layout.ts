@@ -5,7 +5,7 @@
 //
 //   timings: 8
 //   work:
-//     POST /orders: { every: 1s, metrics: [downtime, unserved] }
+//     POST /orders: { step: 1, every: 1s, metrics: [downtime, unserved] }
 //   rows:
 //     redis is down:
 //       work:
@@ -57,7 +57,14 @@ export const version2Schema = z.strictObject({
   metrics: z.array(z.string()).default([]),
   faultless: rangesSchema.optional(),
   work: z
-    .record(z.string(), z.strictObject({ every: durationSchema().optional(), metrics: z.array(z.string()) }))
+    .record(
+      z.string(),
+      z.strictObject({
+        step: z.int().min(1).optional(),
+        every: durationSchema().optional(),
+        metrics: z.array(z.string()),
+      }),
+    )
     .default({}),
   rows: z.record(
     z.string(),
@@ -102,7 +109,7 @@ function readRow(row: File["rows"][string], head: File): Cost {
       const metrics = withZeros(head.work[work]?.metrics ?? [], row.work[work] ?? {}, work);
       return Object.keys(metrics).length === 0
         ? []
-        : [[work, { ...omitAbsent({ gap: head.work[work]?.every }), metrics }]];
+        : [[work, { ...omitAbsent({ gap: head.work[work]?.every, step: head.work[work]?.step }), metrics }]];
     },
   );
   const own = SETTINGS.map((key) => [key, row[key] === DEFAULT ? undefined : (row[key] ?? head[key])] as const);
@@ -157,7 +164,8 @@ export function layOutVersion2(accepted: Accepted): object {
     slots.flatMap((slot) => (slot.work === work ? slot.metric : [])).sort(byCodeUnit);
   const work = [...new Set(slots.flatMap((slot) => slot.work ?? []))].map((name): [string, object] => {
     const gap = findCommonest(current.flatMap(({ byWork }) => byWork?.[name]?.gap ?? []));
-    return [name, { every: gap === undefined ? undefined : formatDuration(gap), metrics: listMetrics(name) }];
+    const step = findCommonest(current.flatMap(({ byWork }) => byWork?.[name]?.step ?? []));
+    return [name, { step, every: gap === undefined ? undefined : formatDuration(gap), metrics: listMetrics(name) }];
   });
   return {
     version: 2,

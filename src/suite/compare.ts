@@ -1,8 +1,10 @@
 // Compares the cost of a row with its accepted cost: its failures, the metrics of each kind of work, and those of the components.
+import { isDamage } from "../results/damage.ts";
 import { labelMetric, METRIC_UNITS, nameWork, type MetricDefinition } from "../results/metrics.ts";
 import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
 import { formatAmount } from "./incidents/row-words.ts";
+import { listKnownFailures } from "./known-failures.ts";
 import { exceeds, findLimit, judgeRange, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { findRedefinition, type Revision } from "./revisions.ts";
@@ -57,13 +59,13 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const redefinition = findRedefinition(options.row ?? "", [accepted.revision, now.revision], options.revisions);
   const isRedefined = ({ metric }: Pick<Move, "metric">): boolean =>
     redefinition.isRowChanged || redefinition.metrics.includes(metric);
-  const fresh = now.fails.filter((id) => !accepted.fails.includes(id));
+  const fresh = now.fails.filter((id) => !listKnownFailures(accepted).includes(id));
   const spread = listSpreadFailures(accepted, now);
   const resolved = accepted.fails.filter((id) => !now.fails.includes(id)).map((id) => `no longer fails: ${id}`);
   const conditions = listChangedConditions(accepted, now);
 
   const work = pairWork(accepted, now, margins);
-  const overall = pairOverall(accepted, now, { margins, hasSameWork: work.notices.length === 0 });
+  const overall = pairOverall(accepted, now, { margins, hasSameSteps: work.hasSameSteps });
   const pairs = allowForReplicas([...work.pairs, ...overall], accepted, now);
   const list = (hasMoved: (pair: Pair, after: Range) => boolean): Move[] =>
     listMoves(pairs, hasMoved).map((move) => ({ ...move, label: labelMetric(move.metric, options.definitions) }));
@@ -71,11 +73,12 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const rare = list((pair, after) => judgeRange(after, findAllowed(pair), pair) === "rare");
   const lowered = list((pair, after) => !isRedefined(pair) && isGain(pair, after, options));
   const gains = [...resolved, ...lowered.map(describeMove)];
-  // Work that has stopped for good has no downtime to measure.
-  const lacking = now.fails.length > 0 ? [] : pairs.filter(({ after }) => after === undefined);
+  // Work that has stopped for good has no downtime to measure, and its timing may not count its units.
+  const isWhole = now.fails.every(isDamage);
+  const lacking = !isWhole ? [] : pairs.filter(({ after }) => after === undefined);
   const missing = [
     ...new Set(lacking.filter(isDemanded).map(({ metric }) => `${metric} is no longer measured`)),
-    ...(work.hasLostAll && now.fails.length === 0 ? ["none of its accepted work is measured any more"] : []),
+    ...(isWhole ? work.removed : []).map((name) => `${name} is no longer measured`),
   ];
 
   const hasGrown = regressions.length + spread.length > 0;
@@ -173,13 +176,13 @@ function pairRanges(
 function pairOverall(
   accepted: Cost,
   now: Cost,
-  options: { readonly margins: Margins; readonly hasSameWork: boolean },
+  options: { readonly margins: Margins; readonly hasSameSteps: boolean },
 ): Pair[] {
-  const { margins, hasSameWork } = options;
+  const { margins, hasSameSteps } = options;
   const parts = accepted.byWork && now.byWork ? Object.values(accepted.byWork) : [];
   return pairRanges(accepted.metrics, now.metrics, { margins }).filter(({ metric }) => {
     const count = parts.filter(({ metrics }) => metric in metrics).length;
-    return count === 0 || (metric === "unserved" && count > 1 && hasSameWork);
+    return count === 0 || (metric === "unserved" && count > 1 && hasSameSteps);
   });
 }
 
@@ -209,10 +212,11 @@ function pairWork(
   accepted: Cost,
   now: Cost,
   margins: Margins,
-): { pairs: Pair[]; notices: string[]; rhythms: string[]; hasLostAll: boolean } {
+): { pairs: Pair[]; notices: string[]; rhythms: string[]; removed: string[]; hasSameSteps: boolean } {
   const { byWork: before } = accepted;
   const { byWork: after } = now;
-  if (before === undefined || after === undefined) return { pairs: [], notices: [], rhythms: [], hasLostAll: false };
+  if (before === undefined || after === undefined)
+    return { pairs: [], notices: [], rhythms: [], removed: [], hasSameSteps: true };
   const renames = findWorkRenames(before, after);
   const kept = Object.entries(before).flatMap(([name, old]) => {
     const work = renames.get(name) ?? name;
@@ -242,14 +246,14 @@ function pairWork(
     return isStep ? `Each step ${change}, so its times may grow by that much.` : `${work} ${change}.`;
   });
   const added = Object.keys(after).filter((work) => !kept.some((pair) => pair.work === work));
-  // A timing that fails may not count its units of work.
   const removed = Object.keys(before).filter((work) => !renames.has(work) && !Object.hasOwn(after, work));
   const notices = [
     ...added.map((work) => `New work, judged by the rules alone: ${work}.`),
     ...[...renames].map(([old, work]) => `${work} is taken to be the renamed ${old}.`),
-    ...(now.fails.length > 0 ? [] : removed).map((work) => `No longer measured: ${work}.`),
   ];
-  return { pairs, notices, rhythms: [...new Set(rhythms)], hasLostAll: kept.length === 0 && removed.length > 0 };
+  const changed = [...added.map((work) => after[work]), ...removed.map((work) => before[work])];
+  const hasSameSteps = changed.every((cost) => cost?.metrics["unserved"] === undefined);
+  return { pairs, notices, rhythms: [...new Set(rhythms)], removed, hasSameSteps };
 }
 
 export function hasNewGap({ gap: before = 0 }: WorkCost, { gap: after = 0 }: WorkCost): boolean {

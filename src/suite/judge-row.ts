@@ -2,10 +2,12 @@
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
+import { isDamage } from "../results/damage.ts";
 import { groupBy } from "../data/maps.ts";
 import { plural } from "../text/words.ts";
 import { compareCosts, describeMove, type CompareOptions, type Comparison } from "./compare.ts";
 import { isAddedSince, REVISION, type Revision } from "./revisions.ts";
+import { listKnownFailures } from "./known-failures.ts";
 import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import { findHighest, findWorst, readMove } from "./worst-timing.ts";
@@ -161,7 +163,7 @@ function hasGrownCost(row: PlannedRow, outcomes: readonly TimingOutcome[], { acc
 function describeFurtherFailures(further: readonly TimingOutcome[], old: Cost | undefined): string[] {
   const seen = further.flatMap(({ verdict, failures, reason = "the run failed", seed }) => {
     if (verdict !== "failed") return [];
-    const unknown = failures.filter(({ known }) => !known.some((id) => old?.fails.includes(id)));
+    const unknown = failures.filter(({ known }) => !known.some((id) => listKnownFailures(old).includes(id)));
     return (failures.length === 0 ? [reason] : listIds(unknown)).map((failure) => ({ failure, seed }));
   });
   return [...groupBy(seen, ({ failure }) => failure)].map(([failure, own]) => {
@@ -194,7 +196,8 @@ function compareRow(
   const seen = old.fails.map((id) => [id, countTimings(outcomes, [id])] as const).filter(([, timings]) => timings > 0);
   const now = { ...cost, fails: [...seen.map(([id]) => id), ...added], failedTimings: Object.fromEntries(seen) };
   const isDoubtful = outcomes.some(
-    ({ verdict, metrics = {} }) => verdict === "failed" || Object.values(metrics).some((own) => own?.isOpen),
+    ({ failures: own, metrics = {} }) =>
+      own.some(({ id }) => !isDamage(id)) || Object.values(metrics).some((own) => own?.isOpen),
   );
   const comparison = compareCosts(old, now, margins, { isDoubtful, definitions, row: row.name, revisions });
   if (onBase === undefined || comparison.uncompared.length === 0) return comparison;
@@ -231,7 +234,7 @@ function decideVerdict({ obstacle, isUnused }: PlannedRow, outcomes: readonly Ti
  */
 function sortFailures(outcomes: readonly TimingOutcome[], old: Cost | undefined): SortedFailures {
   const all = outcomes.flatMap(({ failures }) => failures);
-  const others = all.filter(({ known }) => !known.some((id) => old?.fails.includes(id)));
+  const others = all.filter(({ known }) => !known.some((id) => listKnownFailures(old).includes(id)));
   const strays = others.filter(({ known }) => old !== undefined && countTimings(outcomes, known) === 1);
   return { all, strays, fresh: others.filter((failure) => !strays.includes(failure)) };
 }

@@ -1,6 +1,7 @@
 // From the rows of a suite to its result. One command and the merge of its shards both call this, so their results are equal.
 import { adviseOnIdleRule } from "../lab/run/listed-rules.ts";
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
+import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import type { Blame } from "../results/regression.ts";
 import { plural, shortSeconds } from "../text/words.ts";
@@ -107,9 +108,13 @@ function listDoubts({ facts, rows }: SuiteParts, { isShard }: Coverage): string[
   const { orphanDoubt, incidents, rowCount } = facts;
   if (orphanDoubt !== undefined) return [orphanDoubt];
   if (incidents === undefined) return [];
+  // The written faults say nothing about incidents that could not be tried.
+  const ofIncidents = rows.filter(({ result }) => result.name !== WRITTEN_ROW);
   const isExercised = isShard
     ? incidents.areUsed
-    : rows.some(({ result: { verdict, change } }) => compareVerdicts(verdict, "passed") >= 0 || change === "gone");
+    : (ofIncidents.length > 0 ? ofIncidents : rows).some(
+        ({ result: { verdict, change } }) => compareVerdicts(verdict, "passed") >= 0 || change === "gone",
+      );
   if (!isExercised) return ["No incident was exercised."];
   if (rows.length < rowCount || rows.some(({ result }) => result.isSample)) return [];
   const idle = incidents.requiredRules.filter((rule) => rows.every(({ checked }) => !checked.includes(rule)));

@@ -3,6 +3,7 @@
 // The highest accepted value plus the margin is the *limit*. A cost is worse if a quarter of its timings, and at least two, exceed that limit, or if every
 // timing exceeds the typical accepted value by the margin. `test/costs/changes` counts the misses and the false alarms of this rule.
 import { parseMargin } from "../lab/scenario/suite-schema.ts";
+import { EXCLUSION_METRICS } from "../results/damage.ts";
 import { findIncidentCount, type MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import { WORK_METRICS } from "../results/work-counts.ts";
@@ -11,6 +12,8 @@ import type { Accepted, Margins, Range } from "./suite.ts";
 /** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. One more lost order must. */
 const FLOOR = { us: 1_000_000, count: 2, units: 1 / 2 };
 const SHARE = 1 / 10;
+/** A shorter time is stored as no cost, unless the scenario gives its metric a margin. */
+export const NOTABLE_US: Micros = 100_000;
 
 export interface Subject {
   readonly metric: string;
@@ -40,8 +43,9 @@ export function findFloor(unit: MetricUnit, { metric, margins, gap }: Subject): 
   return Math.max(FLOOR.count, gap === undefined || gap === 0 ? margins.requestRate : FLOOR.us / gap);
 }
 
-function findMargin({ unit, typical }: Range, subject: Subject): number {
+function findMargin({ unit, typical, most }: Range, subject: Subject): number {
   const own = parseMargin(subject.margins.own[subject.metric] ?? "", unit);
+  if (own === undefined && most === 0 && EXCLUSION_METRICS.includes(subject.metric)) return NOTABLE_US;
   if (own === undefined) return Math.max(findFloor(unit, subject), SHARE * typical);
   return "share" in own ? own.share * typical : own.amount;
 }

@@ -1,5 +1,5 @@
 // Recognises a renamed node by its rows: those of "cache" are gone, and "redis" has the same ones anew. Renamed work is
-// recognised by its name and its rhythm.
+// recognised by its name, its place and its rhythm.
 import type { Accepted, Cost, PlannedRow, WorkCost } from "./suite.ts";
 
 const GAP_CHANGE_MAX = 1 / 4;
@@ -60,8 +60,8 @@ function renameWords(text: string, renames: Renames): string {
 }
 
 /**
- * Recognises renamed work, such as a route. It has the same metrics, about the same rhythm and at least half of its words, and no other
- * work that has come or gone is as similar.
+ * Recognises renamed work, such as a route. It has the same metrics, about the same rhythm and at least half of its words or its place
+ * in the workload, and no other work that has come or gone is as similar.
  */
 export function findWorkRenames(before: WorkCosts, after: WorkCosts): Renames {
   const pace = findPace(before, after);
@@ -69,7 +69,8 @@ export function findWorkRenames(before: WorkCosts, after: WorkCosts): Renames {
   const added = Object.entries(after).filter(([work]) => !Object.hasOwn(before, work));
   const pairs = gone.flatMap(([old, oldCost]) =>
     added.flatMap(([work, cost]) => {
-      const likeness = measureLikeness(old, work);
+      const isInPlace = oldCost.step !== undefined && oldCost.step === cost.step;
+      const likeness = measureLikeness(old, work) + (isInPlace ? 1 / 2 : 0);
       return likeness >= 1 / 2 && isSameKind(oldCost, cost, pace) ? { old, work, likeness } : [];
     }),
   );

@@ -42,6 +42,7 @@ export const REVISIONS: readonly Revision[] = [
       "a message of * is cut short by a reset",
     ],
   },
+  { metrics: [], rows: ["each call to * fails once"], incidents: [] },
 ];
 
 export const REVISION = REVISIONS.length;

@@ -2,16 +2,12 @@
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { groupBy } from "../data/maps.ts";
 import type { Measurement, MetricUnit, WorkMeasurement } from "../results/metrics.ts";
-import type { Micros } from "../trace/record.ts";
-import { createRange, findLimit, varies, type Subject } from "./ranges.ts";
+import { createRange, findLimit, NOTABLE_US, varies, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { REVISION } from "./revisions.ts";
 import type { Cost, Margins, PlannedRow, Range, TimingOutcome, WorkCost } from "./suite.ts";
 import { listResizedGroups } from "./conditions.ts";
 import { hasNewGap } from "./compare.ts";
-
-/** A shorter time is stored as no cost, unless the scenario gives its metric a margin. */
-const NOTABLE_US: Micros = 100_000;
 
 /** One metric in one timing, overall or for one kind of work. */
 interface Sample extends WorkMeasurement {
@@ -37,9 +33,20 @@ export function measureCost(
   );
   const byWork = [...samples].flatMap(([work, own]): [string, WorkCost][] => {
     const { gap, jitter } = own.find((sample) => sample.gap !== undefined) ?? {};
+    const { step } = own.find((sample) => sample.step !== undefined) ?? {};
     return work === undefined
       ? []
-      : [[work, { ...(gap && { gap: Number(gap.toPrecision(2)) }), ...(jitter && { jitter }), metrics: sumUp(own) }]];
+      : [
+          [
+            work,
+            {
+              ...(gap && { gap: Number(gap.toPrecision(2)) }),
+              ...(jitter && { jitter }),
+              ...(step && { step }),
+              metrics: sumUp(own),
+            },
+          ],
+        ];
   });
   const failures = outcomes.flatMap((outcome) => [...new Set(outcome.failures.map(({ id }) => id))]);
   const failedTimings = [...groupBy(failures, (id) => id)].map(([id, own]) => [id, own.length] as const);
@@ -138,6 +145,7 @@ export function updateCost(
     {
       ...own,
       ...kept.get(work),
+      ...(own.step !== undefined && { step: own.step }),
       ...(own.gap !== undefined && hasNewGap(kept.get(work) ?? own, own) && { gap: own.gap }),
       metrics: keep(own.metrics, kept.get(work)?.metrics),
     },

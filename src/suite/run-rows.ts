@@ -7,6 +7,7 @@ import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
 import type { Cost, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import type { Blame, Regression } from "../results/regression.ts";
 import { listGrownCounts } from "./causes.ts";
+import { listAllKnownFailures } from "./known-failures.ts";
 import { judgeSample, listSampledTimings } from "./sample-row.ts";
 import { findCulprit } from "./culprit.ts";
 
@@ -54,7 +55,7 @@ export class RowRun {
 
   /** The ids of the failures that any row has accepted. */
   get known(): string[] {
-    return [...new Set([...(this.#settings.accepted?.values() ?? [])].flatMap(({ fails }) => fails))];
+    return listAllKnownFailures(this.#settings.accepted);
   }
 
   get isDone(): boolean {

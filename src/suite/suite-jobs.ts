@@ -15,10 +15,12 @@ import type { RunResult } from "../results/result.ts";
 import type { WorkCount } from "../results/work-counts.ts";
 import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
-import { playTiming, playWritten, readUsual } from "./incidents/incident-run.ts";
+import { playTiming, playWritten, readUsual, type IncidentRun } from "./incidents/incident-run.ts";
 import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
+import type { Incident } from "./incidents/incident.ts";
+import { findShownPart, joinParts, playParts } from "./sweep-parts.ts";
 import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
@@ -122,6 +124,20 @@ async function makeSharedRuns(
 
 async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
   if (job.sharedRuns !== undefined) importSharedRuns(loaded.scenario.catalog, job.sharedRuns);
+  const parts = await playParts(
+    (part, finishedSites) => runPart(loaded, { ...job, timing: job.timing + part - 1, finishedSites }, watch),
+    { readBreaks: ({ outcome }) => (watch.signal.aborted ? undefined : outcome.breaks) },
+  );
+  const outcomes = parts.map(({ outcome }) => outcome);
+  const shown = parts[outcomes.indexOf(findShownPart(outcomes))] as PlayedTiming;
+  return { ...shown, outcome: joinParts(outcomes) };
+}
+
+async function runPart(
+  loaded: LoadedScenario,
+  job: TimingJob & Pick<Incident, "finishedSites">,
+  watch: JobWatch,
+): Promise<PlayedTiming> {
   const { row, timing, survey, known, confirmed, confirmedCounts, identified = [] } = job;
   const { signal } = watch;
   const base = row.name === WRITTEN_ROW ? undefined : findIncidentBase(loaded, survey as Survey);
@@ -130,7 +146,12 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch
   const subject = base &&
     incident && {
       base,
-      incident: { ...incident, onlyBreaks: job.onlyBreaks, ...(job.isAccepted === true && { unless: undefined }) },
+      incident: {
+        ...incident,
+        onlyBreaks: job.onlyBreaks,
+        finishedSites: job.finishedSites,
+        ...(job.isAccepted === true && { unless: undefined }),
+      },
     };
   const seed = subject ? nameTimingSeed(row.name, timing) : String(timing);
   // Freezing every message costs a third of a run, and one timing shows whether a program changes them.
@@ -164,11 +185,11 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch
   const failureKey = findFailureKey(result);
   const failures =
     identified.find(({ key }) => key === failureKey)?.failures ??
-    (await identifyFailures(run.trial, { written, known, signal }));
+    (await identifyFailures(run.trial, { written, known, signal, isAimed: incident?.ways !== undefined }));
   const failed = { ...finish({ failures }), failureKey };
   if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
   if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
-    return runTiming(loaded, { ...job, confirmed: [] }, watch);
+    return runPart(loaded, { ...job, confirmed: [] }, watch);
   if (base !== undefined) {
     const ofLoad = await runExclusively(() => blameLoad(run.trial, base, options));
     return ofLoad === undefined ? failed : finish(ofLoad);
@@ -231,8 +252,17 @@ export async function writeOutTiming(loaded: LoadedScenario, seed: string): Prom
             incidents.map(({ name }) => nameTimingSeed(name, timing)),
           ),
     });
-  const { trial } = await runExclusively(() =>
-    playTiming(base, { incident, timing }, { seed, createOtherRuns: undefined }),
-  );
-  return trial.written();
+  const play = (number: number, finishedSites?: readonly string[]): Promise<IncidentRun> =>
+    runExclusively(() =>
+      playTiming(
+        base,
+        { incident: { ...incident, finishedSites }, timing: number },
+        { seed: nameTimingSeed(incident.name, number), createOtherRuns: undefined },
+      ),
+    );
+  const runs =
+    incident.ways === undefined
+      ? [await play(timing)]
+      : await playParts(play, { readBreaks: ({ cost }) => cost.breaks, last: timing });
+  return (runs.at(-1) as IncidentRun).trial.written();
 }

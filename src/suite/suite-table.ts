@@ -3,7 +3,6 @@ import { exitCodeOf } from "../lab/run/outcome.ts";
 import type { IncidentTable, RowChange, SuiteIncident, RunLink } from "../report/suite/suite-model.ts";
 import { runLine } from "../results/replay-line.ts";
 import {
-  adviseOnChecks,
   adviseOnIds,
   adviseOnUnused,
   arrangeRows,
@@ -80,7 +79,6 @@ export function buildSuiteTable(
       ...describeUnmeasured(counted),
       ...measured,
       ...(hasPassed ? describeMissedBreaks(suite.rows) : []),
-      ...adviseOnChecks(counted),
       ...advice,
       ...adviseOnUnused(suite.rows),
       ...suite.notes,

@@ -48,6 +48,8 @@ export interface WorkCost {
   readonly gap?: Micros | undefined;
   /** For work that comes at random: by how much a gap may be longer. The accepted results do not store it. */
   readonly jitter?: Micros;
+  /** For a step of a workload: its place among all steps, from 1. Absent before version 0.13. */
+  readonly step?: number | undefined;
   readonly metrics: Readonly<Record<string, Range>>;
 }
 
@@ -206,8 +208,8 @@ export interface SuiteResult {
   readonly flags: JudgingFlags;
   /** The file of its accepted results, if there is one. */
   readonly accepted?: string | undefined;
-  /** With `--update`. */
-  readonly update?: "written" | "unchanged" | undefined;
+  /** With `--update`. `in shards`: this is the merge of commands that have each written their own copy. */
+  readonly update?: "written" | "unchanged" | "in shards" | undefined;
   readonly margins: Margins;
   readonly rows: readonly RowResult[];
   /** From the worst. Absent in version 0.10. */

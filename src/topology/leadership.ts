@@ -88,6 +88,10 @@ export class LeaderWatch implements TraceListener {
     return (this.#stepDowns.get(node) ?? -1) >= since;
   }
 
+  get hasRoles(): boolean {
+    return this.#hasRoles;
+  }
+
   /** The only node that claims to lead, or without roles the only centre of all messages so far. Shards have several leaders. */
   findSoleLeader(): string | undefined {
     const hasMessages = this.#messages.length >= MESSAGES_MIN;

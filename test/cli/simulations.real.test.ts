@@ -191,7 +191,7 @@ describe("a service", () => {
 
   it("waits in every timing if some work has come late", () => {
     writeShop("late", { env: "{ RETRY: '600000', DROPS: '1' }" });
-    const { made } = count("run late.yaml --no-report --workers 1");
+    const { made } = count("run late.yaml --update --no-report --workers 1");
     expect(made.filter((simulation) => / 39\d\d$/.test(simulation))).toHaveLength(3);
   });
 });

@@ -64,8 +64,8 @@ it.each(["redlock", "redis-semaphore", "adapter"])("a paused holder of %s may fi
 it.each([
   ["RedisLock", ["no-stale-token"]],
   ["adapter", ["no-stale-token"]],
-  ["redlock", []],
-  ["redis-semaphore", []],
+  ["redlock", ["no-stale-token"]],
+  ["redis-semaphore", ["no-stale-token"]],
 ])("a paused holder of %s that ignores its signal is reported", async (lock, rules) => {
   const { result, failed, warnings } = await run(
     createWorkers(lock, { faults: [PAUSE_HOLDER], env: { IGNORES_SIGNAL: "1" } }),
@@ -102,15 +102,15 @@ it.each(["RedisLock", "redlock", "redis-semaphore"])(
   },
 );
 
-it("warns of a node that deletes the key of its successor", async () => {
+it("fails a node that deletes the key of its successor", async () => {
   const faults = [{ ...PAUSE_HOLDER, for: "2500ms" }];
-  const { failed, warnings } = await run({
+  const { failed, result } = await run({
     ...createWorkers("plain-del", { faults, env: { TTL_MS: "3000" } }),
     duration: "12s",
   });
-  // From then on each deletes the other's key, and both work for good.
-  expect(failed).toEqual(["work-stays-solo"]);
-  expect(warnings).toContainEqual(expect.stringMatching(/^w\d deleted the key "export" .* that w\d had held/));
+  expect(failed).toEqual(["lock-ownership"]);
+  const { violation } = result.verdicts.find(({ checker }) => checker === "lock-ownership")!;
+  expect(violation?.message).toMatch(/^w\d deleted the key "export" .* that w\d had held/);
 });
 
 it("fails a release on another connection, which the server refuses", async () => {

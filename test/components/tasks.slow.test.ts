@@ -39,7 +39,7 @@ it.each([
   ["unawaited", [], /^warning: w sent SET last \(\S*tasks.mjs:\d+.* after it had released the lock "job"/],
   ["unawaited-pair", [], /^failure: w released the lock "job" before its work had ended/],
   ["two-names", [], /^failure: Two tasks updated the same data under different locks/],
-  ["two-names-text", [], /^warning: w sent SET text \(\S*tasks.mjs:\d+.* Use one lock for both/],
+  ["two-names-text", [], /^failure: Two tasks updated the same data under different locks/],
   ["early-read", [], /^failure: w wrote what it had read before it got the lock "job"/],
   ["counts-503", ERRORS, /^warning: the breaker "store" of w counted 4 failed calls as successes.*tasks.mjs:\d+/],
   ["ignored-refusal", [], /^warning: ledger answered 204 .* its guard had refused that token/],

@@ -107,7 +107,9 @@ describe("faultline run", () => {
     expect(inert.code).toBe(5);
     expect(inert.stdout).toContain('fault "cut" (partition) had no effect');
     folder.write("meant.ts", oneProgram("meant", "", { faults: fault(", optional: true") }));
-    expect(faultline(folder.path, ["run", "meant.ts", "--no-report"]).code).toBe(0);
+    expect(faultline(folder.path, ["run", "meant.ts", "--no-report", "--checks", "no-uncaught-exception"]).code).toBe(
+      0,
+    );
   });
 
   it("exits 3 when a checker that was named had nothing to judge", () => {

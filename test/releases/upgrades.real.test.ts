@@ -1,5 +1,5 @@
-// An upgrade changes the colour of no build. `regressions` has services that got worse after a release had accepted their results,
-// and that release fails each of them. `unchanged` has services that it passes, and in which a later release finds more.
+// An upgrade turns no red build green. `regressions` has services that got worse after a release had accepted their results, and that
+// release fails each of them. A cost of a row that runs differently since then is not comparable without a base.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,16 +17,11 @@ const listScenarios = (kind: string): string[] => globSync(`*/${kind}/*.yaml`, {
 const runSuite = (file: string, ...flags: string[]) =>
   faultlineWarm(folder.path, ["run", join(here, file), "--workers", "1", ...flags]);
 
-it.each(listScenarios("regressions"))("still fails %s", async (file) => {
+it.each(listScenarios("regressions"))("does not pass %s", async (file) => {
   const { code, stdout, stderr } = await runSuite(file, "--no-report");
-  expect(code, stdout + stderr).toBe(1);
-  expect(stdout).toContain("got worse");
-});
-
-it.each(listScenarios("unchanged"))("only warns of what it now finds in %s", async (file) => {
-  const { code, stdout, stderr } = await runSuite(file, "--no-report", "--require-accepted");
-  expect(code, stdout + stderr).toBe(0);
-  expect(stdout).toContain("so it only warns");
+  const isOnlyCostlier = file === "0.11.0/regressions/slow-shop.yaml";
+  expect(code, stdout + stderr).toBe(isOnlyCostlier ? 3 : 1);
+  expect(stdout).toContain(isOnlyCostlier ? "is not comparable" : "got worse");
 });
 
 it("lists the failures of a failed row where a reader of 0.10.0 looks for them", async () => {
@@ -47,7 +42,7 @@ it("compares a metric that was redefined since with the base", () => {
 
   repository.edit("slow.mjs", "PAUSE_MS = 1_000", "PAUSE_MS = 12_000");
   const alone = repository.run("run slow.yaml --no-report");
-  expect([alone.code, alone.text]).toEqual([0, expect.stringContaining("not compared: downtime")]);
+  expect([alone.code, alone.text]).toEqual([3, expect.stringContaining("--base tells whether")]);
   const withBase = repository.run("run slow.yaml --no-report --base main");
   expect([withBase.code, withBase.text]).toEqual([1, expect.stringMatching(/downtime .*2 s → 12 s[^]*slow\.mjs:3/)]);
 });

@@ -155,12 +155,13 @@ describe("a kept failure whose call is gone", () => {
 
   it.each([
     ["", 5, "add found.fixedBy"],
-    [", fixedBy: another route", 0, "A fix may have replaced it"],
+    [", fixedBy: another route", 3, "A fix may have replaced it"],
   ])("says so%s", async (fixedBy, exitCode, advice) => {
     const { result } = await runScenario(await load(kept(fixedBy)), { seed: "1" });
     expect(result.exitCode).toBe(exitCode);
-    expect(result.notes?.[0]).toContain('"api -> pay POST /payments" was made fewer than 2 times');
-    expect(result.notes?.[0]).toContain(advice);
+    const [text] = result.unproven ?? result.notes ?? [];
+    expect(text).toContain('"api -> pay POST /payments" was made fewer than 2 times');
+    expect(text).toContain(advice);
   });
 });
 

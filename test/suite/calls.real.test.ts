@@ -138,15 +138,15 @@ setInterval(() => {}, 1000);
   expect(folder.run("run shop.yaml --no-report").code).toBe(0);
 });
 
-it("counts lost work in the runs of a search that are no incidents", () => {
+it("finds lost work in the runs of a search that are no incidents", () => {
   const folder = createFolder({
     ...createShop(["erp answers 503"]),
     "api.mjs": API.replace("isDone ? 201 : 503", "201"),
   });
   folder.edit("api.mjs", "attempt < 3", "attempt < 2");
   const { text, code } = folder.run("explore shop.yaml --seeds 1..6 --no-report");
-  expect(text).toMatch(/lost work: \d+ of \d+ .* never reached erp POST .* first seed \d/);
-  expect(code).toBe(0);
+  expect(text).toMatch(/Finding 1: \d+ of \d+ .* never reached erp POST /);
+  expect(code).toBe(1);
 });
 
 it("counts the attempts that fail in a deployment without draining, although retries cure them", () => {

@@ -108,17 +108,14 @@ describe("a suite", () => {
     },
   );
 
-  it("says how to list a rule that one incident gives nothing to check", () => {
+  it("judges the recovery from a step of a clock", () => {
     const { run, edit } = createFolder(POLLER);
     edit(
       "poller.yaml",
       '"connections * are reset", "* licence go silent"',
       '"* is set back", "connections to bank are reset"',
     );
-    expect(run("run poller.yaml --checks recovers --no-report")).toMatchObject(
-      ends(3, /is set back.* inconclusive[^]*checks: \[all, recovers\][^]*1 inconclusive, 1 survived/),
-    );
-    expect(run("run poller.yaml --checks all,recovers --no-report")).toMatchObject(ends(0, /2 survived/));
+    expect(run("run poller.yaml --checks recovers --no-report")).toMatchObject(ends(0, /2 survived/));
   });
 
   it("says how to list a rule that only some incidents exercise", () => {

@@ -101,8 +101,9 @@ describe("kinds of work", () => {
   it("does not take another call for a renamed one, because both are a POST", () => {
     const row = judge(eight(timing({ "POST /metrics to statsd": 9, "GET /plans to billing": 0 })), accepted);
     expect(row).toMatchObject({
-      exitCode: 0,
-      notices: [expect.stringMatching(/^New work/), expect.stringMatching(/^No longer/)],
+      exitCode: 3,
+      notices: [expect.stringMatching(/^New work/)],
+      differences: ["POST /usage to billing is no longer measured"],
     });
   });
 
@@ -111,10 +112,10 @@ describe("kinds of work", () => {
     expect(row).toMatchObject({ change: "worse", notices: [expect.stringMatching(/taken to be the renamed/)] });
   });
 
-  it("lists a removal, and is inconclusive without any of its work", () => {
+  it("is inconclusive if accepted work is gone", () => {
     expect(judge(eight(usage(3)), accepted)).toMatchObject({
-      exitCode: 0,
-      notices: ["No longer measured: GET /plans to billing."],
+      exitCode: 3,
+      differences: ["GET /plans to billing is no longer measured"],
     });
     expect(judge(eight(timing({})), accepted)).toMatchObject({ change: "incomparable", exitCode: 3 });
   });

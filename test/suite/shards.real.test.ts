@@ -1,7 +1,7 @@
 // `run --shard` on several machines, and `merge` on another one.
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { createFolder, POLLER, SHOP } from "./folder.ts";
 
@@ -129,10 +129,4 @@ it("says that all shards are missing", () => {
   const { run } = createFolder({ "empty/.keep": "" });
   for (const name of ["empty", "absent"])
     expect(run(`merge ${name}`)).toMatchObject({ code: 2, text: expect.stringContaining("All shards are missing") });
-});
-
-it("merges the shards of 0.11.0, which store no source", () => {
-  const { path, run } = createFolder({});
-  cpSync(resolve("test/releases/0.11.0/shards"), join(path, "shards"), { recursive: true });
-  expect(run("merge shards")).toMatchObject({ code: 1, text: expect.stringContaining("got worse") });
 });

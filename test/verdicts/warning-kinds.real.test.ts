@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../src/results/result.ts";
-import { WARNING_KINDS } from "../../src/results/warning-kinds.ts";
 import { installCopy } from "../docs/installed-copy.ts";
 import { expectEveryKind, FOLDER, TEST_COUNT, TEXTS } from "./warnings/kinds.ts";
 
@@ -22,7 +21,7 @@ function node(args: readonly string[], env: Record<string, string>) {
 }
 
 const read = (file: string): string => readFileSync(join(folder, file), "utf8");
-const ofScenarios = WARNING_KINDS.filter((kind) => kind !== "script");
+const ofScenarios = (Object.keys(TEXTS) as (keyof typeof TEXTS)[]).filter((kind) => kind !== "script");
 
 describe.each([
   { verb: "run", flags: [] },

@@ -1,4 +1,5 @@
 name: mongodb-majority
 about: With w=majority, a primary that is cut off acknowledges nothing.
 nodes: [{ name: db, program: mongodb, count: 3, config: { settings: { electionTimeoutMillis: 2000 } } }]
-workload: [{ kind: set, client: ../../workloads/mongodb.js, env: { W: majority }, until: 10s }]
+# The client reads without a read concern, so it may see an element that is never acknowledged, and then rolled back.
+workload: [{ kind: set, client: ../../workloads/mongodb.js, env: { W: majority }, until: 10s, durableReads: false }]

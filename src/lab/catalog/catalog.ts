@@ -50,6 +50,7 @@ const UNASKED_RULES = [...SERVICE_ANALYSIS.unaskedRules, finallyHolds];
 /** For the manual: the rules that no catalog lists, and the assumptions of the rules about states. */
 export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = [
   ...UNASKED_RULES,
+  ...SERVICE_ANALYSIS.damageRules,
   { name: "never-decreases", assumptions: NeverDecreases.assumptions },
 ];
 
@@ -97,7 +98,13 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
     leases: packs.flatMap(({ leases = [] }) => leases),
     checkers: listCheckers(packs),
   };
-  const implicitRules = [...new Set([...UNASKED_RULES, ...parts.workloads.flatMap(({ rules = [] }) => rules)])];
+  const implicitRules = [
+    ...new Set([
+      ...UNASKED_RULES,
+      ...SERVICE_ANALYSIS.damageRules,
+      ...parts.workloads.flatMap(({ rules = [] }) => rules),
+    ]),
+  ];
   const names = {
     programs: new Map(parts.programs.map((program) => [program.name, program])),
     workloads: new Map(parts.workloads.map((one) => [one.name, { ...knownCode(one), states: one.states ?? {} }])),

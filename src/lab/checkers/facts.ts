@@ -82,6 +82,8 @@ export function isProber({ role, config }: Pick<NodeFacts, "role" | "config">): 
 
 /** One fault of the scenario, as written after defaults. */
 export interface FaultFacts {
+  /** @internal True for a step of a clock that nothing sets back. It is over at once, and programs must go on with the new time. */
+  readonly isMoment?: boolean;
   readonly id: string;
   readonly kind: string;
   /** Part of the system that faults of this kind affect: `network`, `clocks`, `processes`, `disks` or `services`. */

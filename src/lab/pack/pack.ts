@@ -100,11 +100,11 @@ export interface FinalConfig {
 
 /**
  * Returns the sentence for a point, or `undefined` to skip it. Equal sentences appear once. A plain string becomes a warning of the kind
- * `program`. With the kind `info` it is only a note, which a strict run permits.
+ * `program`. With the kind `info` it is only a note, which a strict run permits. With `unproven`, the run is inconclusive.
  */
 export type NoteWriter = (
   record: PointRecord,
-) => string | { readonly kind: WarningKind | "info"; readonly text: string } | undefined;
+) => string | { readonly kind: WarningKind | "info" | "unproven"; readonly text: string } | undefined;
 
 /** A limit of what the pack's programs promise, for rules that belong to the engine or to another pack. */
 export interface Caveat {

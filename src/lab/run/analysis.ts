@@ -26,6 +26,8 @@ export interface Analysis {
   readonly errorRule: Checker;
   /** Further rules that judge every run, and that `all` therefore leaves out. */
   readonly unaskedRules: readonly Checker[];
+  /** Rules that judge every run too, unless `skipChecks` declares their damage as intended. */
+  readonly damageRules: readonly Checker[];
   /** Creates the rules about calls that a scenario writes out in `checks`. */
   createCallRules(scenario: Scenario): Checker[];
   /** Joins each run that is given no other. It makes no further runs. */

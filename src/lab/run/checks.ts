@@ -1,5 +1,6 @@
 import type { Plain } from "../../data/plain.ts";
 import { matchesLine } from "../../sim/node/loader/observe.ts";
+import { isMoment } from "../../sim/faults/clock/step.ts";
 import type { ReadySign } from "../checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Checker } from "../checkers/checker.ts";
@@ -21,6 +22,7 @@ import { listLoads, listResumableClients } from "./loads.ts";
 import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
+import { DAMAGE_RULES } from "../../results/damage.ts";
 import type { Verdict } from "../../results/verdict.ts";
 import { isService } from "../scenario/services.ts";
 import { listExtras } from "../scenario/nodes.ts";
@@ -45,8 +47,13 @@ export function checkerRequest(
   const known = scenario.catalog.checkers
     .filter(({ name }) => !own.some((one) => one.name === name) && scenario.skipChecks?.includes(name) !== true)
     .map((rule) => (hasRegisters ? forRegisters(rule) : rule));
+  // Such an entry of `checks` only sets the bound of a rule that judges every run anyway.
+  const bounded = scenario.catalog.analysis.damageRules.flatMap(({ name, takesBound }) =>
+    takesBound === true ? name : [],
+  );
+  const listed = listedRules(scenario).filter((name) => !bounded.includes(name));
   const implicit = scenario.catalog.implicitRules.filter(
-    ({ name }) => listedRules(scenario).includes(name) && ![...known, ...own].some((rule) => rule.name === name),
+    ({ name }) => listed.includes(name) && ![...known, ...own].some((rule) => rule.name === name),
   );
   const recordsByProgram = new Map(
     scenario.nodes.map(({ program }) => [program, findDefinition(scenario, program)?.records ?? []]),
@@ -54,7 +61,7 @@ export function checkerRequest(
   const files = scenario.nodeList.members.flatMap(({ id, group }) => (group.run === undefined ? [] : id));
   const services = scenario.nodeList.members.flatMap(({ id, group }) => (isService(group) ? id : []));
   return {
-    checks: listedRules(scenario).filter(
+    checks: listed.filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
     ),
     catalogue: [
@@ -116,7 +123,10 @@ export function checkerRequest(
 
 /** Requirements on programs say nothing after a program died. */
 function listUnaskedRules(scenario: Scenario): Checker[] {
-  return [scenario.catalog.analysis.errorRule, ...scenario.catalog.unaskedRules, ...listWorkloadRules(scenario)];
+  const { catalog, skipChecks = [], expect } = scenario;
+  const replaced = [...skipChecks, ...expect.map(({ metric = "" }) => DAMAGE_RULES[metric])];
+  const damageRules = catalog.analysis.damageRules.filter(({ name }) => !replaced.includes(name));
+  return [catalog.analysis.errorRule, ...catalog.unaskedRules, ...damageRules, ...listWorkloadRules(scenario)];
 }
 
 /** How a live run checks the rule with this name; `undefined` if it does not. */
@@ -175,6 +185,7 @@ export function faultFacts(fault: Scenario["faults"][number], { faultKinds }: Ca
     spec: fault as unknown as Plain,
     disturbs: kind.disturbs(fault),
     harm: kind.harm,
+    isMoment: isMoment(fault),
   };
 }
 

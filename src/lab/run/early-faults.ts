@@ -7,9 +7,9 @@ import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
+import { type RunFindings, type RunHooks } from "./extension.ts";
 
-/** Warns of a run whose faults had all ended before its clients began. */
+/** Leaves a run undecided if its faults had all ended before its clients began. */
 export class EarlyFaults implements TraceListener, RunHooks {
   readonly triggers = ["state:process", "state:workload"];
   readonly listeners = [this];
@@ -45,7 +45,7 @@ export class EarlyFaults implements TraceListener, RunHooks {
     if (begunAt === Infinity || endedAt > begunAt) return findings;
     const subject = ends.length === 1 ? `The fault "${findings.faults[0]?.id ?? ""}"` : "The last fault";
     const text = `${subject} ended at ${formatSeconds(endedAt)}, before the clients began at ${formatSeconds(begunAt)}. Add "since: ready" to count its time from there, or "since: start" if it is meant for the start-up.`;
-    return addWarnings(findings, [{ kind: "coverage", text, nodes: [] }]);
+    return { ...findings, unproven: [...findings.unproven, text] };
   }
 }
 

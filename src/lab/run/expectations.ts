@@ -6,7 +6,6 @@ import { parseMoment } from "../scenario/targets.ts";
 import { ExpectJudge, windowText, type JudgedExpect } from "./state-expectations.ts";
 import type { TargetNames } from "./expect-targets.ts";
 import { formatMeasurement, METRIC_UNITS, type Metrics } from "../../results/metrics.ts";
-import type { Warning } from "../../results/warning-kinds.ts";
 import { plural } from "../../text/words.ts";
 
 /** Counts the requests that were due in a span, and that clients did not send because they waited in vain. */
@@ -16,8 +15,6 @@ export interface Measured {
   readonly metrics: Metrics;
   /** True if a fault has acted. */
   readonly hasFaults: boolean;
-  /** What the measurements show to be probably wrong. */
-  readonly warnings?: readonly Warning[];
   /** Absent in a run that can have no fault. */
   readonly countSkipped?: CountSkipped | undefined;
 }
@@ -46,15 +43,9 @@ export class Expectations {
     const ofStates = this.#ofStates.finish(endTime);
     return this.#specs.map((spec, i) =>
       spec.metric === undefined
-        ? (this.#ofSuccess[i]?.finish(endTime) ?? (ofStates.shift() as JudgedExpect))
+        ? (this.#ofSuccess[i]?.finish(endTime, measured.countSkipped) ?? (ofStates.shift() as JudgedExpect))
         : judgeLimit({ name: spec.metric, max: spec.max ?? 0 }, measured, endTime),
     );
-  }
-
-  listWarnings(endTime: Micros, { countSkipped }: Measured): Warning[] {
-    return countSkipped === undefined
-      ? []
-      : this.#ofSuccess.flatMap((judge) => judge?.warnOfSkippedTurns(endTime, countSkipped) ?? []);
   }
 }
 
@@ -125,22 +116,8 @@ class SuccessJudge implements TraceListener {
     }
   }
 
-  /** A client that hangs begins few operations, so an outage hardly lowers their share of successes. */
-  warnOfSkippedTurns(endTime: Micros, countSkipped: CountSkipped): Warning | undefined {
-    const wanted = this.#spec.succeed ?? 0;
-    const holdsWith = (due: number): boolean => this.#ok * 1_000_000 >= due * wanted;
-    if (this.#from < 0 || !holdsWith(this.#begun)) return undefined;
-    const skipped = countSkipped({ from: this.#from, to: Math.min(this.#until, endTime) });
-    if (holdsWith(this.#begun + skipped)) return undefined;
-    const share = Math.floor((100 * this.#ok) / (this.#begun + skipped));
-    const text =
-      `succeed: ${wanted / 10_000}% holds only because waiting clients skipped ${plural(skipped, "operation")}. ` +
-      `Of all that were due, ${share}% succeeded. To limit those too, expect { metric: unserved, max: COUNT }.`;
-    return { kind: "coverage", text, nodes: [] };
-  }
-
   /** Call it once, at the end of the run. */
-  finish(endTime: Micros): JudgedExpect {
+  finish(endTime: Micros, countSkipped: CountSkipped | undefined): JudgedExpect {
     const wanted = this.#spec.succeed ?? 0;
     const text = `${String(wanted / 10_000)}% of the operations begun${windowText(this.#spec)} succeed`;
     if (this.#from < 0 || this.#begun === 0) {
@@ -149,10 +126,13 @@ class SuccessJudge implements TraceListener {
     }
     if (this.#until === Infinity) this.#until = endTime;
     const at = Math.min(this.#until, endTime);
+    // A client that hangs begins few operations, so an outage would hardly lower their share of successes.
+    const skipped = countSkipped?.({ from: this.#from, to: at }) ?? 0;
     // In integers: of 3 operations 2 are not two thirds of a million.
-    const held = this.#ok * 1_000_000 >= this.#begun * wanted;
+    const held = this.#ok * 1_000_000 >= (this.#begun + skipped) * wanted;
     const isCut = endTime < this.#until;
-    const measured = `${String(this.#ok)} of ${String(this.#begun)} did`;
+    const waiting = skipped === 0 ? "" : `, and waiting clients skipped ${plural(skipped, "more operation")}`;
+    const measured = `${String(this.#ok)} of ${String(this.#begun)} did${waiting}`;
     if (isCut) {
       const reason = `The run ended at ${formatSeconds(endTime)}, before the end of the expectation's time window.`;
       return { undecided: true, outcome: { text, held: false, undecided: true, at, measured, reason } };

@@ -1,11 +1,16 @@
 // A listed rule must judge something. Most do so in every run, which is otherwise not decided. The others need it only once in a
 // whole command: a rule that is listed beside `all`, and `serializable` and `atomic`, which only a search judges.
+import { hasJudged } from "../../results/findings.ts";
+import { listWarnings } from "../../results/warnings.ts";
 import type { RunResult } from "../../results/result.ts";
 import { listedRules } from "../catalog/lookups.ts";
 import { NO_FAULT } from "../checkers/checker.ts";
 import { LIST_RULES } from "../scenario/list-rules.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { exitCodeOf } from "./outcome.ts";
+
+export const UNCHECKED_ADVICE =
+  "Add a workload, a check or an expectation. To look only for crashes, write checks: [no-uncaught-exception].";
 
 /** The rules that some run of a command must judge. A finding has none, because it keeps the rules of its search only as a record. */
 export function listRequiredRules({ checks = [], found }: Pick<ScenarioInput, "checks" | "found">): string[] {
@@ -42,7 +47,7 @@ export function adviseOnListing({ scenario }: LoadedScenario, { verdicts }: RunR
 }
 
 /**
- * Ends a command of single runs: a passing result is not decided if a required rule judged nothing.
+ * Ends a command of single runs: a passing result is not decided if a required rule judged nothing, or if nothing judged its faults.
  *
  * @param earlier  The command's other runs of this scenario.
  */
@@ -52,9 +57,15 @@ export function requireListedRules(result: RunResult, earlier: readonly Pick<Run
   const wasJudged = (rule: string): boolean =>
     [result, ...earlier].some(({ verdicts }) => verdicts.some(({ checker, judged }) => checker === rule && judged > 0));
   const idle = result.verdicts.filter(({ checker }) => required.includes(checker) && !wasJudged(checker));
-  if (idle.length === 0) return result;
-  const unproven = idle.map(
-    ({ checker }) => `The listed rule ${checker} had nothing to check. ${adviseOnIdleRule(checker)}`,
-  );
+  // A run without faults only tries a program out, and claims no more.
+  const isUnchecked =
+    result.faults.length > 0 &&
+    listWarnings(result).some(({ kind }) => kind === "nothing-checked") &&
+    !earlier.some(({ verdicts }) => hasJudged({ verdicts, expects: [] }));
+  const unproven = [
+    ...idle.map(({ checker }) => `The listed rule ${checker} had nothing to check. ${adviseOnIdleRule(checker)}`),
+    ...(isUnchecked ? [UNCHECKED_ADVICE] : []),
+  ];
+  if (unproven.length === 0) return result;
   return { ...result, unproven, outcome: "inconclusive", exitCode: exitCodeOf("inconclusive") };
 }

@@ -7,11 +7,12 @@ import type { Warning } from "../../results/warning-kinds.ts";
 
 /**
  * Explains each required fault whose call never came. A fix often replaces the very call at which a bug was found, so in a
- * regression case with `fixedBy` such a fault becomes optional.
+ * regression case with `fixedBy` such a fault leaves the run inconclusive.
  */
 export function explainMissingCalls(findings: RunFindings, run: EndedRun): RunFindings {
   const { faults: specs, found } = run.loaded.scenario;
   const warnings: Warning[] = [];
+  const unproven = [...findings.unproven];
   const faults = findings.faults.map((outcome, i) => {
     const spec = specs[i];
     const at = spec?.at;
@@ -25,10 +26,14 @@ export function explainMissingCalls(findings: RunFindings, run: EndedRun): RunFi
         ? ""
         : ` A fix may have replaced it; faultline explore searches the new calls.${found.fixedBy === undefined ? " If so, add found.fixedBy to this file." : ""}`;
     const text = `No call started the fault ${outcome.id}: "${readAtCall(at).text}" ${times}${cutOff}.${next}`;
-    warnings.push({ kind: "fault-not-started", text, nodes: [] });
-    return found?.fixedBy === undefined ? outcome : { ...outcome, optional: true };
+    if (found?.fixedBy === undefined) {
+      warnings.push({ kind: "fault-not-started", text, nodes: [] });
+      return outcome;
+    }
+    unproven.push(`${text} Aim the fault at the new call, or delete the case.`);
+    return { ...outcome, optional: true };
   });
-  return addWarnings({ ...findings, faults }, warnings);
+  return addWarnings({ ...findings, faults, unproven }, warnings);
 }
 
 /** The run goes on after `finally` has stopped waiting, so its summary may count more calls than the fault has seen. */

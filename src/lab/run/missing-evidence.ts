@@ -1,4 +1,5 @@
-import { hasJudged } from "../../results/findings.ts";
+import { listedRules } from "../catalog/lookups.ts";
+import { ALWAYS_JUDGED, hasJudged } from "../../results/findings.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { EndedRun, RunFindings, RunHooks } from "./extension.ts";
@@ -56,6 +57,8 @@ export function warnIfUnchecked(
     input.script !== undefined ||
     input.found !== undefined ||
     hasComparedStep(scenario) ||
+    // A smoke test says that it looks only for crashes.
+    listedRules(scenario).includes(ALWAYS_JUDGED) ||
     listRequiredRules(input).length > 0;
   const isSilent =
     unproven.length === 0 &&

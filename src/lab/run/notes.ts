@@ -53,6 +53,7 @@ export class Notes implements TraceListener, RunHooks {
   readonly listeners = [this];
   readonly #writers: ReadonlyMap<string, NoteWriter>;
   readonly #notes = new Set<string>();
+  readonly #unproven = new Set<string>();
   /** By their texts. */
   readonly #warnings = new Map<string, Warning>();
 
@@ -80,6 +81,7 @@ export class Notes implements TraceListener, RunHooks {
     const note = this.#writers.get(record.name)?.(record);
     if (note === undefined) return;
     const { kind, text } = typeof note === "string" ? ({ kind: "program", text: note } as const) : note;
+    if (kind === "unproven") return void this.#unproven.add(text);
     if (kind === "info") {
       if (this.#notes.size < NOTES_MAX) this.#notes.add(text);
       return;
@@ -90,7 +92,8 @@ export class Notes implements TraceListener, RunHooks {
   }
 
   review(findings: RunFindings): RunFindings {
-    return addNotes(addWarnings(findings, [...this.#warnings.values()]), [...this.#notes]);
+    const unproven = [...findings.unproven, ...this.#unproven];
+    return addNotes(addWarnings({ ...findings, unproven }, [...this.#warnings.values()]), [...this.#notes]);
   }
 }
 

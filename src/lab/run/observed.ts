@@ -4,6 +4,7 @@ import type { StateRecord, TraceRecord, PointRecord } from "../../trace/record.t
 import type { LineStates } from "../checkers/states/state-rule.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
+import { projectCheckers } from "../catalog/lookups.ts";
 import { familyOf } from "../../trace/state-table.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { CRASH_RULES } from "../../results/findings.ts";
@@ -96,16 +97,19 @@ export class ObserveWatch implements TraceListener, RunHooks {
       ({ checker, violation }) => CRASH_RULES.includes(checker) && violation !== undefined,
     );
     if (hasDied) return findings;
+    const unknown = this.#listUnknownStates(findings);
+    const describe = (isUsed: boolean): string[] =>
+      unknown.flatMap(({ key, text }) => (mayUseState(this.#scenario, familyOf(key)) === isUsed ? text : []));
     return {
       ...findings,
-      unproven: [...findings.unproven, ...this.#describeUnknownStates(findings)],
+      unproven: [...findings.unproven, ...describe(true)],
       warnings: this.#missedLine === undefined ? findings.warnings : [...findings.warnings, this.#missedLine],
-      unmatched: [...findings.unmatched, ...this.#describeUnmatched()],
+      unmatched: [...findings.unmatched, ...describe(false), ...this.#describeUnmatched()],
     };
   }
 
   /** States of which nothing is known, since no line matched any of their patterns: a sentence each. */
-  #describeUnknownStates({ verdicts }: RunFindings): string[] {
+  #listUnknownStates({ verdicts }: RunFindings): { key: string; text: string }[] {
     // Such a rule fails without any line only if the patterns match in the run without faults.
     const missing = stateRulesIn(this.#scenario).flatMap(({ rule: { kind, name, wanted } }) =>
       kind === "eventually" &&
@@ -118,7 +122,7 @@ export class ObserveWatch implements TraceListener, RunHooks {
       .filter((family) => family.every((one) => this.#unmatched.has(one)))
       .map((family) => {
         const [{ key }] = family;
-        return `${missed(family)}, so nothing is known of the state "${key}".`;
+        return { key, text: `${missed(family)}, so nothing is known of the state "${key}".` };
       });
   }
 
@@ -183,4 +187,13 @@ function patternText(pattern: LinePattern): string {
     .flat()
     .map((one) => (typeof one === "string" ? one : String(one)))
     .join(" or ");
+}
+
+/** False if nothing can depend on a state, so that a rare one, such as a hand-off, may stay unknown. Code can read any state. */
+function mayUseState(scenario: Scenario, key: string): boolean {
+  const { checks, expect, faults, script } = scenario;
+  if (key === "role" || script !== undefined || projectCheckers(scenario).length > 0) return true;
+  return JSON.stringify([checks, expect, faults])
+    .split(/[^\w.-]+/)
+    .includes(key);
 }

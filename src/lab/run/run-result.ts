@@ -99,11 +99,7 @@ function collectFindings(
     faults: run.faults.outcomes(),
     unproven: [],
     unmatched: [],
-    warnings: [
-      ...(measured.warnings ?? []),
-      ...run.stack.listWarnings(),
-      ...run.expects.listWarnings(kernel.now, measured),
-    ],
+    warnings: run.stack.listWarnings(),
     notes: [],
   };
   const ended = { loaded, kernel, cluster, settledAt: run.stack.settledAt };

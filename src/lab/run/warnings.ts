@@ -3,7 +3,7 @@
 import type { RunResult } from "../../results/result.ts";
 import { isStrictRun, listRemarks, listWarnings } from "../../results/warnings.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
-import { decideOutcome } from "./outcome.ts";
+import { decideOutcome, exitCodeOf } from "./outcome.ts";
 
 /** The fields of a result that are filled from its warnings. @param remarks  Notes that are no warnings. */
 export function fillWarningFields(
@@ -37,4 +37,14 @@ export function replaceWarnings(result: RunResult, warnings: readonly Warning[])
   const { verdicts, faults, unproven = [] } = result;
   const expects = result.expects.map((outcome) => ({ outcome, undecided: outcome.undecided === true }));
   return { ...changed, ...decideOutcome({ verdicts, expects, faults, unproven, warnings, isStrict: true }) };
+}
+
+/** Makes a finished run that had passed inconclusive. @param reason  Whole sentences. */
+export function withUnproven(result: RunResult, reason: string): RunResult {
+  const unproven = [...(result.unproven ?? []), reason];
+  return {
+    ...result,
+    unproven,
+    ...(result.outcome === "holds" && { outcome: "inconclusive", exitCode: exitCodeOf("inconclusive") }),
+  };
 }

@@ -382,7 +382,7 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
     ...checkEntries(input.checks, checks),
     ...checkSkipped(
       input,
-      scenario.catalog.checkers.map(({ name }) => name),
+      [...scenario.catalog.checkers, ...scenario.catalog.analysis.damageRules].map(({ name }) => name),
     ),
   ];
 }

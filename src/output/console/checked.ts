@@ -12,6 +12,10 @@ const GENERIC_SUBJECTS: ReadonlyMap<string, string> = new Map([
   ["recovers", "calls that keep failing"],
   ["work-resumes", "stopped work"],
   ["work-stays-solo", "doubled work"],
+  ["no-split-brain", "two leaders"],
+  ["fails-over", "failover"],
+  ["no-lost-work", "lost work"],
+  ["no-repeated-work", "repeated work"],
 ]);
 /** These count the work that they have seen, even if they could not compare it with a run without faults. */
 const WORK_RULES = ["work-resumes", "work-stays-solo"];

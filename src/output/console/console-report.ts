@@ -30,7 +30,6 @@ import {
   listWarnings,
 } from "../../results/warnings.ts";
 import { formatCostLines } from "./cost-lines.ts";
-import { adviseOnCounts } from "../../results/work-counts.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
 
 /** A failed run fits one screen, with its steps and its commands. */
@@ -138,14 +137,7 @@ function summary({ result, isVerbose = false }: ConsoleReport): string[] {
   const rows = result.summary.map(
     ({ name, value, isGood }) => `  ${isGood ? pc.green("✓") : pc.dim("–")} ${name.padEnd(width)}  ${value}`,
   );
-  const learned = result.workCounts?.filter(({ check }) => check !== undefined) ?? [];
-  const advice = adviseOnCounts(learned);
-  return [
-    ...rows,
-    ...formatCostLines(result, { isVerbose }),
-    ...learned.map(({ text }) => `  ${pc.yellow("!")} ${text}`),
-    ...(advice === undefined || result.exitCode !== 0 ? [] : [pc.dim(`    ${advice[0]}`), `    ${advice[1]}`]),
-  ];
+  return [...rows, ...formatCostLines(result, { isVerbose })];
 }
 
 function listDamage(result: RunResult): string[] {

@@ -197,12 +197,13 @@ function formatUnreachable({ unreachable = [] }: SweptScenario): string[] {
 
 function formatAdvice(tally: RunStatistics): string[] {
   const dropped = Object.values(tally.families ?? {}).reduce((sum, row) => sum + (row["dropped"] ?? 0), 0);
+  const first = tally.unvaried === undefined ? "" : ` The first is seed ${tally.unvaried.seed}: ${tally.unvaried.note}`;
   const checked = describeChecked(listSearchedRules(tally), Object.keys(tally.expects).length);
   const lines = [
     ...(dropped === 0
       ? []
       : [
-          `In ${plural(dropped, "run")} the workload was not varied, because with other or more requests the scenario fails even without a race.`,
+          `In ${plural(dropped, "run")} the workload was not varied, because with other or more requests the scenario fails even without a race.${first}`,
         ]),
     ...(checked.isGeneric ? [checked.text] : []),
   ];

@@ -178,6 +178,7 @@ export function adviseOnUpdate({
   notices = [],
   causes = [],
 }: SuiteResult): string[] {
+  if (update === "in shards") return [];
   if (update !== undefined) {
     const open = rows.filter(({ verdict }) => verdict === "inconclusive");
     return [

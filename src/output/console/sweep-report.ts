@@ -148,10 +148,7 @@ export function formatRules(tally: RunStatistics, { isVerbose = false }: Reporte
     return { name, state, detail: notes.join(", "), ...remarks };
   });
   const warnings = listOtherWarnings(tally).map(([kind, noted]) => formatWarningLine(kind, describeNotedRuns(noted)));
-  const counts = Object.entries(tally.workCounts ?? {}).map(
-    ([key, noted]) => `  – ${key.split(" ")[0] ?? ""} work: ${describeNotedRuns(noted)}`,
-  );
-  return [...formatRuleLines(rows, { isVerbose }), ...warnings, ...counts, ...expectations(tally)];
+  return [...formatRuleLines(rows, { isVerbose }), ...warnings, ...expectations(tally)];
 }
 
 function expectations(tally: RunStatistics): string[] {

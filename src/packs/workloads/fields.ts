@@ -36,7 +36,7 @@ export const durableReadsField = z
   .boolean()
   .optional()
   .describe(
-    "For `set` and `log`: an element that a read has returned must stay, even if its write was never acknowledged. By default its loss is a warning, which false turns off.",
+    "For `set` and `log`: an element that a read has returned must stay, even if its write was never acknowledged. By default that holds once the system has settled.",
   );
 
 /** Of the kind `register`, also over `http` steps. */

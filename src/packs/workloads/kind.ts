@@ -12,6 +12,8 @@ export interface Kind {
   readonly name: string;
   /** The first one tells apart the object that has the client's functions. */
   readonly functions: readonly [Signature, ...Signature[]];
+  /** True if its client may hold what a server has pushed in a variable, so that its module is never evaluated again. */
+  readonly keepsVariables?: true;
   /** Default of `keys`. Without it the workload has one object, whose name the client may take as a first parameter. */
   readonly keys?: number;
   /** Default of `keys` for a client that does take that name, if the generator can use several objects. */

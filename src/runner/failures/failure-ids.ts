@@ -11,6 +11,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runAlone } from "../run-alone.ts";
 import { truncate } from "../../trace/decoder.ts";
+import { findDamageMetric } from "../../results/damage.ts";
 import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { FOLLOWED_RECORDS_MAX } from "../../trace/tasks/steps.ts";
@@ -38,34 +39,38 @@ export interface IdentifyOptions {
   /** The scenario of the run, with its faults written out. */
   readonly written: LoadedScenario;
   readonly known?: readonly string[];
+  /** True if the run has broken each call on purpose. A failure at one call is then no failure at another call of its task. */
+  readonly isAimed?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** The failures of a run. One of Node.js files is repeated for its calls and lines, unless it has its origins. */
 export async function identifyFailures(run: FinishedRun, options: IdentifyOptions): Promise<IdentifiedFailure[]> {
   const { result } = run;
-  const { written, known = [] } = options;
+  const { written, known = [], isAimed = false } = options;
   const broken = result.verdicts.filter(({ violation }) => violation !== undefined);
   // A failure that names its check has no call or line in its id.
-  const needsCode = broken.some(({ violation }) => typeof violation?.facts?.["check"] !== "string");
+  const needsCode = broken.some(
+    ({ violation }) => (violation?.facts?.["check"] ?? violation?.facts?.["works"]) === undefined,
+  );
   const trace = needsCode ? await followCode(run, options) : undefined;
   const subjects = new FailureSubjects({ result, trace, scenario: written.scenario });
   const mask = createMask({ result, trace });
-  const format = (rule: string, text: string): string =>
-    text === "" ? rule : `${rule}: ${truncate(mask(maskSecrets(text)).replace(/\s+/g, " "), SUBJECT_MAX)}`;
+  const format = (rule: string, text: string): string => formatFailureId(rule, mask(maskSecrets(text)));
   const replaced = new Set<string>();
 
   const identify = (rule: string, { text, line, aliases = [], handler }: Subject): IdentifiedFailure => {
     const id = format(rule, text) + (line === undefined ? "" : ` #${line}`);
     const failure = { rule, id, ...(handler !== undefined && { handler: format(rule, handler) }) };
-    const names = [id, ...aliases.map((alias) => format(rule, alias))];
+    const names = [id, ...(isAimed ? [] : aliases).map((alias) => format(rule, alias))];
     const same = known.filter(
       (old) => names.includes(old) || (line !== undefined && LINE_HASH.exec(old)?.[1] === line),
     );
     if (same.length > 0) return { ...failure, known: same };
+    const works = result.metrics?.[findDamageMetric(rule) ?? ""]?.byWork;
     const exists = (old: string): boolean =>
       line === undefined
-        ? subjects.listCalls().some((call) => format(rule, call) === old)
+        ? (works === undefined ? subjects.listCalls() : Object.keys(works)).some((call) => format(rule, call) === old)
         : subjects.hasLine(LINE_HASH.exec(old)?.[1] ?? "");
     const earlier = known.find((old) => findFamily(old) === findFamily(id) && !replaced.has(old) && !exists(old));
     if (earlier === undefined) return { ...failure, known: [] };
@@ -77,6 +82,11 @@ export async function identifyFailures(run: FinishedRun, options: IdentifyOption
     ...broken.flatMap((verdict) => subjects.list(verdict).map((subject) => identify(verdict.checker, subject))),
     ...missed.map(({ text }) => identify("expect", { text: writtenExpect(text) })),
   ];
+}
+
+/** @param subject  Masked. Empty if the rule alone identifies the failure. */
+export function formatFailureId(rule: string, subject: string): string {
+  return subject === "" ? rule : `${rule}: ${truncate(subject.replace(/\s+/g, " "), SUBJECT_MAX)}`;
 }
 
 /**
@@ -106,5 +116,7 @@ async function followCode(
 }
 
 function findFamily(id: string): string {
+  const [rule = ""] = id.split(":");
+  if (findDamageMetric(rule) !== undefined) return rule;
   return CALL_FAMILY.exec(id)?.[0] ?? id.replace(LINE_HASH, "");
 }

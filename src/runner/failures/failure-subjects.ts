@@ -74,7 +74,8 @@ export class FailureSubjects {
   /** A rule reports only its first violation. Crashes and stopped work can show a second bug in the same run. */
   list({ checker, violation: given }: Verdict): Subject[] {
     const violation = given as Violation;
-    const { calls, check } = violation.facts ?? {};
+    const { calls, check, works } = violation.facts ?? {};
+    if (typeof works === "string") return works.split("\n").map((text) => ({ text }));
     if (typeof check === "string") return [{ text: check }];
     if (typeof calls === "string") return this.#listWork(calls.split("\n"));
     const crashes = checker === ALWAYS_JUDGED ? this.#listCrashes(violation) : [];
@@ -83,7 +84,11 @@ export class FailureSubjects {
       const words = this.#generalize(violation.crash?.signature ?? violation.observed);
       return [{ text: `${this.#findGroup(violation.nodes[0] ?? "")} ${words}` }];
     }
-    return [this.#findCall(violation) ?? { text: "" }];
+    const subject = this.#findCall(violation) ?? { text: "" };
+    if (violation.anomaly === undefined) return [subject];
+    // A stale read is another bug than a lost write. Results of version 0.12 name no anomaly.
+    const { text, aliases = [] } = subject;
+    return [{ text: violation.anomaly.kind, aliases: [text, ...aliases] }];
   }
 
   /** A further call counts if a task of its own makes it. A library's polls stop together with whatever uses them. */

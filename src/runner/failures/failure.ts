@@ -1,4 +1,5 @@
 import { findError, listOwnVerdicts, readFound } from "../../results/findings.ts";
+import { isDamage } from "../../results/damage.ts";
 import { describeViolation } from "../../results/headline.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outcome, RunResult } from "../../results/result.ts";
@@ -153,8 +154,10 @@ export function writtenExpect(text: string): string {
 export function fingerprintOf(result: RunResult, records: Trace): string {
   if (result.error !== undefined) return `error:${result.error.code}`;
   const [first] = listBrokenRules(result, records);
-  if (first !== undefined) return `${ruleOf(first.verdict)}:${shapeOf(first, records)}`;
   const missed = result.expects.find(({ held, undecided }) => !held && undecided !== true);
+  // The user's own expectation says more than a rule about any damage.
+  if (first !== undefined && (missed === undefined || !isDamage(first.verdict.checker)))
+    return `${ruleOf(first.verdict)}:${shapeOf(first, records)}`;
   if (missed !== undefined)
     return `expect:${withoutNodes(missed.text, result)}${isDisturbed(result, missed.at) ? "" : ":undisturbed"}`;
   if (result.outcome === "inert-fault") return `inert-fault:${inertKinds(result)}`;
@@ -221,6 +224,7 @@ export function listBrokenRules(result: RunResult, records: Trace): BrokenRule[]
     .sort(
       (a, b) =>
         Number(b.verdict === own) - Number(a.verdict === own) ||
+        Number(isDamage(a.verdict.checker)) - Number(isDamage(b.verdict.checker)) ||
         Number(a.isOverdue) - Number(b.isOverdue) ||
         a.violation.time - b.violation.time ||
         a.violation.record - b.violation.record,

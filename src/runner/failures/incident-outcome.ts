@@ -20,6 +20,10 @@ export interface CallBreaks {
   readonly done: readonly BrokenCall[];
   /** The sites whose call did not come again in time. */
   readonly missed: readonly string[];
+  /** If several runs have made them: those of the run that the row shows. */
+  readonly shown?: readonly BrokenCall[];
+  /** Present if a further run must break the other sites: the keys of the sites that it leaves out. */
+  readonly finished?: readonly string[];
 }
 
 export interface IncidentCost {

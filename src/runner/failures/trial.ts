@@ -22,8 +22,8 @@ export interface Trial extends FinishedRun {
   readonly sequels?: readonly Pick<Trial, "result" | "trace" | "written" | "family">[];
   /** Of the timing of an incident: its outcome, under the incident's id. */
   readonly incidents?: Readonly<Record<string, IncidentOutcome>>;
-  /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
-  readonly isVariationDropped?: boolean;
+  /** Set if the run was made again with the clients as they are written, since changed ones fail in any order: that failure. */
+  readonly droppedVariation?: string;
   /** Set if the strategy has judged it, since it stands for many runs. */
   readonly judgement?: Judgement;
   /** Of such a trial: the results of its pairs, by the indexes of their steps. */

@@ -24,7 +24,7 @@ import {
   needsHeldSyncs,
 } from "./obstacles.ts";
 import { LiveRules, summarizeLags } from "./live-rules.ts";
-import { withWarnings } from "../../lab/run/warnings.ts";
+import { withUnproven } from "../../lab/run/warnings.ts";
 
 /** @throws {ScenarioError} with one problem for each thing that cannot run live. */
 export async function runLive(
@@ -71,7 +71,7 @@ export async function runLive(
   const notes = [...(run.result.notes ?? []), ...listNotes(facts, run.result)];
   const result = { ...run.result, ...(notes.length > 0 && { notes }), digest: "", live: facts };
   const text = `The run could not keep up with the network, and lost ${plural(lostFrames, "frame")} that no fault dropped.`;
-  return { ...run, result: withWarnings(result, lostFrames > 0 ? [{ kind: "dropped-traffic", text, nodes: [] }] : []) };
+  return { ...run, result: lostFrames > 0 ? withUnproven(result, `${text} Lower the rate of its workload.`) : result };
 }
 
 /** The ways in which the real machine, and not the scenario, has shaped the run. */

@@ -20,7 +20,7 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createOtherRuns } from "../../service/runs/related-runs.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
-import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { parseStep } from "../../lab/scenario/script-schema.ts";
 import { workloadUntil } from "../../lab/scenario/timeline.ts";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
@@ -40,7 +40,8 @@ import type { Sim } from "./sim.ts";
 import { StateReader } from "./state-reader.ts";
 import { Turns, type ScriptEnd } from "./turns.ts";
 import { WaitCursor } from "./wait-cursor.ts";
-import { withWarnings } from "../../lab/run/warnings.ts";
+import { exitCodeOf } from "../../lab/run/outcome.ts";
+import { withUnproven, withWarnings } from "../../lab/run/warnings.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { TestScript, TestStep } from "../../results/test-script.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
@@ -222,17 +223,19 @@ export class ScriptRun {
     const skipped = end.how === "threw" && turns.openStep?.isAwaited === false ? turns.openStep : undefined;
     const mistakes = [
       ...(skipped === undefined ? [] : [`${skipped.name} was not awaited, so no simulated time passed for it.`]),
-      ...unknownKeys.filter((unknown) => unknown !== found).map(({ error }) => error.message),
       ...this.#describeMissingLoad(writer),
     ];
+    // A run that ended early had no time for the last faults.
+    const unstarted = isOutlived ? [] : listUnstarted(writer.requiredFaults, result);
     const warnings = [
       ...mistakes.map((text): Warning => ({ kind: "script", text, nodes: [] })),
-      // A run that ended early had no time for the last faults.
-      ...(isOutlived ? [] : warnOfUnstartedFaults(writer.faults, result)),
+      ...unstarted.map(warnOfUnstartedFault),
     ];
     const test = describeTest(namedSteps.list(failure?.time ?? result.endTime), failure, result);
     const written = withWarnings({ ...result, scenario: writer.written as Plain, ...(test && { test }) }, warnings);
-    return { run: { result: written, ...(trace && { trace }) }, failure };
+    const unknown = unknownKeys.filter((key) => key !== found).map(({ error }) => error.message);
+    const judged = unknown.reduce(withUnproven, withRequiredFaults(written, unstarted));
+    return { run: { result: judged, ...(trace && { trace }) }, failure };
   }
 
   /** A fault after the end of the workloads tests less than its author expects. */
@@ -262,17 +265,31 @@ function describeTest(
   return { steps, failure: { time, record, message: summarize(error), place: locateError(error) } };
 }
 
-/** The faults of a script are optional, since a generated one may have no effect. One that found no node has tested nothing. */
-function warnOfUnstartedFaults(written: readonly NamedFault[], { faults }: RunResult): Warning[] {
-  const unstarted = new Set(faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? id : [])));
-  return written.flatMap(({ id, kind, at, until, optional: _, ...fields }): Warning[] => {
-    if (!unstarted.has(id)) return [];
-    const reason = isAtCall(at)
-      ? `"${readAtCall(at).text}" did not happen${(at.nth ?? 1) > 1 ? ` ${at.nth} times` : ""} after ${at.since}${until === undefined ? "" : ", and before its end"}.`
-      : `it found no target at ${at as string}. Name a node, or wait with sim.until() until one has that role.`;
-    const text = `The fault ${id} (${kind} ${JSON.stringify(fields)}) never started, because ${reason}`;
-    return [{ kind: "fault-not-started", text, nodes: [] }];
-  });
+function listUnstarted(written: readonly NamedFault[], { faults }: RunResult): NamedFault[] {
+  return written.filter((fault) => faults.some(({ id, startedAt }) => id === fault.id && startedAt < 0));
+}
+
+function warnOfUnstartedFault({ id, kind, at, until, optional: _, ...fields }: NamedFault): Warning {
+  const reason = isAtCall(at)
+    ? `"${readAtCall(at).text}" did not happen${(at.nth ?? 1) > 1 ? ` ${at.nth} times` : ""} after ${at.since}${until === undefined ? "" : ", and before its end"}.`
+    : `it found no target at ${at as string}. Name a node, or wait with sim.until() until one has that role.`;
+  const text = `The fault ${id} (${kind} ${JSON.stringify(fields)}) never started, because ${reason}`;
+  return { kind: "fault-not-started", text, nodes: [] };
+}
+
+/** A script's faults are written as optional, since they may have no effect. Those that never started have tested nothing. */
+function withRequiredFaults(result: RunResult, unstarted: readonly NamedFault[]): RunResult {
+  if (unstarted.length === 0) return result;
+  const require = <Fault extends { readonly id?: string | undefined }>(fault: Fault): Fault =>
+    unstarted.some(({ id }) => id === fault.id) ? { ...fault, optional: false } : fault;
+  const input = result.scenario as ScenarioInput;
+  const isDecided = result.outcome !== "holds" && result.outcome !== "inconclusive";
+  return {
+    ...result,
+    scenario: { ...input, faults: input.faults?.map(require) } as Plain,
+    faults: result.faults.map(require),
+    ...(!isDecided && { outcome: "inert-fault", exitCode: exitCodeOf("inert-fault") }),
+  };
 }
 
 /** An error in one line. The lines after the first one of a `ScriptError` are advice, and those of an assertion have its values. */

@@ -34,6 +34,7 @@ export class ScriptWriter {
   readonly #player: ScriptPlayer;
   readonly #faults: FaultWriter;
   readonly #steps: WrittenStep[] = [];
+  readonly #required: NamedFault[] = [];
   readonly #open = new Map<string, OpenFault>();
   /** The number of events when the latest action was added, if that was a step. */
   #eventsAtStep: number | undefined;
@@ -54,6 +55,11 @@ export class ScriptWriter {
         if (record.phase === "stop") this.#open.delete(record.fault);
       },
     });
+  }
+
+  /** The faults that the test has not called `optional`. They may have no effect, but they must start. */
+  get requiredFaults(): readonly NamedFault[] {
+    return this.#required;
   }
 
   /** The scenario that repeats the run so far. */
@@ -94,6 +100,7 @@ export class ScriptWriter {
     const start = step === undefined ? at : { ...(step as object), since: at };
     const draft = this.#faults.draft(String(kind), { ...fields, at: start, for: length });
     this.#check(name, draft);
+    if (fields["optional"] !== true) this.#required.push(draft);
     // A record has `for`, but not `until`, which an earlier heal can therefore replace.
     const until =
       draft.for === undefined || step !== undefined ? undefined : time + (parseDuration(draft.for) as Micros);

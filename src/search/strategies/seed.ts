@@ -1,4 +1,5 @@
 // The life of one seed of a search, whichever strategy has it. `sweep/run-batch.ts` then judges and counts the trial.
+import { quoteFailure } from "../../suite/incidents/incident-base.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { isOwnFailure, type SearchedScenario } from "../../runner/faults/variations.ts";
 
@@ -37,5 +38,8 @@ export async function trySeed<Run extends Trial>(
   // Blame: a failure counts only if the changed load passes without the faults. Otherwise the seed runs with the load as it is written.
   const { searched } = strategy;
   if (searched === undefined || (await isOwnFailure(trial, searched, options))) return trial;
-  return { ...(await strategy.run(options, { number, isVaried: false })), isVariationDropped: true };
+  return {
+    ...(await strategy.run(options, { number, isVaried: false })),
+    droppedVariation: quoteFailure(trial.result),
+  };
 }

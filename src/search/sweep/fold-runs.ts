@@ -30,7 +30,7 @@ export function foldRuns(runs: readonly Outcomes[], scenario: number): Outcomes 
     ...(all.learned && { learned: mapValues(all.learned, countOnce) }),
     ...(all.warnings && { warned: 1, warnings: mapValues(all.warnings, once) }),
     ...(all.unchecked && { unchecked: mapValues(all.unchecked, once) }),
-    ...(all.workCounts && { workCounts: mapValues(all.workCounts, once) }),
+    ...(all.unvaried && { unvaried: once(all.unvaried) }),
     ...(all.endless && { endless: once(all.endless) }),
   };
   const failures = sum.failures.filter(

@@ -183,7 +183,6 @@ async function runTrial(
   const coverage = family && countCoverage(trial, result, undecided);
   const note = coverage && failures.length === 0 && result.warnings?.find(({ kind }) => kind === "endless-work")?.text;
   const endless = typeof note === "string" && { endless: { runs: 1, place, seed, note } };
-  const lossy = coverage && failures.length === 0 && trial.incidents === undefined && noteWorkCounts(result, place);
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
     found: failures.map(({ fingerprint }) => fingerprint),
@@ -196,7 +195,9 @@ async function runTrial(
           ...tally,
           ...coverage,
           ...endless,
-          ...lossy,
+          ...(trial.droppedVariation !== undefined && {
+            unvaried: { runs: 1, place, seed, note: trial.droppedVariation },
+          }),
           ...listReports(trial, { place, knownIds, failures }),
         },
       },
@@ -205,14 +206,6 @@ async function runTrial(
     },
     event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
   };
-}
-
-function noteWorkCounts({ workCounts = [], seed }: RunResult, place: RunNumber): Pick<RunStatistics, "workCounts"> {
-  const noted = workCounts.map(({ metric, work = "", text, check }) => {
-    const note = check === undefined ? text : `${text}. To fail such a run, add to checks: ${check}`;
-    return [`${metric} ${work}`, { runs: 1, place, seed, note }] as const;
-  });
-  return noted.length === 0 ? {} : { workCounts: Object.fromEntries(noted) };
 }
 
 function listReports(
@@ -260,7 +253,7 @@ function findSeenFailures(source: SweepSource, loaded: LoadedScenario): SeenFail
 }
 
 function countCoverage(
-  { family = "mixed", hits = [], tactics, tacticEffects, isVariationDropped }: Trial,
+  { family = "mixed", hits = [], tactics, tacticEffects, droppedVariation }: Trial,
   { outcome }: RunResult,
   undecided: readonly Failure[],
 ): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> &
@@ -274,7 +267,7 @@ function countCoverage(
     sites,
     ...(tactics && { tactics: episodes }),
     ...(tacticEffects && { tacticEffects }),
-    families: { [family]: { [outcome]: 1, ...(isVariationDropped === true && { dropped: 1 }) } },
+    families: { [family]: { [outcome]: 1, ...(droppedVariation !== undefined && { dropped: 1 }) } },
     undecided: reasons,
   };
 }

@@ -44,8 +44,8 @@ export interface RunStatistics {
   readonly tacticEffects?: Counts;
   /** In a search: the passing runs in which the cluster did not come to rest, and the note of the first. */
   readonly endless?: NotedRuns;
-  /** In a search, outside its table of incidents: the passing runs that lost or repeated work, by metric and kind of work. */
-  readonly workCounts?: Readonly<Record<string, NotedRuns>>;
+  /** In a search: the runs that kept the written workload, because a varied one fails without faults. Absent before version 0.13. */
+  readonly unvaried?: NotedRuns;
   /** The number of runs with a warning; absent if there are none. */
   readonly warned?: number;
   /** For each rule that gave a warning, and each other kind of warning: its runs, and the first warning. */
@@ -209,6 +209,7 @@ export function sortRows<Row>(rows: Readonly<Record<string, Row>>): [string, Row
 
 /** Both together. Associative and commutative. */
 export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics {
+  const unvaried = addNoted(a.unvaried, b.unvaried);
   const endless = addNoted(a.endless, b.endless);
   return {
     runs: a.runs + b.runs,
@@ -229,7 +230,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
       tacticEffects: addCounts(a.tacticEffects ?? {}, b.tacticEffects ?? {}),
     }),
     ...(endless && { endless }),
-    ...((a.workCounts ?? b.workCounts) && { workCounts: addNotedByRule(a.workCounts, b.workCounts) }),
+    ...(unvaried && { unvaried }),
     ...((a.warnings ?? b.warnings) && {
       warned: (a.warned ?? 0) + (b.warned ?? 0),
       warnings: addNotedByRule(a.warnings, b.warnings),

@@ -1,6 +1,6 @@
 // The verdict of many runs: the last line and the exit code of `sweep`, `explore` and `merge`, and the result of a search in a test.
 // It follows from what was judged, so a search that has tested nothing cannot pass.
-import { adviseOnIdleRule, isJudgedBySearch } from "../../lab/run/listed-rules.ts";
+import { adviseOnIdleRule, isJudgedBySearch, UNCHECKED_ADVICE } from "../../lab/run/listed-rules.ts";
 import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
 import { assert } from "../../system/ports/errors.ts";
 import { ALWAYS_JUDGED, isInconclusive } from "../../results/findings.ts";
@@ -107,6 +107,9 @@ function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: 
       const advice = isSearch && isJudgedBySearch(rule) ? adviseOnPairs(swept, tally, { rule, isTimed }) : undefined;
       add(`the listed rule ${rule}${of} had nothing to check`, advice ?? adviseOnIdleRule(rule));
     }
+    const hasFaults = Object.keys(tally.faults).length > 0;
+    if (!isPart && hasFaults && tally.warnings?.["nothing-checked"]?.runs === tally.runs)
+      add(`no run${of} checked anything`, UNCHECKED_ADVICE);
     // A search does not fail for a run that is not decided.
     const warned = swept.strict === true ? tally.warned : undefined;
     if (warned !== undefined)

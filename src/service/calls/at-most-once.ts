@@ -2,14 +2,14 @@ import type { OnceRule } from "../../trace/calls/once-rule.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { PointRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
-import type { Violation } from "../../results/verdict.ts";
 import { defineChecker, type Checker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import { countRepeated, declaredCounts } from "../units/counts.ts";
 import { attemptLog, type Selection } from "./attempts.ts";
 import { formatCall } from "../../lab/checkers/views/calls-view.ts";
 import type { Attempt, Effects } from "./effects.ts";
-import { groupByKey, listRepetitions, mayRepeatValue, type Repetition } from "./repetitions.ts";
+import { describeRepetition, formatAmount, formatKey, formatTimes } from "./repetition-words.ts";
+import { groupByKey, listRepetitions, mayRepeatValue } from "./repetitions.ts";
 
 // eslint-disable-next-line no-control-regex -- Colour codes begin with ESC.
 const COLOURS = /\u001b\[[\d;]*m/g;
@@ -29,14 +29,6 @@ export function createOnceChecker({ name, call, line = "", by, effectsMax = 1 }:
     create: (context) =>
       call === undefined ? judgeLines(context, line, effectsMax) : new OnceCalls(context, { call, by, effectsMax }),
   });
-}
-
-function formatTimes(count: number): string {
-  return ["once", "twice"][count - 1] ?? `${count} times`;
-}
-
-function formatAmount(count: number, noun: string): string {
-  return count === 1 ? `one ${noun}` : `${count === 2 ? "two" : count} ${noun}s`;
 }
 
 function judgeLines(context: CheckerContext, source: string, linesMax: number): CheckerFold {
@@ -131,7 +123,8 @@ class OnceCalls implements CheckerFold {
     const { byKey, withoutKey } = keyed;
     for (const { length } of byKey.values()) context.judged(length);
     const [first] = listRepetitions(keyed, { effects: this.#effects, effectsMax: this.#effectsMax });
-    if (first !== undefined) return context.violated(this.#describe(first));
+    if (first !== undefined)
+      return context.violated(describeRepetition(first, { by: this.#by, effectsMax: this.#effectsMax }));
     if (withoutKey !== undefined) {
       const { call, request, missing } = withoutKey;
       return context.inconclusive(
@@ -141,21 +134,6 @@ class OnceCalls implements CheckerFold {
     const [doubt] = [...byKey].flatMap(([key, attempts]) => this.#findDoubt(key, attempts) ?? []);
     if (doubt !== undefined) context.inconclusive(doubt);
     if (byKey.size === 0) context.inconclusive(this.#selection.describeMiss());
-  }
-
-  #describe({ key, first, last: { call, request, effect }, count }: Repetition): Violation {
-    const what = this.#formatKey(key);
-    const { from, sent, returned } = first.call;
-    const isHeard = first.call === call || (returned?.record ?? Infinity) < effect.record;
-    return {
-      record: effect.record,
-      time: effect.time,
-      nodes: [...new Set([from, call.from, call.to])],
-      message: `${formatCall({ ...call, request })} took effect ${formatTimes(count)} for ${what}, ${count > 2 ? "first " : ""}at ${formatSeconds(first.effect.time)} and ${count > 2 ? "last " : ""}at ${formatSeconds(effect.time)}${isHeard ? "" : `; ${from} had not received the first answer`}`,
-      expected: `${formatAmount(this.#effectsMax, "effect")} for ${what}`,
-      observed: formatAmount(count, "effect"),
-      related: [sent.record, first.effect.record, call.sent.record],
-    };
   }
 
   #findDoubt(key: string, all: readonly Attempt[]): string | undefined {
@@ -173,10 +151,6 @@ class OnceCalls implements CheckerFold {
       call.decoder.isForServices === true
         ? "Check a line that the server prints, with { at-most-once: { line } }"
         : "Check the stored data under finally";
-    return `${formatCall({ ...call, request })} arrived ${times} for ${this.#formatKey(key)}, and may have taken effect ${times}: ${why}. ${advice}`;
-  }
-
-  #formatKey(key: string): string {
-    return `${this.#by.length === 0 ? "the request" : this.#by.join(", ")} ${truncate(key)}`;
+    return `${formatCall({ ...call, request })} arrived ${times} for ${formatKey(key, this.#by)}, and may have taken effect ${times}: ${why}. ${advice}`;
   }
 }

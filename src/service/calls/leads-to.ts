@@ -6,8 +6,6 @@ import type { Ending, LeadsRule } from "../../trace/calls/leads-rule.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import { MASK } from "../../text/secrets/masks.ts";
-import { isSecretName } from "../../text/secrets/names.ts";
 import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { formatCount, plural } from "../../text/words.ts";
 import { TIMES } from "../times.ts";
@@ -171,30 +169,19 @@ class LeadsTo implements CheckerFold {
     const { units } = this.#promises.follow();
     const unit = units.get(tally.lost[0] ?? "") as Unit;
     const { deadline = endTime, doneAt } = tally.first ?? {};
-    const { start, acknowledged } = unit;
-    const name = `${this.#rule.id} ${isSecretName(this.#rule.id) ? MASK : JSON.stringify(truncate(unit.id))}`;
-    const [example] = [...units.values()].flatMap(({ ending }) => ending?.attempt ?? []);
     const others =
       tally.lost.length === 1 ? "" : `, for ${formatCount(tally.lost.length)} of ${formatCount(tally.total)} ids`;
-    const steps = this.#trails.listSteps(unit, { name, example });
     const time = Math.min(deadline, endTime);
     const outcome =
       doneAt === undefined
         ? `has not reached ${this.#effect} by ${formatSeconds(deadline)}${deadline > endTime ? ", in a longer run" : ""}`
         : `reaches ${this.#effect} only at ${formatSeconds(doneAt)}, and was due by ${formatSeconds(deadline)}`;
-    const node = example?.call.to ?? start.call.to;
-    const end = { record: -1, time, node, text: `That id ${outcome}.`, label: "never gets it", isBad: true } as const;
+    const observed = doneAt === undefined ? `no such effect${others}` : `that effect at ${formatSeconds(doneAt)}`;
+    const text = this.#count(tally)?.text ?? "";
+    const words = { field: this.#rule.id, effect: this.#effect, text, outcome, observed, time };
     this.#context.violated({
-      record: acknowledged.record,
-      time,
-      since: start.call.sent.time,
-      nodes: [...new Set([start.call.to, ...steps.map((step) => step.node), node])],
-      message: `${this.#count(tally)?.text ?? ""}. The first, with ${name}, was acknowledged at ${formatSeconds(acknowledged.time)}`,
+      ...this.#trails.describeLoss(unit, units.values(), words),
       ...(doneAt !== undefined && { headline: `Accepted work reached ${this.#effect} too late` }),
-      expected: `${this.#effect} for ${name}`,
-      observed: doneAt === undefined ? `no such effect${others}` : `that effect at ${formatSeconds(doneAt)}`,
-      related: steps.map(({ record }) => record),
-      steps: [...steps.filter((step) => step.time <= time), end],
       ...(this.#within < this.#rule.within && { facts: { isProvisional: true } }),
     });
   }

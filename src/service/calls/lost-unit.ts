@@ -3,12 +3,15 @@ import type { Call } from "../../trace/calls/call.ts";
 import { listDistinctive } from "../../trace/calls/id-words.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { PointRecord, TraceRecord } from "../../trace/record.ts";
-import type { ViolationStep } from "../../results/verdict.ts";
+import { MASK } from "../../text/secrets/masks.ts";
+import { isSecretName } from "../../text/secrets/names.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
+import type { Violation, ViolationStep } from "../../results/verdict.ts";
 import { listRequestIds, type Unit } from "../units/units.ts";
 import { writeLog, type WriteLog } from "../units/write-log.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
-import { defineView, type Views } from "../../lab/checkers/views/views.ts";
+import { defineView } from "../../lab/checkers/views/views.ts";
 import type { Attempt } from "./effects.ts";
 
 const KIND_MAX = 60;
@@ -16,15 +19,29 @@ const LABEL_MAX = 28;
 /** Further lines are not kept, which only shortens a story. */
 const IDS_MAX = 100_000;
 
+/** What a violation says of a lost unit. */
+export interface LossWords {
+  /** The name of the part that has its id. */
+  readonly field: string;
+  /** The call that it should have reached. */
+  readonly effect: string;
+  /** The count of all lost units. */
+  readonly text: string;
+  /** Continues "That id". */
+  readonly outcome: string;
+  readonly observed: string;
+  readonly time: Micros;
+}
+
 export class UnitTrails implements TraceListener {
   readonly triggers = ["point:stdout", "point:stderr"];
   readonly #log: WriteLog;
   /** By distinctive id. */
   readonly #lastLines = new Map<string, PointRecord>();
 
-  constructor(views: Views) {
-    this.#log = views.of(writeLog);
-    this.#log.keepsAll = true;
+  /** One that receives no records has no printed lines in its steps. */
+  constructor(log: WriteLog) {
+    this.#log = log;
   }
 
   on(record: TraceRecord): void {
@@ -32,11 +49,33 @@ export class UnitTrails implements TraceListener {
     for (const id of listDistinctive(textOf(record.fields["text"]))) this.#lastLines.set(id, record);
   }
 
+  /** @param others  The units of the same flow. */
+  describeLoss(unit: Unit, others: Iterable<Unit>, words: LossWords): Violation {
+    const { field, effect, text, outcome, observed, time } = words;
+    const { start, acknowledged } = unit;
+    const name = `${field} ${isSecretName(field) ? MASK : JSON.stringify(truncate(unit.id))}`;
+    const [example] = [...others].flatMap(({ ending }) => ending?.attempt ?? []);
+    const steps = this.#listSteps(unit, { name, example });
+    const node = example?.call.to ?? start.call.to;
+    const end = { record: -1, time, node, text: `That id ${outcome}.`, label: "never gets it", isBad: true } as const;
+    return {
+      record: acknowledged.record,
+      time,
+      since: start.call.sent.time,
+      nodes: [...new Set([start.call.to, ...steps.map((step) => step.node), node])],
+      message: `${text}. The first, with ${name}, was acknowledged at ${formatSeconds(acknowledged.time)}`,
+      expected: `${effect} for ${name}`,
+      observed,
+      related: steps.map(({ record }) => record),
+      steps: [...steps.filter((step) => step.time <= time), end],
+    };
+  }
+
   /**
    * @param options.name  The unit in words.
    * @param options.example  A call that has ended another unit. It shows the line of code that this one has not got through.
    */
-  listSteps(unit: Unit, { name, example }: { name: string; example: Attempt | undefined }): ViolationStep[] {
+  #listSteps(unit: Unit, { name, example }: { name: string; example: Attempt | undefined }): ViolationStep[] {
     const { start, acknowledged } = unit;
     const { from, to, answered = start.call.sent, id } = start.call;
     const accepted: ViolationStep = {
@@ -81,7 +120,11 @@ export class UnitTrails implements TraceListener {
   }
 }
 
-export const unitTrails = defineView((views) => new UnitTrails(views));
+export const unitTrails = defineView((views) => {
+  const log = views.of(writeLog);
+  log.keepsAll = true;
+  return new UnitTrails(log);
+});
 
 function isSameKind(attempt: Attempt, other: Attempt | undefined): boolean {
   return attempt.request.kind === other?.request.kind;

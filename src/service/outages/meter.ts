@@ -17,7 +17,8 @@ import type { Span } from "../regular/tally.ts";
 import { leasesView, type Leases } from "../leases.ts";
 import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
 import type { Annotations } from "../../trace/annotations.ts";
-import { overlapLog, type OverlapLog } from "../regular/overlap.ts";
+import { overlapLog, type OverlapLog, type ReplicaOverlap } from "../regular/overlap.ts";
+import { readOwnCalls, type OwnCalls } from "../regular/own-calls.ts";
 import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/control.ts";
 import { servingLog, type ServingLog } from "../serving/serving-log.ts";
 import { readServing, type Serving } from "../serving/serving.ts";
@@ -27,6 +28,7 @@ import { confirmStandbys } from "../serving/standbys.ts";
 export interface MeterBaseline {
   readonly work: readonly RegularWork[];
   readonly replies: UsualReplies | undefined;
+  readonly ownCalls?: OwnCalls | undefined;
 }
 
 export function readRequestHistory({ loads }: RequestLog, now: Micros): RequestHistory {
@@ -86,9 +88,9 @@ export class OutageMeter implements TraceListener {
     if (this.#log.kinds.size === 0 || !isPlainService(this.#log)) return;
     const { work = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
     this.#rare = rare;
-    this.baseline = { work, replies: (await runs.readBaseline(USUAL)).value };
+    this.baseline = { work, replies: (await runs.readBaseline(USUAL)).value, ownCalls: await readOwnCalls(runs, work) };
     // Of two timers that fire together the same one always wins, which only looks like a leader.
-    if ((this.#measureOverlap({ from: this.#faults[0]?.from ?? 0, to: Infinity })["overlap"]?.value ?? 0) > 0)
+    if (this.readReplicas(Infinity)?.writes !== undefined)
       this.#control = (await runs.probeSharedControl(measureSharedControl(work), findGapMax(work))).value;
   }
 
@@ -114,10 +116,7 @@ export class OutageMeter implements TraceListener {
    * @returns a function for the metrics. Each call adds what {@link later} has by then, and notes their periods in `annotations`.
    */
   read(now: Micros, since: Micros = 0): (annotations?: Annotations) => Metrics {
-    // A clock stays where a step has set it, and the service must go on with the new time.
-    const faults = this.#faults.flatMap(({ from, to, facts }) =>
-      from < since ? [] : { from, to: facts?.kind === "step" && to === Infinity ? from : to },
-    );
+    const faults = this.#faults.flatMap(({ from, to }) => (from < since ? [] : { from, to }));
     if (faults.length === 0) return () => ({});
     const from = Math.min(...faults.map((fault) => fault.from));
     const loads = this.#requests.loads.filter(({ lastAttemptAt }) => lastAttemptAt >= 0);
@@ -128,7 +127,7 @@ export class OutageMeter implements TraceListener {
     const lulls = this.#faults.flatMap(({ facts, from, to }) =>
       facts?.disturbs?.stopsLoad === true ? { from, to } : [],
     );
-    const overlap = this.#measureOverlap({ from, to: now });
+    const { overlap } = this.readReplicas(now, since) ?? {};
     const serving = this.readServing(now, since);
     const finalRest = { from: this.#log?.load?.to ?? now, to: now };
 
@@ -143,29 +142,37 @@ export class OutageMeter implements TraceListener {
       const kinds = selectWork(felt, ofSteps.length > 0);
       const hasOtherWork = ofSteps.length > 0 || kinds.some(({ isBlocking }) => !isBlocking);
       // Under a slow load, the baseline ends too soon to show that a call has ended with the clients.
-      const isInternal = ({ isBlocking, needsLoad, isOfServer, isForRequests }: RegularWork): boolean =>
-        isBlocking ? hasOtherWork : (needsLoad || isForRequests) && isOfServer && ofSteps.length > 0;
+      const isOwn = ({ id, needsLoad, isForRequests }: RegularWork): boolean =>
+        this.baseline.ownCalls?.[id] ?? !(needsLoad || isForRequests);
+      const isInternal = (kind: RegularWork): boolean =>
+        kind.isBlocking ? hasOtherWork : !isOwn(kind) && kind.isOfServer && ofSteps.length > 0;
       const ofWork =
         work === undefined
           ? []
           : kinds.map((kind) => ({ ...readWorkSeries(kind, work, circumstances), isInternal: isInternal(kind) }));
       const series = [...ofSteps, ...ofWork];
       if (annotations !== undefined) annotations.outage = locateOutages(series, losses);
-      if (annotations !== undefined && serving?.warning !== undefined) annotations.twoLeaders = serving.overlaps;
+      if (annotations !== undefined && serving?.rivalry !== undefined)
+        annotations.twoLeaders = serving.overlaps.map(({ from, to, nodes }) => ({ from, to, nodes }));
       const times = measureTimes(series, faults);
-      return { ...unserved, ...times, ...measureWaits(ofSteps), ...overlap, ...serving?.metrics };
+      return { ...unserved, ...times, ...measureWaits(ofSteps), ...(overlap && { overlap }), ...serving?.metrics };
     };
   }
 
   /** What the clients of clusters have got. @param since  Leaves out the faults that began earlier. */
   readServing(now: Micros, since: Micros = 0): Serving | undefined {
-    const from = Math.min(...this.#faults.flatMap((fault) => (fault.from < since ? [] : fault.from)));
+    const from = this.#findStart(since);
     return from < Infinity ? readServing(this.#serving, { from, to: now }) : undefined;
   }
 
-  #measureOverlap(span: Span): Metrics {
+  /** For how long two replicas did the work of one. @returns `undefined` if no work belongs to one of several replicas. */
+  readReplicas(now: Micros, since: Micros = 0): ReplicaOverlap | undefined {
     const work = this.#listWork();
-    return this.#overlaps?.measure(keepAwaited(work, this.#control ?? work), span) ?? {};
+    return this.#overlaps?.measure(keepAwaited(work, this.#control ?? work), { from: this.#findStart(since), to: now });
+  }
+
+  #findStart(since: Micros): Micros {
+    return Math.min(...this.#faults.flatMap((fault) => (fault.from < since ? [] : fault.from)));
   }
 
   #listWork(): RegularWork[] {

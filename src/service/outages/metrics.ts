@@ -23,7 +23,7 @@ export function measureUnserved(periods: readonly LostRequests[], loads: readonl
   const counts = new Map(loads.flatMap(({ steps }) => steps.listNames()).map((step) => [step, 0]));
   for (const { steps, count } of periods)
     for (const step of steps) counts.set(step, (counts.get(step) ?? 0) + count / steps.length);
-  const parts = [...counts].map(([step, count]) => [step, { value: Math.round(count) }] as const);
+  const parts = [...counts].map(([step, count], i) => [step, { value: Math.round(count), step: i + 1 }] as const);
   return measureByWork(METRIC_UNITS.unserved, parts, Math.round(sumCounts(periods)));
 }
 

@@ -14,9 +14,6 @@ import type { SeenLease } from "./probes.ts";
 /** A fault with one of these keys brings another version, or gives a command. */
 const ORDER_KEYS = ["run", "command", "image", "env", "order"];
 
-/** After a clock is set back, a program may rightly wait until the old time has come again. */
-const STEP_BACK_MAX: Micros = 60_000_000;
-
 /** Some work, or anything else that happens between two nodes. */
 export interface Place {
   readonly latest: Pick<RegularWork["latest"], "node" | "peer">;
@@ -79,20 +76,14 @@ export class Circumstances {
     return this.#listFaults(work).reduce((sum, { from, to }) => sum + (to < Infinity ? to - from : 0), 0);
   }
 
-  /** True if a clock stays where a fault has set it. */
-  hasLastingStep(work: Place): boolean {
-    return this.#listFaults(work).some((fault) => fault.to === Infinity && isSmallStep(fault));
-  }
-
-  /** A clock that was set far back, if no other fault lasts. Unlike those, it does not keep the work from succeeding. */
-  findStepBack(work: Place, endTime: Micros): StartedFault | undefined {
-    const lasting = this.#listFaults(work).filter((fault) => fault.to > endTime && !isSmallStep(fault));
-    return lasting.every(({ facts }) => facts?.kind === "step") ? lasting[0] : undefined;
+  /** True if a fault has changed a clock, so that a stored time may lie in the future. */
+  hasClockFault(work: Place): boolean {
+    return this.#listFaults(work).some(({ isOfClocks }) => isOfClocks);
   }
 
   /** Why the work need not be back, as a clause. */
   findExcuse(work: RegularWork, endTime: Micros): string | undefined {
-    const lasting = this.#listFaults(work).find((fault) => fault.to > endTime && !isSmallStep(fault));
+    const lasting = this.#listFaults(work).find((fault) => fault.to > endTime);
     const damage = lasting === undefined ? this.findLastingDamage(work, endTime) : describeLasting(lasting);
     if (damage !== undefined) return damage;
     const order = this.findChange(work);
@@ -116,7 +107,7 @@ export class Circumstances {
     const faults = this.#listFaults(work);
     const hasEnded = faults.some(({ to }) => to <= endTime);
     const isBackground = (fault: StartedFault): boolean =>
-      isSmallStep(fault) || (hasEnded && (fault.isOfClocks || (fault.isMild && !fault.isDestructive)));
+      hasEnded && (fault.isOfClocks || (fault.isMild && !fault.isDestructive));
     const lasting = faults.find((fault) => fault.to > endTime && !isBackground(fault));
     if (lasting !== undefined) return describeLasting(lasting);
 
@@ -139,9 +130,4 @@ export class Circumstances {
 
 function describeLasting({ id }: StartedFault): string {
   return `the fault ${id} lasts until the end`;
-}
-
-/** A time service corrects a clock once, and work must go on with the new time. */
-function isSmallStep({ facts }: StartedFault): boolean {
-  return facts?.kind === "step" && (facts.spec as { readonly by: Micros }).by + STEP_BACK_MAX >= 0;
 }

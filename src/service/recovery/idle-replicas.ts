@@ -1,4 +1,5 @@
-// Decides whether a replica has fallen silent while the others carry on. That is only a warning, since the work is still done.
+// Decides whether a replica has fallen silent while the others carry on. The work is still done, but the next such fault stops it.
+import type { ViolationStep } from "../../results/verdict.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { RegularWork } from "../regular/regular-work.ts";
 import { observeUntil, type Observation } from "./probes.ts";
@@ -30,5 +31,29 @@ export async function judgeIdle(
   const message =
     `${idle.replica} ${start}, and was still idle ${describeMoment(until, endTime)}. Only other replicas still make calls, so the next ` +
     `such fault may stop the service. Without faults, each replica makes a call at least every ${formatRoughly(idle.gapMax)}`;
-  return { type: "warning", message };
+  const { replica } = idle;
+  const steps: ViolationStep[] = [
+    { record: -1, time: endTime, node: replica, text: `${replica} is still idle.`, label: "is idle", isBad: true },
+  ];
+  if (last !== undefined)
+    steps.unshift({
+      record: last.record,
+      time: last.time,
+      node: replica,
+      text: `${replica} makes its last call.`,
+      label: "last call",
+    });
+  const violation = {
+    record: -1,
+    time: endTime,
+    nodes: [replica],
+    headline: `${replica} never worked again`,
+    message,
+    hint: `If a replica may stay a passive standby, accept this failure with --update, or add skipChecks: [${suspicion.rules.stopped}]`,
+    expected: `a call of each replica at least every ${formatRoughly(idle.gapMax)}`,
+    observed: `none of ${replica}`,
+    steps,
+    facts: { check: `a replica of ${idle.cluster} stays idle` },
+  };
+  return { type: "failure", violation, isSymptom: true };
 }

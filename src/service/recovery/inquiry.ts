@@ -20,10 +20,8 @@
 // not be regular, and `effects/stalls.ts` in the components' pack follows our own elections and locks.
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatSeconds } from "../../text/units.ts";
-import { GAPS, PROOF_MIN } from "../times.ts";
 import { leasesView, type Leases } from "../leases.ts";
-import { isAbnormal, listDoing, Recovery } from "../regular/normal.ts";
+import { isAbnormal, Recovery } from "../regular/normal.ts";
 import { ROUTINE, type RegularWork, type Routine } from "../regular/regular-work.ts";
 import { successLog, type SuccessLog } from "../regular/success-log.ts";
 import type { RunFacts } from "../../lab/checkers/facts.ts";
@@ -137,23 +135,8 @@ export class Inquiry implements TraceListener {
     this.meter.later.isWorkBack ||= (stopped ?? reason) === undefined;
     const unchecked: Conclusion | undefined =
       reason === undefined ? findUnknown(back, recovery) : { type: "unchecked", reason, work: excused[0] };
-    const conclusion = stopped ?? idle ?? this.#warnOfStepBack(excused, endTime) ?? unchecked;
+    const conclusion = stopped ?? idle ?? unchecked;
     return { routine, listNormal, isPending: suspicion.isPending, stopped: conclusion, doubled };
-  }
-
-  /** A program may rightly wait until the old time has come again, so its silence is no failure. It is no pass either. */
-  #warnOfStepBack(excused: readonly RegularWork[], endTime: Micros): Conclusion | undefined {
-    for (const work of excused) {
-      const step = this.circumstances.findStepBack(work, endTime);
-      if (step === undefined) continue;
-      const successes = listDoing(work, this.log).map(({ successes: { latest } }) => latest?.time ?? 0);
-      const since = Math.max(step.from, ...successes);
-      if (endTime - since < PROOF_MIN + GAPS * work.gapMax) continue;
-      const silence = `${work.label} did not succeed from ${formatSeconds(since)} to the end of the run`;
-      const cause = `The fault ${step.id} has set a clock back, so the program may be waiting for the old time`;
-      return { type: "warning", message: `${silence}. ${cause}. Measure intervals with a monotonic clock` };
-    }
-    return undefined;
   }
 
   /** The replicas that should be making calls again, and have not shown it yet. */

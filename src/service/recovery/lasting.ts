@@ -169,8 +169,11 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
     const [failures] = this.#listLasting(confirmed);
     if (failures === undefined || sight.remedy === undefined) return this.#findLate(confirmed.all);
     const { type } = sight.remedy;
-    const isUnexplained = isUnexplainedWait(sight.remedy);
-    // A service may refuse to work while its clocks disagree, and a restart does not help then.
+    // A claim that ends at a stored time only makes the outage long.
+    const isClaim = sight.remedy.type === "clock-step" && sight.remedy.expiry !== undefined;
+    const isUnexplained =
+      isUnexplainedWait(sight.remedy) && (!isClaim || inquiry.circumstances.hasClockFault(this.#watch.place));
+    // A restart does not help against a fault that lasts.
     const isCertain =
       type === "restart" ||
       ((type === "none" || isUnexplained) && !inquiry.circumstances.hasLastingFault(this.#watch.place));

@@ -1,5 +1,5 @@
 // What an outage may leave behind although the work is back: replicas that a balancer no longer uses, and too many connections.
-// The service still works, so these only warn.
+// A lost replica is a failure. More connections may be by design, and only warn.
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -11,6 +11,8 @@ import { textOf } from "../../lab/checkers/views/fields.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { placeAt, type Place } from "./circumstances.ts";
 import { inquiryView, type Inquiry } from "./inquiry.ts";
+import type { Conclusion } from "./suspicion.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { describeMoment, formatRate } from "./words.ts";
 
 const BACKEND = "backend>";
@@ -54,26 +56,40 @@ export class Leftovers {
     this.#connections = views.of(connectionLog);
   }
 
-  /** @returns the warnings. */
-  async find(runs: OtherRuns, endTime: Micros): Promise<string[]> {
+  async find(runs: OtherRuns, endTime: Micros): Promise<Conclusion[]> {
     if (!this.#inquiry.circumstances.hasFaults) return [];
-    return [...(await this.#findLostBackend(runs, endTime)), ...(await this.#findConnections(runs, endTime))];
+    const [violation] = await this.#findLostBackend(runs, endTime);
+    if (violation !== undefined) return [{ type: "failure", violation }];
+    return (await this.#findConnections(runs, endTime)).map((message) => ({ type: "warning", message }));
   }
 
   /** A standby is never ready, and may change places with its primary. So only the number of the unused servers counts. */
-  async #findLostBackend(runs: OtherRuns, endTime: Micros): Promise<string[]> {
+  async #findLostBackend(runs: OtherRuns, endTime: Micros): Promise<Violation[]> {
     const down = this.#backends.listDown();
     const place = placeAt(down[0]?.node ?? "");
     if (down.length === 0 || !this.#isDue(place, endTime)) return [];
     const { value: usual = Infinity } = await runs.readBaseline(UNUSED_BACKENDS);
     if (down.length <= usual) return [];
     const until = Math.max(endTime, this.#inquiry.circumstances.findHealedAt(place) + TIMES.outage) + TIMES.patience;
-    const carryOut = async (run: LongRun): Promise<string[]> => {
+    const carryOut = async (run: LongRun): Promise<Violation[]> => {
       if (await run.waitUntil(until, () => run.read(backendsView).listDown().length <= usual)) return [];
       const { node, key, time, fields } = run.read(backendsView).listDown()[0] as StateRecord;
+      const server = key.slice(BACKEND.length);
+      const message =
+        `${node} stopped sending requests to ${server} at ${formatSeconds(time)} (${textOf(fields["problem"])}), ` +
+        `and had not taken it back ${describeMoment(until, endTime)}. The next such fault may leave it without a server`;
       return [
-        `${node} stopped sending requests to ${key.slice(BACKEND.length)} at ${formatSeconds(time)} (${textOf(fields["problem"])}), ` +
-          `and had not taken it back ${describeMoment(until, endTime)}. The next such fault may leave it without a server`,
+        {
+          record: -1,
+          time: endTime,
+          nodes: [server, node],
+          headline: `${node} never took ${server} back`,
+          message,
+          hint: "If a replica may stay out, accept this failure with --update",
+          expected: "every replica in use, as without faults",
+          observed: `no request to ${server}`,
+          facts: { check: `a replica stays out of ${node}` },
+        },
       ];
     };
     return (

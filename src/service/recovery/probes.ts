@@ -59,7 +59,8 @@ export type Remedy =
   | { readonly type: "long-stop"; readonly lease: SeenLease }
   /** A step of the clocks, in a run with a lease that outlasts the whole wait. */
   | { readonly type: "long-lease"; readonly lease: SeenLease }
-  | { readonly type: "clock-step" }
+  /** `expiry`: set if a step of {@link TIMES.claim} was enough. By that time, the clocks would have got as far by themselves. */
+  | { readonly type: "clock-step"; readonly expiry?: Micros }
   | { readonly type: "none" };
 
 export interface RemedyPlan {
@@ -169,6 +170,9 @@ export async function findRemedy(run: LongRun, isBack: () => boolean, plan: Reme
     await run.waitUntil(run.now + down);
     if (await waitFor(plan.patience)) return { type: "long-stop", lease };
   }
+  run.inject({ kind: "step", nodes: ["all"], by: formatDuration(TIMES.claim) });
+  if (await waitFor(plan.patience))
+    return isLong ? { type: "long-lease", lease } : { type: "clock-step", expiry: run.now + TIMES.claim };
   run.inject({ kind: "step", nodes: ["all"], by: "24h" });
   if (!(await waitFor(plan.patience))) return { type: "none" };
   return isLong ? { type: "long-lease", lease } : { type: "clock-step" };

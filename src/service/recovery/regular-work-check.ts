@@ -5,7 +5,7 @@ import { canMultiply } from "../regular/normal.ts";
 import type { CheckerContext } from "../../lab/checkers/checker.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import { inquiryView, type Findings, type Inquiry } from "./inquiry.ts";
-import type { Symptom } from "./suspicion.ts";
+import type { Conclusion, Symptom } from "./suspicion.ts";
 import { formatRoughly, listSome, report } from "./words.ts";
 import { Leftovers } from "./leftovers.ts";
 
@@ -15,7 +15,7 @@ export class RegularWorkCheck {
   readonly #context: CheckerContext;
   readonly #inquiry: Inquiry;
   readonly #leftovers: Leftovers | undefined;
-  #warnings: readonly string[] = [];
+  #leftoverFindings: readonly Conclusion[] = [];
 
   constructor(context: CheckerContext, symptom: Symptom, rule: string) {
     this.#context = context;
@@ -31,12 +31,12 @@ export class RegularWorkCheck {
     if (!isWanted || this.#inquiry.hasOtherFinding) return;
     this.findings = await this.#inquiry.find(runs, endTime);
     const { stopped, doubled } = this.findings;
-    if (stopped?.type !== "failure" && doubled?.type !== "failure")
-      this.#warnings = (await this.#leftovers?.find(runs, endTime)) ?? [];
+    if ((stopped?.type !== "failure" || stopped.isSymptom === true) && doubled?.type !== "failure")
+      this.#leftoverFindings = (await this.#leftovers?.find(runs, endTime)) ?? [];
   }
 
   get hasSubject(): boolean {
-    return this.findings?.routine.work[0] !== undefined || this.#warnings.length > 0;
+    return this.findings?.routine.work[0] !== undefined || this.#leftoverFindings.length > 0;
   }
 
   /** Saves the inquiry, because a more specific check has explained the stall. */
@@ -65,8 +65,7 @@ export class RegularWorkCheck {
     // A run whose faults had no effect is its own control.
     const work = routine?.work[0] === undefined ? ROUTINE.read(this.#inquiry.log, endTime).work : routine.work;
     context.judged(work.length);
-    report(context, stopped, "resumes");
-    for (const warning of this.#warnings) context.warn(warning);
+    for (const conclusion of [...this.#leftoverFindings, stopped]) report(context, conclusion, "resumes");
     if (stopped?.type === "warning" || doubled?.type === "failure") return;
     if (!isPending) for (const fact of this.#describeNormal()) context.learned(fact);
     if (routine?.rare[0] !== undefined)

@@ -114,10 +114,19 @@ async function waitLong(suspicion: Suspicion, suspects: readonly RegularWork[]):
   const until = Math.max(healedAt + TIMES.wait, endTime) + plan.patience;
   const tried = await runs.probeLongRun(tryRemedies(watched, until, plan));
   const remedy = tried.value?.remedy;
-  if (remedy?.type !== "restart" || remedy.isPrompt) return tried;
-  // A lease of 25 minutes ends after the restart too, and so would seem to need it.
-  const untouched = await runs.probeLongRun(observeUntil(watched, remedy.at + plan.patience));
+  const hasClockFault = suspects.some((work) => circumstances.hasClockFault(work));
+  const expiry = remedy && findExpiry(remedy, { hasClockFault });
+  if (expiry === undefined) return tried;
+  const untouched = await runs.probeLongRun(observeUntil(watched, expiry + plan.patience));
   return untouched.value?.silences.length === 0 ? untouched : tried;
+}
+
+/** If the work may have come back by itself: the time by which it would. */
+function findExpiry(remedy: Remedy, { hasClockFault }: { readonly hasClockFault: boolean }): Micros | undefined {
+  // A lease of 25 minutes ends after the restart too, and so would seem to need it.
+  if (remedy.type === "restart") return remedy.isPrompt ? undefined : remedy.at;
+  // A claim that ends at a stored time looks like no lease. After a clock fault, that time is the damage itself.
+  return remedy.type === "clock-step" && !hasClockFault ? remedy.expiry : undefined;
 }
 
 /** Only the clusters that do regular work are restarted. Another one may be a store, or a script that has set something up. */
@@ -151,9 +160,6 @@ async function conclude(
   const effects = suspicion.bound === undefined ? await listSurvivingEffects(suspicion, stalls) : [];
   const end: StallEnd = effects.length > 0 ? { type: "bypassed", effects } : findEnd(suspicion, first, evidence);
   if (end.type === "bypassed" || end.type === "moved") suspicion.meter.later.isWorkBack = true;
-  // A service may refuse to work while its clocks disagree, and would then not come back after a restart either.
-  if (end.type !== "restart" && end.type !== "provisional" && suspicion.circumstances.hasLastingStep(first.work))
-    return { type: "unchecked", reason: "a clock stays wrong until the end", work: first.work };
   const violation = describeStall(suspicion, {
     stall: first,
     others: stalls.slice(1),
@@ -164,12 +170,20 @@ async function conclude(
   // A client that has given up is a part of the test, and takes the service's work with it.
   const isOfTest = ({ work: { latest }, silence }: Stall): boolean =>
     silence?.isStillTried === false && (scripts.includes(latest.node) || scripts.includes(latest.peer));
-  const isCertain = !isGuess(first) && !stalls.some(isOfTest);
+  const isCertain =
+    !isGuess(first) && !stalls.some(isOfTest) && !stalls.every((stall) => isRefusedByPeer(suspicion, stall));
   const isFailure =
     isCertain && (["restart", "none", "bound", "provisional"].includes(end.type) || isUnexplainedWait(end));
   if (!isFailure) return { type: "warning", message: violation.message };
   const facts = { ...violation.facts, ...(isCutShort(suspicion, first) && { isCutShort: true }) };
   return { type: "failure", violation: { ...violation, facts } };
+}
+
+/** A deposed primary may go on sending heartbeats, which its successor answers with 409. If the cluster has clients, they show whether that matters. */
+function isRefusedByPeer({ log, all }: Suspicion, { work, silence }: Stall): boolean {
+  const isToPeer = log.findCluster(work.latest.peer) === work.cluster;
+  const hasClients = all.some(({ type }) => type === "request");
+  return isToPeer && hasClients && silence?.isStillTried === true && /^4\d\d\b/.test(silence.refusal ?? "");
 }
 
 /** True if only the long run shows the stall. The judged run then has too little of it for an explanation or a picture. */

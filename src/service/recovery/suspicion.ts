@@ -16,7 +16,8 @@ import { findGapMax, measureSharedControl } from "./control.ts";
 export type Symptom = "stopped" | "doubled";
 
 export type Conclusion =
-  | { readonly type: "failure"; readonly violation: Violation }
+  /** `isSymptom`: what an outage has left behind, as at a balancer, may be its cause. */
+  | { readonly type: "failure"; readonly violation: Violation; readonly isSymptom?: true }
   | { readonly type: "warning"; readonly message: string }
   | { readonly type: "unchecked"; readonly reason: string; readonly work?: RegularWork | undefined };
 

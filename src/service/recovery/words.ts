@@ -89,12 +89,12 @@ export function report(context: CheckerContext, conclusion: Conclusion | undefin
  */
 export function adviseOnBound({ type }: { readonly type: string }, rule: string | undefined): string | undefined {
   if (type !== "clock-step" || rule === undefined) return undefined;
-  return `If the wait is intended, as for a claim that ends at a stored time, allow it with a bound: checks: [all, { ${rule}: { bound: 1h } }]`;
+  return `If the wait is intended, as for a claim that ends at a stored time, allow it with a bound: checks: [all, { ${rule}: { bound: 6h } }]`;
 }
 
 /** What helped after a restart had not, in sentences without the last full stop. */
 export function describeLateRemedy(remedy: Remedy & { type: "long-stop" | "long-lease" | "clock-step" }): string {
-  const step = "A restart did not help, but setting all clocks a day ahead did";
+  const step = "A restart did not help, but setting all clocks ahead did";
   if (remedy.type === "clock-step")
     return `${step}. No lease that long was seen, so look for a stored time that lies in the future`;
   const key = truncate(remedy.lease.key, OPERATION_MAX);

@@ -13,8 +13,9 @@ import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd, groupBy } from "../../data/maps.ts";
-import { METRIC_UNITS, type Metrics } from "../../results/metrics.ts";
+import { METRIC_UNITS, type Measurement } from "../../results/metrics.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
+import type { LeaderWrite, Rivalry } from "../serving/rivalry.ts";
 import { holdsLock } from "../holders.ts";
 import { leasesView, type Leases } from "../leases.ts";
 import { SHARED_RATE_MAX } from "./normal.ts";
@@ -27,19 +28,23 @@ const RHYTHM_GAPS = 1.5;
 /** Bounds the memory of a long run. */
 const WRITES_MAX = 100_000;
 
-interface Write {
-  readonly node: string;
+export interface ReplicaOverlap {
+  readonly overlap: Measurement;
+  /** Absent if the overlap is 0. */
+  readonly writes?: Rivalry["writes"] | undefined;
+}
+
+interface Write extends LeaderWrite {
   /** The number of the node's processes that have ended before. */
   readonly exits: number;
-  readonly time: Micros;
   readonly hasLock: boolean;
   /** The whole request. It is read only in a run with a deployment; elsewhere the operation stands for it. */
   readonly text: string;
 }
 
 interface Crossing extends Span {
-  /** The node that has kept its rhythm. */
-  readonly node: string;
+  /** The write of the rival, and the next one of the node that has kept its rhythm. */
+  readonly writes: Rivalry["writes"];
 }
 
 export class OverlapLog implements TraceListener {
@@ -71,11 +76,11 @@ export class OverlapLog implements TraceListener {
   }
 
   /** The metric `overlap`. It is absent if no work belongs to one of several replicas, and none was doubled. */
-  measure(all: readonly RegularWork[], span: Span): Metrics {
+  measure(all: readonly RegularWork[], span: Span): ReplicaOverlap | undefined {
     const solo = all.filter(
       ({ isSolo, type, otherClusters }) => isSolo && type !== "upkeep" && otherClusters.length === 0,
     );
-    const measured = solo.flatMap((work) => {
+    const measured = solo.flatMap((work): ReplicaOverlap | [] => {
       const writes = (this.#writes.get(work.name) ?? []).toSorted((a, b) => a.time - b.time);
       const periods = listPeriods(
         listCrossings(writes, work).filter(({ from, to }) => from >= span.from && to <= span.to),
@@ -84,11 +89,12 @@ export class OverlapLog implements TraceListener {
       // A single replica does everything alone. A second process may rightly share its queue, so only doubled work shows two leaders.
       const doubled = hasReplicas ? periods : periods.filter((period) => isDoubled(writes, work, period));
       const value = Math.ceil(doubled.reduce((sum, { from, to }) => sum + to - from, 0) / 1_000) * 1_000;
-      if (value === 0) return hasReplicas && writes.length > 0 ? { value } : [];
-      return { value, of: work.label, ...(!hasReplicas && { isOfDeployment: true as const }) };
+      const overlap = { value, unit: METRIC_UNITS.overlap };
+      if (value === 0) return hasReplicas && writes.length > 0 ? { overlap } : [];
+      const subject = { of: work.label, ...(!hasReplicas && { isOfDeployment: true as const }) };
+      return { overlap: { ...overlap, ...subject }, writes: doubled[0]?.writes };
     });
-    const [longest] = measured.sort((a, b) => b.value - a.value);
-    return longest === undefined ? {} : { overlap: { ...longest, unit: METRIC_UNITS.overlap } };
+    return measured.sort((a, b) => b.overlap.value - a.overlap.value)[0];
   }
 
   #hasReplicas({ cluster }: RegularWork): boolean {
@@ -107,7 +113,7 @@ export class OverlapLog implements TraceListener {
       const hasLock = holdsLock(this.#leases, node, sent.time);
       const whole = this.#log.run.stack?.extras?.[0] === undefined ? undefined : request.field?.("");
       const text = whole ?? request.operation;
-      this.#sent.set(call, { node, exits: this.#exits.get(node) ?? 0, time: sent.time, hasLock, text });
+      this.#sent.set(call, { node, exits: this.#exits.get(node) ?? 0, ...sent, hasLock, text });
     } else if (phase === "returned" || phase === "lost") {
       this.#serving.get(to)?.delete(call);
       const write = this.#sent.get(call);
@@ -136,17 +142,18 @@ function listCrossings(writes: readonly Write[], { gapMax }: RegularWork): Cross
     // The lock went to the rival and came back.
     if (rival.hasLock && write.hasLock) return [];
     return write.time - previous.time <= RHYTHM_GAPS * gapMax
-      ? { from: rival.time, to: write.time, node: write.node }
+      ? { from: rival.time, to: write.time, writes: [rival, write] as const }
       : [];
   });
 }
 
 /** Joins crossings that touch. One late write, as after a pause, crosses only the new leader, and is no second leader. */
-function listPeriods(crossings: readonly Crossing[]): Span[] {
-  const periods: { from: Micros; to: Micros; nodes: Set<string> }[] = [];
-  for (const { from, to, node } of crossings.toSorted((a, b) => a.from - b.from)) {
+function listPeriods(crossings: readonly Crossing[]): Crossing[] {
+  const periods: (Crossing & { to: Micros; nodes: Set<string> })[] = [];
+  for (const { from, to, writes } of crossings.toSorted((a, b) => a.from - b.from)) {
+    const { node } = writes[1];
     const last = periods.at(-1);
-    if (last === undefined || from > last.to) periods.push({ from, to, nodes: new Set([node]) });
+    if (last === undefined || from > last.to) periods.push({ from, to, writes, nodes: new Set([node]) });
     else {
       last.to = Math.max(last.to, to);
       last.nodes.add(node);

@@ -42,7 +42,7 @@ export interface RegularWork {
   readonly isSolo: boolean;
   /** True if its node listens on a port. */
   readonly isOfServer: boolean;
-  /** True if its node made each of these calls while it had a request to answer. */
+  /** True if its node made each of these calls while it had a request to answer. `own-calls.ts` knows better for Node.js. */
   readonly isForRequests: boolean;
   /** True for a call that waits at its server, and so also succeeds without any work. */
   readonly isBlocking: boolean;

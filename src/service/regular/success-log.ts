@@ -127,6 +127,11 @@ export class SuccessLog implements TraceListener {
     return this.#clusters.get(node) ?? node;
   }
 
+  /** The {@link WorkKind.id} of a call. */
+  nameKind({ from, to, request }: Call): string {
+    return `${this.findCluster(from)} ${this.findCluster(to)} ${request.kind}`;
+  }
+
   listKinds(): WorkKind[] {
     return [...this.kinds.values()].flat();
   }

@@ -22,6 +22,7 @@ import { createFollower, expectMoreRequests, noteExposure } from "./following.ts
 import { LongRuns } from "./long-runs.ts";
 import { BASELINE_SEED, createBaselineInput, loadBaseline, withoutFaults } from "./related-scenarios.ts";
 import { RunCache } from "./run-cache.ts";
+import { OWN_CALLS } from "../regular/own-calls.ts";
 import { USUAL } from "../outages/usual.ts";
 import { LEARNED_WORK } from "../units/learn.ts";
 import { analyseService } from "../analyse-service.ts";
@@ -62,6 +63,7 @@ export class RelatedRuns implements OtherRuns {
       this.#cache.set(ROUTINE, name, read(ROUTINE));
       this.#cache.set(USUAL, name, read(USUAL));
       if (this.#cache.peek(LEARNED_WORK, name) === undefined) this.#cache.set(LEARNED_WORK, name, read(LEARNED_WORK));
+      if (this.#cache.peek(OWN_CALLS, name) === undefined) this.#cache.set(OWN_CALLS, name, read(OWN_CALLS));
       return read(reading);
     });
   }
@@ -165,7 +167,7 @@ export class RelatedRuns implements OtherRuns {
       purpose: "trial without a fault",
       seed,
       strict: false,
-      analysis: analyseService({ createOtherRuns, skipsLearnedCounts: true }),
+      analysis: analyseService({ createOtherRuns }),
       ...(signal && { signal }),
     });
   }
@@ -187,12 +189,15 @@ export class RelatedRuns implements OtherRuns {
     const follower = createFollower({ hasSteps: true, hasLines: false });
     let steering: Steering;
     const hooks: RunHooks = {
-      views: [view, ROUTINE.view, USUAL.view, LEARNED_WORK.view],
+      views: [view, ROUTINE.view, USUAL.view, LEARNED_WORK.view, OWN_CALLS.view],
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
       connect: (own) => (steering = own),
     };
     const { signal } = this.#run;
-    const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
+    // Following costs a third of a run, and saves a second baseline for the calls that clients wait for.
+    const { workload, nodes } = loaded.scenario;
+    const hasHandlers = workload.length > 0 && nodes.some(({ run }) => run !== undefined);
+    const extensions = [() => hooks, ...(followsTasks || hasHandlers ? [follower.extension] : [])];
     try {
       const { result } = await runReliably(loaded, {
         purpose: "baseline",

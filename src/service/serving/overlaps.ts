@@ -6,12 +6,14 @@ import { groupBy } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Span } from "../regular/tally.ts";
 import type { Sides } from "./cuts.ts";
+import type { Rivalry } from "./rivalry.ts";
 import type { Answer } from "./serving-log.ts";
 import { byCodeUnit } from "../../data/plain.ts";
 
 export interface Overlap extends Span {
   readonly nodes: readonly string[];
   readonly step: string;
+  readonly writes: Rivalry["writes"];
 }
 
 /** The writes that one node has acknowledged in a row. It lasts from the first answer to the beginning of the last request. */
@@ -66,11 +68,18 @@ function findPairs(spells: readonly Spell[], areRivals: (one: string, other: str
           ...span,
           nodes: [earlier.server, later.server].sort(byCodeUnit),
           step: later.writes[0]?.step ?? "",
+          writes: [findWrite(later, later.from), findWrite(earlier, later.from)],
         });
     }
     open.push(later);
   }
   return found;
+}
+
+/** The first acknowledgement of a spell from this time on. */
+function findWrite({ server, writes }: Spell, from: Micros): Rivalry["writes"][number] {
+  const { record, time } = writes.find((write) => write.time >= from) as Answer;
+  return { node: server, record, time };
 }
 
 function hasWriteWithin({ writes }: Spell, { from, to }: Span): boolean {

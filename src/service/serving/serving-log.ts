@@ -26,6 +26,8 @@ export interface Answer {
   readonly server: string;
   readonly begunAt: Micros;
   readonly time: Micros;
+  /** The record of the answer; −1 without one. */
+  readonly record: RecordId;
   readonly isServed: boolean;
   /** True if a write has succeeded. A compare-and-set that finds another value is only served. */
   readonly isAcknowledged: boolean;
@@ -43,6 +45,8 @@ export class ServedLoad {
    * disprove that the others are standbys.
    */
   hasSoleServer = false;
+  /** The statuses with which writes are acknowledged without faults. The baseline may add to them. */
+  readonly usualAcknowledgements = new Set<string>();
   #hasSoleLeader = false;
 
   constructor(facts: LoadFacts) {
@@ -53,6 +57,18 @@ export class ServedLoad {
   /** True if it has a sole server, or if one node alone had the role of a leader or was the centre of the messages. */
   get hasLeader(): boolean {
     return this.hasSoleServer || this.#hasSoleLeader;
+  }
+
+  get isLeaderGuessed(): boolean {
+    return !this.hasSoleServer && !this.leaders.hasRoles;
+  }
+
+  /** A former leader may answer 202 for a write that it only queues. A status that no leader gives without faults shows no leader. */
+  withUsualAcknowledgements(writes: readonly Answer[]): readonly Answer[] {
+    const usual = this.usualAcknowledgements;
+    const isUnusual = ({ isAcknowledged, text }: Answer): boolean => isAcknowledged && !usual.has(text);
+    if (usual.size === 0) return writes;
+    return writes.map((write) => (isUnusual(write) ? { ...write, isServed: false, isAcknowledged: false } : write));
   }
 
   /** The node that has given all of the latest acknowledgements, while another one refused writes. */
@@ -69,6 +85,7 @@ export class ServedLoad {
   onFirstFault(): void {
     const writes = this.answers.filter(({ isWrite }) => isWrite);
     const acknowledged = writes.filter(({ isAcknowledged }) => isAcknowledged);
+    for (const { text } of acknowledged) this.usualAcknowledgements.add(text);
     // A node may refuse writes while it starts.
     const later = writes.filter(({ begunAt }) => begunAt >= (acknowledged[0]?.begunAt ?? Infinity));
     const servers = new Set(acknowledged.map(({ server }) => server));
@@ -181,7 +198,7 @@ export class ServingLog implements TraceListener {
     this.#open.set(invoke.id, client.latest);
   }
 
-  #end({ invoke: id, outcome, value, time }: CompleteRecord): void {
+  #end({ id: record, invoke: id, outcome, value, time }: CompleteRecord): void {
     const request = this.#open.get(id);
     if (request === undefined) return;
     this.#open.delete(id);
@@ -201,6 +218,7 @@ export class ServingLog implements TraceListener {
       server: heardAt >= invoke.time && facts.nodes.includes(from) ? from : asked,
       begunAt: invoke.time,
       time,
+      record,
       isServed: grade === "served",
       isAcknowledged: isWrite && outcome === "ok" && grade === "served",
       text: error,
@@ -224,7 +242,17 @@ function createFailure(
   { probed }: Client,
 ): Omit<Answer, "step" | "isWrite"> {
   const isProbe = probed !== undefined;
-  return { isProbe, asked, server: asked, begunAt: time, time, isServed: false, isAcknowledged: false, text };
+  return {
+    isProbe,
+    asked,
+    server: asked,
+    begunAt: time,
+    time,
+    record: -1,
+    isServed: false,
+    isAcknowledged: false,
+    text,
+  };
 }
 
 export const servingLog = defineView((views) => new ServingLog(views));

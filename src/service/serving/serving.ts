@@ -10,17 +10,16 @@
 // 2. `outages.ts` finds that n1 stopped at 5 s, and that no node served until n1 did again. That is `downtime`, and the longest such
 //    time of a write is `failover`. The refusals of n2 are no outage, since n2 had never served.
 // 3. `overlaps.ts` finds that n1 and n2 then both acknowledged writes, on different sides of a cut from `cuts.ts`. That is `overlap`.
-// 4. `standbys.ts` confirms that n2 refuses writes without faults, and was not just still starting.
+// 4. `standbys.ts` confirms that n2 refuses writes without faults, and was not just still starting. `no-split-brain.ts` then fails the run.
 //
 // A thin load would see little of this, so incidents add *probes*: a write to each node every 250 ms.
 import { groupBy } from "../../data/maps.ts";
-import { describeOverlap } from "../../results/cost-words.ts";
 import { METRIC_UNITS, type Measurement, type Metrics } from "../../results/metrics.ts";
-import type { Warning } from "../../results/warning-kinds.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outage } from "../downtime/downtime.ts";
 import { roundToMs } from "../outages/metrics.ts";
 import type { Span } from "../regular/tally.ts";
+import type { Rivalry } from "./rivalry.ts";
 import { listServingOutages } from "./outages.ts";
 import { listOverlaps, type Overlap } from "./overlaps.ts";
 import type { ServedLoad, ServingLog } from "./serving-log.ts";
@@ -31,13 +30,21 @@ export interface Serving {
   readonly outages: readonly (ReadonlyMap<string, readonly Outage[]> | undefined)[];
   /** The times in which no node acknowledged a write. */
   readonly writeOutages: readonly Outage[];
+  /** The same for each cluster that has acknowledged a write. */
+  readonly writers: readonly { readonly nodes: readonly string[]; readonly outages: readonly Outage[] }[];
   readonly overlaps: readonly Overlap[];
   /** True if some cluster has acknowledged a write, so that an overlap could have shown. */
   readonly hasWrites: boolean;
   /** `failover` and `overlap`, where they apply. */
   readonly metrics: Metrics;
+  /** The number of writes that clusters with a leader have acknowledged. */
+  readonly leaderWrites: number;
   /** Present if two nodes of a cluster with a leader acknowledged writes at once. */
-  readonly warning: Warning | undefined;
+  readonly rivalry: Rivalry | undefined;
+  /** True if only the messages of that cluster suggest that it has a leader. A store that merges writes may have a hub too. */
+  readonly isLeaderGuessed: boolean;
+  /** Of each cluster that a fault has split: the only node to which clients sent writes, if there is such a node. */
+  readonly onlyAsked: readonly string[];
 }
 
 /** @param span  From the start of the first fault that counts. */
@@ -49,14 +56,22 @@ export function readServing(log: ServingLog, span: Span): Serving {
   const hasFailover = writing.some(({ load }) => load.hasLeader || load.facts.isProbed);
   const [worst] = writing.toSorted((a, b) => sumLengths(b.overlaps) - sumLengths(a.overlaps));
   const overlap = worst && measureOverlap(worst.overlaps);
-  const isSplit = worst?.load.hasLeader === true && overlap !== undefined;
+  const writes = worst?.load.hasLeader === true ? worst.overlaps[0]?.writes : undefined;
+  const led = writing.filter(({ load }) => load.hasLeader);
   return {
     outages: clusters.map((cluster) => cluster?.outages),
     writeOutages,
+    writers: writing.map(({ load, writeOutages: outages }) => ({ nodes: load.facts.nodes, outages })),
     overlaps: worst?.overlaps ?? [],
     hasWrites: worst !== undefined,
     metrics: { ...(hasFailover && { failover: measureFailover(writeOutages) }), ...(overlap && { overlap }) },
-    warning: isSplit ? warnOfSplit(overlap) : undefined,
+    leaderWrites: led.reduce(
+      (sum, { load }) => sum + load.answers.filter(({ isAcknowledged }) => isAcknowledged).length,
+      0,
+    ),
+    onlyAsked: writing.flatMap(({ load }) => findOnlyAsked(load, log, span) ?? []),
+    rivalry: overlap && writes && { overlap, writes },
+    isLeaderGuessed: worst?.load.isLeaderGuessed === true,
   };
 }
 
@@ -79,11 +94,19 @@ function readCluster(load: ServedLoad, log: ServingLog, span: Span): Cluster {
     outages: new Map(steps),
     hasWrites: writes.some(({ isServed }) => isServed),
     writeOutages: listServingOutages(writes, { ...circumstances, standIns: [] }),
-    overlaps: listOverlaps(
-      writes.filter(({ time }) => time >= span.from),
-      { sides: log.cuts.listSides(span.to), hasSoleServer: load.hasSoleServer },
-    ),
+    overlaps: listOverlaps(load.withUsualAcknowledgements(writes.filter(({ time }) => time >= span.from)), {
+      sides: log.cuts.listSides(span.to),
+      hasSoleServer: load.hasSoleServer,
+    }),
   };
+}
+
+function findOnlyAsked({ answers, facts }: ServedLoad, log: ServingLog, span: Span): string | undefined {
+  const [node = "", other] = new Set(answers.flatMap(({ isWrite, asked, server }) => (isWrite ? [asked, server] : [])));
+  const isSplit = log.cuts
+    .listSides(span.to)
+    .some(({ sideOf }) => new Set(facts.nodes.map((id) => sideOf.get(id))).size > 1);
+  return isSplit && node !== "" && other === undefined ? node : undefined;
 }
 
 function measureFailover(outages: readonly Outage[]): Measurement {
@@ -97,14 +120,6 @@ function measureOverlap(overlaps: readonly Overlap[]): Measurement | undefined {
   const [longest] = overlaps.toSorted((a, b) => b.to - b.from - (a.to - a.from));
   if (longest === undefined || value === 0) return undefined;
   return { value, unit: METRIC_UNITS.overlap, of: longest.step, nodes: longest.nodes };
-}
-
-function warnOfSplit(overlap: Measurement): Warning {
-  return {
-    kind: "split-brain",
-    text: `${describeOverlap(overlap)}, although the cluster has one leader without faults.`,
-    nodes: overlap.nodes ?? [],
-  };
 }
 
 function sumLengths(spans: readonly Span[]): Micros {

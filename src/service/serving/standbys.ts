@@ -1,21 +1,37 @@
-// Confirms that the nodes which acknowledged no write before the first fault are standbys.
+// Confirms that the nodes which acknowledged no write before the first fault are standbys, and learns the statuses of a leader.
 //
 // An early fault may find them still starting. If they then serve beside the first node, that only looks like a split brain. The
 // baseline tells the two apart, and is read only for a run that shows an overlap.
 import type { OtherRuns, Reading } from "../../lab/checkers/other-runs.ts";
 import { listOverlaps } from "./overlaps.ts";
-import { servingLog, type Answer, type ServingLog } from "./serving-log.ts";
+import { servingLog, type Answer, type ServedLoad, type ServingLog } from "./serving-log.ts";
 
-/** For each workload: whether several nodes acknowledge its writes at once. Two leaders at the start alone do not count. */
-const SHARED_WRITES: Reading<ServingLog, readonly boolean[]> = {
+interface UsualWrites {
+  /** True if several nodes acknowledge writes at once. Two leaders at the start alone do not count. */
+  readonly areShared: boolean;
+  readonly acknowledgements: readonly string[];
+}
+
+/** For each workload. */
+const USUAL_WRITES: Reading<ServingLog, readonly UsualWrites[]> = {
   view: servingLog,
-  read: ({ loads }) => loads.map(({ answers }) => hasSharedWrites(answers.slice(answers.length / 2))),
+  read: ({ loads }) =>
+    loads.map(({ answers }) => ({
+      areShared: hasSharedWrites(answers.slice(answers.length / 2)),
+      acknowledgements: [...new Set(answers.flatMap(({ isAcknowledged, text }) => (isAcknowledged ? text : [])))],
+    })),
 };
 
 export async function confirmStandbys({ loads }: ServingLog, runs: OtherRuns): Promise<void> {
-  if (!loads.some((load) => load.hasSoleServer && hasSharedWrites(load.answers))) return;
-  const { value: areShared = [] } = await runs.readBaseline(SHARED_WRITES);
-  for (const [i, load] of loads.entries()) if (areShared[i] === true) load.hasSoleServer = false;
+  const hasNewStatus = ({ answers, usualAcknowledgements: usual }: ServedLoad): boolean =>
+    answers.some(({ isAcknowledged, text }) => isAcknowledged && !usual.has(text));
+  const isOpen = (load: ServedLoad): boolean => load.hasSoleServer || (load.hasLeader && hasNewStatus(load));
+  if (!loads.some((load) => isOpen(load) && hasSharedWrites(load.answers))) return;
+  const { value: usual = [] } = await runs.readBaseline(USUAL_WRITES);
+  for (const [i, load] of loads.entries()) {
+    if (usual[i]?.areShared === true) load.hasSoleServer = false;
+    for (const text of usual[i]?.acknowledgements ?? []) load.usualAcknowledgements.add(text);
+  }
 }
 
 function hasSharedWrites(answers: readonly Answer[]): boolean {

@@ -20,6 +20,10 @@ export interface Count extends WorkCount {
   readonly ids: readonly string[];
   /** True if more may be lost. */
   readonly isOpen?: boolean;
+  /** Of a learned count: the pattern of its effect. */
+  readonly call?: string;
+  /** True if the wait for the missing units was too costly to finish. */
+  readonly isCutShort?: true;
   /** The longest time from an acknowledgement to its effect. */
   readonly slowest?: Micros | undefined;
   /** The same without faults, if that is known. */

@@ -108,14 +108,26 @@ export class LearnedCounts {
       ids: lost.map(({ id }) => id),
       text: `${share} ${waited === undefined ? `never reached ${to}` : `had not reached ${to} after ${formatRoughly(waited)}`}`,
       check: `{ leads-to: { from: ${quote(flow.from)}, id: ${quote(flow.id)}, call: ${quote(flow.to)}${or} } }`,
+      call: toPattern(flow.to),
       isOpen: lost.length < all.length,
+      ...(waited !== undefined && { isCutShort: true }),
       ...((slowest ?? 0) > TIMES.outage && { hasLateUnit: true }),
       slowest,
       usualSlowest: Math.max(flow.slowest, findSlowestBefore(units, this.#faults.effective[0]?.from ?? 0) ?? 0),
     };
   }
 
-  countRepeated({ site, by, words }: SingleEffect): Count {
+  countRepeated(single: SingleEffect): Count {
+    const { site, by } = single;
+    const parts = by.length === 1 ? quote(by.join()) : `[${by.map(quote).join(", ")}]`;
+    return {
+      ...countRepeated({ call: site, by, effectsMax: 1 }, this.findRepetitions(single)),
+      call: toPattern(site),
+      check: `{ at-most-once: { call: ${quote(site)}, by: ${parts} } }`,
+    };
+  }
+
+  findRepetitions({ site, by, words }: SingleEffect): { repetitions: Repetition[]; total: number } {
     const { effects } = this.#log;
     const writes = (this.#sites.ofServices.get(site) ?? []).filter(({ call }) => call.received !== undefined);
     const keyed = groupByKey(writes, by);
@@ -126,11 +138,7 @@ export class LearnedCounts {
     );
     const [firstKey] = keyed.byKey.keys();
     const repetitions = all.some((one) => one.key === firstKey && this.#isNewCount(one)) ? [] : all;
-    const parts = by.length === 1 ? quote(by.join()) : `[${by.map(quote).join(", ")}]`;
-    return {
-      ...countRepeated({ call: site, by, effectsMax: 1 }, { repetitions, total: keyed.byKey.size }),
-      check: `{ at-most-once: { call: ${quote(site)}, by: ${parts} } }`,
-    };
+    return { repetitions, total: keyed.byKey.size };
   }
 
   /** A counter in memory, as in `beat-1`, begins again with its process. */
@@ -167,6 +175,11 @@ function mayBeRecognised(first: Attempt, second: Attempt): boolean {
   const isEqual = (name: string): boolean => readField(first, name)[0] === readField(second, name)[0];
   const keys = listFieldNames(first).filter((name) => IDEMPOTENCY_FIELD.test(name));
   return !isEqual("answer.status") || keys.some(isEqual);
+}
+
+/** A statement may have thousands of characters. */
+function toPattern(site: string): string {
+  return truncate(site).replace(/…$/, "*");
 }
 
 /** A text as a scalar inside the braces of YAML. */

@@ -5,7 +5,7 @@
 // 1. This file follows such units through one run. The check `leads-to` names both calls itself.
 // 2. Without a check, `write-log.ts` keeps the writes that have distinctive ids, and `learn.ts` finds that *flow* in the baseline.
 // 3. If a unit is missing at the end of a run, `drain.ts` continues the run, since a retry or a reconciler may still do it.
-// 4. `work-meter.ts` turns the `counts.ts` of either kind into metrics. Only a check fails a run.
+// 4. `work-meter.ts` turns the `counts.ts` of either kind into metrics, and `work-rules.ts` fails a run for a learned one.
 //
 // The checks and the learned counts read the effects of calls from one view, `service/calls/attempts.ts`. A learned count is kept only if
 // the long run still misses the unit, and the same seed without faults does not.

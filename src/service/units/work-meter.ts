@@ -1,4 +1,5 @@
 // The metrics `lost`, `repeated` and `delay` of one run: from its checks, or else from what its baseline has taught.
+import { isDeepStrictEqual } from "node:util";
 import { WORK_WAIT_MAX } from "../../trace/calls/leads-rule.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
@@ -8,16 +9,21 @@ import { isLossProven, type WorkCount } from "../../results/work-counts.ts";
 import { faultLog, type FaultLog } from "../../lab/checkers/faults/fault-log.ts";
 import type { LongRun, OtherRuns, Probe } from "../../lab/checkers/other-runs.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
+import type { Violation } from "../../results/verdict.ts";
+import { UnitTrails } from "../calls/lost-unit.ts";
+import { describeRepetition } from "../calls/repetition-words.ts";
+import type { Repetition } from "../calls/repetitions.ts";
 import { isPlainService } from "../regular/regular-work.ts";
 import { successLog, type SuccessLog } from "../regular/success-log.ts";
 import { findPauseMax, TIMES } from "../times.ts";
 import { declaredCounts, measureCounts, nameFlow, type Count, type DeclaredCounts } from "./counts.ts";
 import { drain } from "./drain.ts";
 import { areAllDone, LEARNED_WORK, type Flow, type LearnedWork } from "./learn.ts";
-import { LearnedCounts } from "./learned-counts.ts";
+import { LearnedCounts, type Progress } from "./learned-counts.ts";
+import type { Unit } from "./units.ts";
 import { writeLog, type WriteLog } from "./write-log.ts";
 
-/** A service that polls all the time is not simulated for an hour, for a count that nobody has asked for. */
+/** A service that polls all the time is not simulated for an hour. Its missing units then only warn. */
 const DRAIN_CALLS_MAX = 20_000;
 
 type CountsByMetric = Record<Count["metric"], readonly Count[]>;
@@ -43,7 +49,7 @@ export class WorkMeter implements TraceListener {
   #learned: LearnedWork | undefined;
   /** All flows of the baseline, also where a check replaces them. */
   #usualFlows: readonly Flow[] = [];
-  /** The learned counts of the ended run. A long run may replace those of lost units after the verdicts. */
+  /** The learned counts of the ended run. A long run may add the delays of its last units after the verdicts. */
   #settled: CountsByMetric | undefined;
 
   constructor(views: Views) {
@@ -92,13 +98,18 @@ export class WorkMeter implements TraceListener {
     // Work that has stopped is a failure of its own, and no wait would end.
     if (overdue.length === 0) settled.lost = nothingLost;
     else if (isOvertaken || !hasFailed) {
+      const isConfirmed = ({ flow }: Progress): boolean => listLosses(flow, confirmedCounts).length > 0;
+      const assumed = progress.map((own) => counts.countLost(own, { lost: isConfirmed(own) ? own.missing : [] }));
+      // A control run would close the world in which an assumption is checked.
+      const expectsControl = (isOvertaken && !overdue.every(isConfirmed)) || repeated.some(needsControl);
+      const likely = expectsControl ? undefined : assumed;
       const confirm = (late: readonly Count[]): boolean => {
         settled.lost = late;
-        return !late.some(needsControl);
+        return late.every(
+          (count, i) =>
+            isDeepStrictEqual(count.ids, assumed[i]?.ids) && (!hasIds(count) || count.text === assumed[i]?.text),
+        );
       };
-      // A loss that needs no control changes no verdict, so the run itself can go on afterwards.
-      const expectsControl = isOvertaken && overdue.some(({ flow }) => listLosses(flow, confirmedCounts).length === 0);
-      const likely = expectsControl || repeated.some(needsControl) ? undefined : nothingLost;
       const waits = learned.flows.map((flow) => ({ flow, length: findWait(listLosses(flow, confirmedCounts)) }));
       settled.lost = (await runs.probeLongRun(awaitUnits(waits), likely, confirm)).value ?? [];
     }
@@ -106,6 +117,29 @@ export class WorkMeter implements TraceListener {
     const { value: holds } = await runs.probeControl(testLearned(learned));
     settled.lost = settled.lost.filter((_, i) => holds?.flows[i]);
     settled.repeated = repeated.filter((_, i) => holds?.singles[i]);
+  }
+
+  /** The learned counts of a run that has consulted its further runs. */
+  listLearned(metric: Count["metric"]): readonly Count[] {
+    return this.#settled?.[metric] ?? [];
+  }
+
+  /** The first unit that one of those counts has. */
+  describe({ metric, work, text, ids }: Count, endTime: Micros): Violation {
+    const log = this.#logs?.writes as WriteLog;
+    const counts = new LearnedCounts(log, this.#faults);
+    const { flows, singles } = this.#learned as LearnedWork;
+    if (metric === "repeated") {
+      const found = singles.map((single) => ({ by: single.by, first: counts.findRepetitions(single).repetitions[0] }));
+      const { by, first } = found.find((own) => own.first?.key === ids[0]) as (typeof found)[number];
+      return describeRepetition(first as Repetition, { by, effectsMax: 1 });
+    }
+    const progress = flows.filter((flow) => nameFlow(flow) === work).map((flow) => counts.follow(flow, endTime));
+    const { flow, units } = progress.find((own) => own.units.some(({ id }) => id === ids[0])) as Progress;
+    const effect = truncate(flow.to);
+    const outcome = `never reaches ${effect}, not even in a longer run`;
+    const words = { field: flow.id, effect, text, outcome, observed: "no such effect", time: endTime };
+    return new UnitTrails(log).describeLoss(units.find(({ id }) => id === ids[0]) as Unit, units, words);
   }
 
   /** Reads the run so far. @returns a function that adds what a long run has shown by the time of its call. */

@@ -1,3 +1,4 @@
+import { isMoment } from "./clock/step.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../results/result.ts";
@@ -122,7 +123,7 @@ export function scheduleFaults(options: {
     },
     stopAll: () => {
       isStopped = true;
-      for (const fault of active) fault.stop();
+      for (const fault of active) if (!isMoment(fault.spec) || fault.outcome().touched === 0) fault.stop();
     },
   };
 }

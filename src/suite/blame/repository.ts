@@ -1,7 +1,7 @@
 // What the search reads from git. No command here writes to the repository or to its working tree.
 import { execFileSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 
 /** Ends a search without an answer. Its message is whole sentences, with the next step. */
 export class BlameObstacle extends Error {}
@@ -128,6 +128,13 @@ export class Repository {
   #enter(prefix: string): GitOptions {
     return { cwd: join(this.root, prefix), env: prefix === "" ? process.env : withoutGitPlaces(process.env) };
   }
+}
+
+/** @param path  From the working directory. */
+export function isOnBase(path: string, ref: string): boolean {
+  const commit = tryGit(["merge-base", "--end-of-options", "@", ref]);
+  const place = `./${relative(".", path).replaceAll("\\", "/")}`;
+  return commit !== undefined && tryGit(["cat-file", "-t", `${commit}:${place}`]) === "blob";
 }
 
 export function withoutGitPlaces(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {

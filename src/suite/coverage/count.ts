@@ -1,6 +1,7 @@
 // Which lines and error handlers of the project have run in this process. It reads V8's block counts, so no digest changes.
 import { readFileSync } from "node:fs";
 import { Session } from "node:inspector/promises";
+import { isAbsolute } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse, type AnyNode } from "acorn";
 import { readCounts } from "../../sim/node/loader/coverage-counts.ts";
@@ -31,7 +32,8 @@ export async function takeCoverage(): Promise<Coverage> {
   const files: FileCoverage[] = [];
   for (const { url, scriptId, functions } of result) {
     const path = url.startsWith("file:") ? fileURLToPath(url) : url;
-    if (!path.startsWith(process.cwd()) || path.includes("node_modules") || path.startsWith(OWN_FOLDER)) continue;
+    // In a workspace, the project has packages beside the working directory.
+    if (!isAbsolute(path) || path.includes("node_modules") || path.startsWith(OWN_FOLDER)) continue;
     const { scriptSource: script } = await session.post("Debugger.getScriptSource", { scriptId });
     const source = readSource(path);
     // The compiled form of TypeScript has the lines of its source.

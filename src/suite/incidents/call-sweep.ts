@@ -5,12 +5,11 @@ import type { CallPlace } from "../../sim/faults/trigger.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { BrokenCall, CallBreaks } from "../../runner/failures/incident-outcome.ts";
 import type { CallWay, Incident } from "./incident.ts";
-import { plural } from "../../text/words.ts";
 import { truncate } from "../../trace/decoder.ts";
 
 /** Deeper frames only say which request or job has led to the call. */
 const FRAMES_MAX = 3;
-/** A helper that is called from everywhere must not make a run endless. */
+/** A helper that is called from everywhere must not make a run endless. Further sites get a further run. */
 const SITES_MAX = 100;
 
 export interface DueBreak extends BrokenCall {
@@ -21,12 +20,16 @@ export class CallSweep {
   readonly done: BrokenCall[] = [];
   /** True while the next call with a pending break is to be broken. */
   isArmed = false;
+  /** True once a failure or a stall has ended the sweep, so that its pending sites have not had their turn. */
+  hasEnded = false;
   readonly #incident: Incident;
   readonly #follower: Follower;
   /** By the key of a site. */
   readonly #pending = new Map<string, DueBreak[]>();
   /** The sites beyond the limit. */
   readonly #leftOut = new Set<string>();
+  /** The sites that have had a break. */
+  readonly #begun = new Set<string>();
   readonly #seenCalls = new Set<string>();
 
   constructor(incident: Incident, follower: Follower) {
@@ -47,13 +50,14 @@ export class CallSweep {
     const site = [call, ...lines].join(" ");
     // After a break, retries and clean-ups make the same calls from new lines.
     const isUsual = this.done.length === 0 || !this.#seenCalls.has(call) || this.#incident.onlyBreaks !== undefined;
-    if (!this.#pending.has(site) && isUsual) {
+    if (!this.#pending.has(site) && isUsual && this.#incident.finishedSites?.includes(site) !== true) {
       if (this.#pending.size < SITES_MAX) this.#pending.set(site, this.#listBreaks(step, { site, call, lines }));
       else this.#leftOut.add(site);
     }
     this.#seenCalls.add(call);
     const due = this.isArmed ? this.#pending.get(site)?.shift() : undefined;
     if (due === undefined) return undefined;
+    this.#begun.add(site);
     const { how: _, ...broken } = due;
     this.done.push(broken);
     this.isArmed = false;
@@ -61,15 +65,25 @@ export class CallSweep {
   }
 
   read(): CallBreaks {
-    const waiting = [...this.#pending.values()].flatMap(([due]) => due ?? []);
+    const { hasEnded } = this;
+    const waiting = [...this.#pending].filter(
+      ([site, [due]]) => due !== undefined && !(hasEnded && this.#begun.has(site)),
+    );
     const unseen = this.#incident.sites.flatMap(({ name }) =>
       this.#seenCalls.has(name) ? [] : { call: name, lines: [] },
     );
-    const { size } = this.#leftOut;
-    const leftOut = size === 0 ? [] : [`${plural(size, "site")} beyond the limit of ${SITES_MAX}`];
+    const open = [...waiting.flatMap(([, [due]]) => due ?? []), ...unseen];
+    const finished = hasEnded ? [...this.#begun] : [...this.#pending.keys()];
+    const hasMore =
+      this.#incident.onlyBreaks === undefined && (this.#leftOut.size > 0 || (hasEnded && open.length > 0));
     // A statement may have thousands of characters.
-    const missed = [...waiting, ...unseen].map(({ call, lines }) => nameSite({ call: truncate(call), lines }));
-    return { done: this.done, missed: [...new Set(missed), ...leftOut] };
+    const missed = open.map(({ call, lines }) => nameSite({ call: truncate(call), lines }));
+    const isContinued = hasMore && finished.length > 0;
+    return {
+      done: this.done,
+      missed: isContinued && hasEnded ? [] : [...new Set(missed)],
+      ...(isContinued && { finished }),
+    };
   }
 
   #listBreaks(step: Step, { site, call, lines }: Pick<BrokenCall, "call" | "lines"> & { site: string }): DueBreak[] {

@@ -1,4 +1,5 @@
 // Applies the key `incidents` of a scenario to the built-in list.
+import escapeRegExp from "escape-string-regexp";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readIncidentChoice, type OwnIncident } from "../../lab/scenario/suite-schema.ts";
@@ -68,7 +69,7 @@ export function matchesName(name: string, pattern: string): boolean {
 
 /** Each `*` becomes a group. */
 function toRegExp(pattern: string): RegExp {
-  const parts = pattern.split(/\*+/).map((part) => part.replace(/[^\w ]/g, "\\$&"));
+  const parts = pattern.split(/\*+/).map((part) => escapeRegExp(part));
   return new RegExp(`^${parts.join("(.*)")}$`);
 }
 

@@ -36,7 +36,7 @@ export function findMissingEvidence({ result, evidence, cost }: EvidencedRun, in
   if (evidence.faultIds.length === 0 && ((hitCalls ?? ways) === undefined || !evidence.isComplete))
     return { verdict: "inconclusive", reason: "the run ended before its fault began" };
   if (!evidence.isComplete) return { verdict: "inconclusive", reason: "the run ended before the incident did" };
-  if (evidence.faultIds.length === 0) return notExercised(`no call went to ${target}`);
+  if (evidence.faultIds.length === 0) return notExercised(`no call went to ${target} after the start-up`);
   if (isUnused === true && target !== "") return notExercised(`no work uses ${target}`);
   if (faults.every(({ touched }) => touched === 0)) return notExercised("its faults met no connection and no work");
   if (!evidence.hasActivity) return notExercised("no work was going on when its faults began, or afterwards");

@@ -1,4 +1,4 @@
-// Only what users feel decides a row: a step of the workload, a flow of ids, a recurring job that no flow covers, and the metric of a
+// Only what users feel decides a row: a step of the workload, a flow of ids, a call that no client waits for, and the metric of a
 // component. The other calls of a service stay in the result and on the page of a timing, where they help to explain.
 import { measureByWork, type Measurement, type Metrics } from "../../results/metrics.ts";
 
@@ -6,12 +6,8 @@ import { measureByWork, type Measurement, type Metrics } from "../../results/met
 const OF_CALLS = ["downtime", "recovery"];
 
 export function keepFeltWork(metrics: Metrics): Metrics {
-  const flows = Object.keys(metrics["extra-delay"]?.byWork ?? {});
-  // The call `POST /charges to pay` is the effect of the flow `shop POST /orders → pay POST /charges`.
-  const isCovered = (work: string): boolean =>
-    flows.some((flow) => flow.endsWith(work.replace(/^(.*) to (\S+)$/, " → $2 $1")) && work.includes(" to "));
   const unfelt = Object.entries(metrics["downtime"]?.byWork ?? {}).flatMap(([work, { isInternal }]) =>
-    isInternal === true || isCovered(work) ? work : [],
+    isInternal === true ? work : [],
   );
   if (unfelt.length === 0) return metrics;
   const entries = (Object.entries(metrics) as [string, Measurement][]).flatMap(([metric, measured]) => {

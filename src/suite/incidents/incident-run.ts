@@ -1,7 +1,7 @@
 // The run of an incident, which lasts until the service is back to normal.
 import { keepAwaited, measureSharedControl, findGapMax } from "../../service/recovery/control.ts";
 import type { RunHooks } from "../../lab/run/extension.ts";
-import type { FaultInput, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
+import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { recheck, withoutPlan } from "../../runner/plans/generate-plan.ts";
@@ -9,6 +9,7 @@ import { withTimeToSettle } from "../../runner/plans/settling.ts";
 import { createOtherRuns } from "../../service/runs/related-runs.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
 import { judgesLateEffects } from "../../lab/scenario/timeline.ts";
+import { readOwnCalls } from "../../service/regular/own-calls.ts";
 import { USUAL } from "../../service/outages/usual.ts";
 import { PROOF_MIN } from "../../service/times.ts";
 import type { OutageChart } from "../../report/suite/suite-model.ts";
@@ -30,7 +31,10 @@ import type { RunOptions } from "../../runner/run-options.ts";
 import { ProbeSpan, withProbes } from "./probe-span.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { createFollower } from "../../service/runs/following.ts";
+import { failsOver } from "../../service/serving/fails-over.ts";
 
+/** An outage is measured from the first probe that fails, and a fault may end before the last one does. */
+const MEASURING: Micros = 1_000_000;
 /** In a run of a fixed length, an incident begins within these shares of the load, which leaves most of it for the recovery. */
 const FIXED_START = { from: 0.1, spread: 0.15 };
 
@@ -217,9 +221,22 @@ function withListedFaults(
   const limits = loaded.input.expect?.filter(({ metric }) => hasLimits && metric !== undefined) ?? [];
   return recheck(prepared, {
     ...input,
+    ...demandFailover(input, incident),
     faults: [...faults, ...(listed as FaultInput[])],
     expect: [...expect, ...(own?.expect ?? limits)],
   });
+}
+
+/** The faults of a cluster outlast three failovers. A majority that serves nothing for that long has not merely been unlucky. */
+function demandFailover(
+  { checks = "all", skipChecks = [] }: Pick<ScenarioInput, "checks" | "skipChecks">,
+  { leader, length }: Incident,
+): Pick<ScenarioInput, "checks"> {
+  const { name } = failsOver;
+  const listed = [checks].flat();
+  const isDecided = skipChecks.includes(name) || listed.some((entry) => typeof entry === "object" && name in entry);
+  if (leader?.failover === undefined || length <= MEASURING || isDecided) return {};
+  return { checks: [...listed, { [name]: { bound: formatDuration(length - MEASURING) } }] };
 }
 
 /** Moves the times of a fault, so that they count from `start`. */
@@ -263,6 +280,6 @@ export async function readUsual(
   const awaited = keepAwaited([...work, ...replicas], control);
   return {
     work: awaited.map((kind) => ({ ...kind, isSolo: kind.isSolo && kind.type !== "upkeep" })),
-    baseline: { work: keepAwaited(work, control), replies },
+    baseline: { work: keepAwaited(work, control), replies, ownCalls: await readOwnCalls(runs, work) },
   };
 }

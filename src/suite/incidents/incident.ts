@@ -81,6 +81,8 @@ export interface Incident {
   readonly ways?: readonly CallWay[] | undefined;
   /** The ids of the only breaks to make. */
   readonly onlyBreaks?: readonly string[] | undefined;
+  /** The keys of the sites that earlier runs of its row have dealt with. */
+  readonly finishedSites?: readonly string[] | undefined;
   /** If its target is a dependency: the nodes that call it. */
   readonly users?: readonly string[];
   /** The time for which its first timing goes on after the faults, since their harm may come late. */

@@ -3,7 +3,7 @@ import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
-import { findOverlap, formatMeasurement, INCIDENT_COUNTS, maskLabels, type Metrics } from "../../results/metrics.ts";
+import { formatMeasurement, INCIDENT_COUNTS, maskLabels, type Metrics } from "../../results/metrics.ts";
 import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
@@ -19,6 +19,7 @@ import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
 import { findEarliestViolated } from "../../results/headline.ts";
+import { hasTwoLeaders, NO_SPLIT_BRAIN } from "../../results/damage.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
@@ -66,10 +67,7 @@ export function judgeTiming(
   // Breaks of single calls follow each other, so their backlog may take any time to drain.
   const isLate = cost.abnormalFor !== undefined && subject?.incident.ways === undefined;
   const ofRules = judged.verdict === "passed" && isLate ? NOT_BACK : judged;
-  const overlap = subject && findOverlap(metrics);
-  // Two leaders may do no harm, so they only warn. A warning of the run has named the two nodes of a cluster, unless that has no leader.
-  const isOfService = overlap !== undefined && overlap.nodes === undefined;
-  const ofLeaders = isOfService ? withDoubt(ofRules, describeOverlap(overlap)) : withSplitBrain(ofRules, result);
+  const ofLeaders = withTwoLeaders(ofRules, result);
   const verdict = run.doubt === undefined ? ofLeaders : withDoubt(ofLeaders, run.doubt);
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
   const listing =
@@ -95,13 +93,14 @@ function dropMissedOverlap(metrics: Metrics, { verdicts }: RunResult): Metrics {
   return isDoubled && overlap?.value === 0 ? others : metrics;
 }
 
-/** A failure of a cluster says for how long it had two leaders. */
-function withSplitBrain(judged: Judged, result: RunResult): Judged {
+/** A failure says for how long two nodes led. */
+function withTwoLeaders(judged: Judged, result: RunResult): Judged {
   const { verdict, reason = "" } = judged;
   const { overlap, "two-writers": fences } = result.metrics ?? {};
   if (verdict !== "failed" || reason.includes("open fences")) return judged;
-  if (overlap !== undefined && listWarnings(result).some(({ kind }) => kind === "split-brain"))
-    return withDoubt(judged, describeOverlap(overlap));
+  if (findEarliestViolated(result)?.checker === NO_SPLIT_BRAIN && overlap !== undefined)
+    return { verdict, reason: describeOverlap(overlap) };
+  if (overlap !== undefined && hasTwoLeaders(result)) return withDoubt(judged, describeOverlap(overlap));
   const hasOldEpoch = findEarliestViolated(result)?.violation?.facts?.["otherEpoch"] !== undefined;
   if (fences === undefined || fences.value === 0 || !hasOldEpoch) return judged;
   return { verdict, reason: `${reason}, for ${formatMeasurement(fences)}` };

@@ -26,7 +26,6 @@ import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { Aim } from "./timings.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import { servingLog } from "../../service/serving/serving-log.ts";
-import { doubtDeposition } from "./cluster-doubts.ts";
 import { CallSweep } from "./call-sweep.ts";
 import { HiddenCounts } from "./hidden-counts.ts";
 import type { CallPlace } from "../../sim/faults/trigger.ts";
@@ -185,10 +184,13 @@ export class IncidentPlayer {
   *#breakCalls(aim: Aim, sweep: CallSweep): Course {
     const { survey, work, lease } = this.#options;
     const turn = Math.max(survey.window[1] - survey.window[0], 2 * findGapMax(work));
-    while (sweep.hasPending && this.#run.listViolated().length === 0) {
+    // After the first break, a new line may be a retry. So every site must have shown itself before.
+    yield* this.#watch.waitUntil(survey.window[1]);
+    while (sweep.hasPending && !sweep.hasEnded) {
       sweep.isArmed = true;
       if (!(yield* this.#watch.waitUntil(this.#now + turn + lease, () => !sweep.isArmed))) break;
-      if (!(yield* this.#watch.awaitBreak(this.played.at(-1) as Round))) break;
+      const isBack = yield* this.#watch.awaitBreak(this.played.at(-1) as Round);
+      sweep.hasEnded = !isBack || this.#run.listViolated().length > 0;
     }
     sweep.isArmed = false;
     this.#notePlayed(aim, []);
@@ -237,7 +239,7 @@ export class IncidentPlayer {
     const { incident, leader, begunAt } = round;
     const isReplaced = (this.#findLeader(incident) ?? leader) !== leader;
     if (isReplaced || this.#leaders.get(incident)?.hasSteppedDown(leader, begunAt) === true)
-      round.doubt ??= doubtDeposition(leader);
+      round.doubt ??= `${leader} lost its leadership, although only the link of a follower was faulty`;
   }
 
   #onStep(step: Step, place: CallPlace | undefined): void {

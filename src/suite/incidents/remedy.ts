@@ -7,6 +7,7 @@ import { findReason } from "../../runner/failures/failure.ts";
 import type { Incident } from "./incident.ts";
 import { findEarliestViolated } from "../../results/headline.ts";
 import { TWO_LEADERS_REMEDY } from "../../explain/remedies.ts";
+import { hasTwoLeaders, NO_REPEATED_WORK } from "../../results/damage.ts";
 import { findOverlap } from "../../results/metrics.ts";
 
 type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter" | "librarySetting" | "removes">;
@@ -15,6 +16,7 @@ type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter" | "librarySetting" | 
 const SYMPTOMS: ReadonlyMap<string, Symptom> = new Map([
   ["no-uncaught-exception", "crashed"],
   ["at-most-once", "repeated"],
+  [NO_REPEATED_WORK, "repeated"],
 ]);
 
 const DEPLOYMENT_REMEDY =
@@ -46,7 +48,7 @@ export function chooseRemedy(
   const overlap = (symptom ?? "repeated") === "repeated" ? findOverlap(result.metrics) : undefined;
   if (overlap?.isOfDeployment === true) return { text: DEPLOYMENT_REMEDY };
   if (overlap !== undefined && overlap.nodes === undefined) return { text: TWO_LEADERS_REMEDY };
-  if (listWarnings(result).some(({ kind }) => kind === "split-brain")) return { text: SPLIT_BRAIN_REMEDY };
+  if (hasTwoLeaders(result)) return { text: SPLIT_BRAIN_REMEDY };
   const fitting = remedies.filter(
     ({ onlyAfter }) =>
       onlyAfter === undefined || result.faults.some(({ kind, touched }) => kind === onlyAfter && touched > 0),

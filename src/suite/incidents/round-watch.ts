@@ -16,7 +16,6 @@ import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import { outageMeter } from "../../service/outages/meter.ts";
 import { requestLog } from "../../service/outages/requests.ts";
 import type { Aim } from "./timings.ts";
-import { doubtMajority } from "./cluster-doubts.ts";
 import type { ProbeSpan } from "./probe-span.ts";
 import type { CallSweep } from "./call-sweep.ts";
 import type { HiddenCounts } from "./hidden-counts.ts";
@@ -118,7 +117,6 @@ export class RoundWatch {
     yield* this.waitUntil(limit, () => !this.#run.isRuleWaiting(healedAt) || isSpinning());
     const isBack = isNormal();
     round.cost = this.#measure(round, isBack ? undefined : this.#now - healedAt);
-    round.doubt ??= doubtMajority(this.#run, round.incident, round.begunAt);
     return isBack;
   }
 

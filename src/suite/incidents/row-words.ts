@@ -11,7 +11,7 @@ import {
   type MetricUnit,
 } from "../../results/metrics.ts";
 import { formatCount, formatRounded, listWords, plural } from "../../text/words.ts";
-import { adviseOnCounts, WORK_METRICS } from "../../results/work-counts.ts";
+import { WORK_METRICS } from "../../results/work-counts.ts";
 import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../runner/failures/incident-outcome.ts";
 
 /** More untried incidents with one reason share a note. */
@@ -37,25 +37,14 @@ const WORK_ORDER = ["downtime", "unserved", "wait", "lost", "repeated", "extra-d
 const WORK_LENGTH_MAX = 40;
 const NAMES_MAX = 8;
 
-type Counted = Pick<IncidentOutcome, "verdict" | "workCounts"> & { readonly reason?: string | undefined };
-
-/** A row that has lost or repeated work has not survived, although no rule has failed. */
 export function describeOutcome({
   verdict,
   reason,
-  workCounts = [],
-}: Counted): Pick<SuiteIncident, "state" | "verdictText" | "reason"> {
-  if (workCounts.length === 0 || verdict === "failed") return { ...VERDICT_WORDS[verdict], reason };
-  const seen = [...workCounts.map(({ text }) => text), ...(reason === undefined ? [] : [reason])].join("; ");
-  if (verdict !== "passed") return { ...VERDICT_WORDS[verdict], reason: seen };
-  const metrics = WORK_METRICS.filter((name) => workCounts.some(({ metric }) => metric === name));
-  return { state: "warned", verdictText: `${metrics.join(" and ")} work`, reason: seen };
-}
-
-/** How to make the counts of a table fail. */
-export function adviseOnChecks(rows: readonly Pick<IncidentOutcome, "workCounts">[]): string[] {
-  const advice = adviseOnCounts(rows.flatMap(({ workCounts = [] }) => workCounts));
-  return advice === undefined ? [] : [advice.join("\n")];
+}: Pick<IncidentOutcome, "verdict"> & { readonly reason?: string | undefined }): Pick<
+  SuiteIncident,
+  "state" | "verdictText" | "reason"
+> {
+  return { ...VERDICT_WORDS[verdict], reason };
 }
 
 /** How to get the counts that a table lacks. A timing that fails may not count its work, so it does not show that ids are missing. */

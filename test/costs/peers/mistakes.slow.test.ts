@@ -12,17 +12,17 @@ const STALE = /returned .* after a write/;
 
 /** The mistake, the workload, the row, its verdict, its reason, and the first timing that shows it. */
 const CASES: [string, string, string, string, RegExp, number?][] = [
-  ["no-quorum-check", "http", ISOLATED, "warned", BOTH],
+  ["no-quorum-check", "http", ISOLATED, "failed", BOTH],
   ["wall-clock-lease", "register", `${ISOLATED} while its clock goes back`, "failed", /could write at once, for \d/],
   ["unleased-reads", "marked", ISOLATED, "failed", STALE],
   ["no-pre-vote", "register", "the link of a follower of n flaps", "warned", /lost its leadership/],
-  ["deaf-leader-stays", "http", "the leader of n cannot receive", "warned", /although a majority was running/],
+  ["deaf-leader-stays", "http", "the leader of n cannot receive", "failed", /A connected majority served nothing/],
 ];
 const FURTHER_CASES: typeof CASES = [
   ["no-quorum-check", "register", ISOLATED, "failed", BOTH],
-  ["early-ack", "http", ISOLATED, "warned", BOTH],
+  ["early-ack", "http", ISOLATED, "failed", BOTH],
   ["unleased-reads", "register", ISOLATED, "failed", STALE],
-  ["deaf-leader-stays", "register", "the leader of n cannot receive", "warned", /although a majority was running/],
+  ["deaf-leader-stays", "register", "the leader of n cannot receive", "failed", /A connected majority served nothing/],
   ["lease-from-ack", "register", "the leader of n is cut off behind slow links", "failed", STALE, 2],
   ["forgets-promise", "register", VOTER, "failed", STALE],
   ["no-catch-up", "register", VOTER, "failed", STALE, 4],

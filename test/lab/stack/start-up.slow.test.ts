@@ -114,10 +114,11 @@ it.each([
   ["at: 1s, since: start", false],
   ["at: 1s, since: ready", false],
   ["at: 4900ms", false],
-])("warns of a fault with %s that it ended before the clients began: %s", async (start, warns) => {
+])("says of a fault with %s that it ended before the clients began: %s", async (start, isEarly) => {
   const { result } = await run(stack(`{ kind: pause, node: db, for: 500ms, ${start} }`));
   const text = expect.stringMatching(/ended at 1\.500 s, before the clients began at 5\.0\d+ s/) as string;
-  expect(result.warnings ?? []).toMatchObject(warns ? [{ text }] : []);
+  expect(result.unproven ?? []).toEqual(isEarly ? [text] : []);
+  expect(result.exitCode).toBe(isEarly ? 3 : 0);
 });
 
 describe("ready as a request", () => {

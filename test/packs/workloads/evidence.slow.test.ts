@@ -170,14 +170,8 @@ throw new Error();`;
   const run = (keys: string) =>
     runProgram(describeScenario(`kind: ${kind}, keys: 1, until: 2s, ${keys}`), { handler, client });
 
-  it("gets a warning", async () => {
-    const ran = await run("");
-    expect(ran.outcome).toBe("holds");
-    expect(listWarnings(ran)).toEqual([expect.stringMatching(new RegExp(`^${rule}: .*an earlier .*durableReads`))]);
-  });
-
-  it("fails with durableReads, and is permitted without", async () => {
-    expect(findAnomaly(await run("durableReads: true"), rule)?.kind).toBe("lost-write");
+  it("fails, unless durableReads is false", async () => {
+    expect(findAnomaly(await run(""), rule)?.kind).toBe("lost-write");
     expect(listWarnings(await run("durableReads: false"))).toEqual([]);
   });
 });

@@ -56,17 +56,21 @@ describe("a script", () => {
       await sim.sleep("1s");
       hold.heal();
       await sim.waitForMessage("client ack", { within: "100ms" });
-      sim.fault({ kind: "pause", at: { after: "server print stored" }, for: "1s" }).heal();
+      sim.fault({ kind: "pause", at: { after: "server print stored" }, for: "1s", optional: true }).heal();
       await sim.waitForMessage("client ack", { within: "400ms" });
     });
     expect(error).toBeUndefined();
     expect((await replayRun(finished)).isSame).toBe(true);
   });
 
-  it("warns of a fault whose message never came", async () => {
-    const warn = vi.spyOn(console, "warn").mockReturnValue();
-    await attempt(EDITOR, (sim) => void sim.fault({ kind: "reset", at: { before: "server edti" } }));
-    expect(warn.mock.calls.join()).toContain('never started, because "server edti" did not happen');
+  it("fails for a fault whose message never came", async () => {
+    const { error, run: finished } = await attempt(
+      EDITOR,
+      (sim) => void sim.fault({ kind: "reset", at: { before: "server edti" } }),
+    );
+    expect(finished.result.exitCode).toBe(5);
+    expect((error as Error).message).toContain('never started, because "server edti" did not happen');
+    expect((await replayRun(finished)).isSame).toBe(true);
   });
 
   it.each<[string, Script]>([

@@ -125,13 +125,13 @@ describe("a cluster of ours", () => {
     expect(metrics?.["recovery"]?.value).toBeLessThan(300_000);
   });
 
-  it("warns if succeed holds only because clients waited", async () => {
+  it("counts the requests that waiting clients skipped against succeed", async () => {
     const result = await runCluster(SPLIT, { succeed: "95%" });
     expect(result).toMatchObject({
-      outcome: "holds",
-      warnings: [{ text: expect.stringMatching(/skipped 3\d\d operations/) }],
+      outcome: "violated",
+      expects: [{ reason: expect.stringMatching(/skipped 3\d\d more operations/) }],
     });
-    expect((await runCluster(SPLIT, { succeed: "40%" })).warnings).toBeUndefined();
+    expect((await runCluster(SPLIT, { succeed: "40%" })).outcome).toBe("holds");
   });
 
   it.each([

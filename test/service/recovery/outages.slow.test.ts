@@ -115,7 +115,7 @@ describe("what lasts after the faults", () => {
           workload: load(OK, { target: "http://lb" }),
           faults: [{ kind: "partition", shape: "split", groups: [["w1"], ["store"]], at: "9s", for: "8s" }],
         }),
-      /^warns: lb stopped sending requests to w1 .*had not taken it back/m,
+      /^work-resumes fails: lb stopped sending requests to w1 .*had not taken it back/m,
     ],
     "a leaked client": [
       (env) => run(api("clients", env), { faults: [RESET] }),

@@ -76,10 +76,6 @@ describe("work that stops for good", () => {
 describe("work that stops in part", () => {
   const RESET_ONE = { kind: "reset", at: { before: "w2 -> store POST /rows", nth: 3 } };
   const broken: Record<string, [create: (env: object) => ReturnType<typeof createScenario>, message: RegExp]> = {
-    "one replica of two": [
-      (env) => createScenario(service("loop", env, { count: 2 }), { faults: [RESET_ONE] }),
-      /^w2 stopped making calls after 5\.\d+ s, and was still idle/,
-    ],
     "a subscriber whose pings go on in an unknown protocol": [
       (env) =>
         createScenario([service("broker", {}, { name: "broker" }), service("display", env, { after: "broker" })], {
@@ -88,6 +84,13 @@ describe("work that stops in part", () => {
       /^messages from broker became so rare that they may be only pings, and came back only after a restart/,
     ],
   };
+
+  it("fails for one replica of two, and passes its fix", async () => {
+    const run = (env: object) => judge(createScenario(service("loop", env, { count: 2 }), { faults: [RESET_ONE] }));
+    expect((await run(BUG)).violation?.message).toMatch(/^w2 stopped making calls after 5\.\d+ s, and was still idle/);
+    const fixed = await run({});
+    expect([fixed.verdict, fixed.warnings]).toEqual(["holds", undefined]);
+  });
 
   it.each(Object.entries(broken))("warns of %s, and passes its fix", async (_, [create, message]) => {
     expect(await judge(create(BUG))).toMatchObject({ verdict: "holds", warnings: [expect.stringMatching(message)] });
@@ -111,7 +114,7 @@ describe("correct work that is silent for long", () => {
   it.each([
     ["a pause of 15 minutes", createScenario(service("cools-down", { PAUSE_MS: 900_000 })), "came back only at 915."],
     ["a lease that ends just after the restart", lease(25), "came back only at 150"],
-    ["a lease of an hour", lease(60), "setting all clocks a day ahead"],
+    ["a lease of an hour", lease(60), "setting all clocks ahead"],
     ["a fallback", createScenario(service("fails-over")), "may have moved to POST /spare"],
   ])("only warns of %s", async (_, scenario, words) => {
     expect(await judge(scenario)).toMatchObject({ verdict: "holds", warnings: [expect.stringContaining(words)] });
@@ -130,23 +133,20 @@ describe("correct work that is silent for long", () => {
   const storesTime = (shape: string) =>
     service(shape, {}, { run: join(import.meta.dirname, "programs/stored-time.mjs") });
 
-  it("advises a bound for a claim that ends at a stored time, and passes with that bound", async () => {
+  it("waits for a claim that ends at a stored time, and passes with a bound that covers it", async () => {
     const claiming = (keys = {}) => createScenario(storesTime("claim"), { faults: [KILL_HOLDER], ...keys });
-    const { violation } = await judge(claiming());
-    expect(violation?.hint).toContain("checks: [all, { work-resumes: { bound: 1h } }]");
+    expect(await judge(claiming())).toMatchObject({
+      verdict: "holds",
+      warnings: [expect.stringContaining("came back only at")],
+    });
     const checks = ["all", { "work-resumes": { bound: "1h" } }];
     expect((await judge(claiming({ checks }))).verdict).toBe("holds");
   });
 
-  it("warns of work that stops when its clock is set far back, once the silence is long enough", async () => {
-    const stepAt = (at: string) =>
-      judge(
-        createScenario(storesTime("due"), { faults: [{ kind: "step", node: "w", by: "-1h", at }], duration: "90s" }),
-      );
-    const early = await stepAt("10s");
-    expect(early.warnings).toEqual([expect.stringMatching(/^POST \/rows to store did not succeed from 10\./)]);
-    expect(early.unchecked).toBeUndefined();
-    expect((await stepAt("88s")).warnings).toBeUndefined();
+  it.each(["10s", "88s"])("fails work that stops when its clock is set back by an hour at %s", async (at) => {
+    const faults = [{ kind: "step", node: "w", by: "-1h", at }];
+    const { violation } = await judge(createScenario(storesTime("due"), { faults, duration: "90s" }));
+    expect(violation?.message).toMatch(/^POST \/rows to store stopped at .* came back only after a restart/);
   });
 
   it("fails a stated bound, also if the work is back within the run, and waits for a longer one", async () => {
@@ -190,12 +190,12 @@ describe("correct work that is silent for long", () => {
 describe("doubled work", () => {
   const keys = { faults: [{ kind: "pause", node: "leader", at: "4s", for: "5s" }], duration: "15s" };
 
-  it("is one failure after a pause of the replica that works, and the timeline shows both leaders", async () => {
+  it("fails after a pause of the replica that works, and the timeline shows both leaders", async () => {
     const scenario = createScenario(leaders({ BUG: "blind-renewal" }), keys);
     const { result, trace } = await runScenario(scenario, { seed: 1, keepTrace: true });
-    expect(result.verdicts.flatMap(({ violation }) => violation?.headline ?? [])).toEqual([
-      "w1 and w2 both keep sending POST /rows to store",
-    ]);
+    expect(result.verdicts.map(({ violation }) => violation?.headline)).toContainEqual(
+      expect.stringMatching(/^w1 kept writing after it had lost the lock/),
+    );
     const leading = buildModel(result, trace!).nodes.filter(({ states }) =>
       states[0]?.bands.some(({ value, from, to }) => value === "leader" && from < 12e6 && to > 12e6),
     );

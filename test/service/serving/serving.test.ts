@@ -11,7 +11,16 @@ function ask(node: string, letters: string, more: Partial<Answer> = {}): Answer[
   return letters.split("").flatMap((letter, second) => {
     const outcome = { isServed: letter === "+", isAcknowledged: letter === "+", text: letter };
     const times = { begunAt: second * SECOND, time: second * SECOND };
-    const answer = { step: "write", isWrite: true, isProbe: false, asked: node, server: node, ...times, ...outcome };
+    const answer = {
+      step: "write",
+      isWrite: true,
+      isProbe: false,
+      record: -1,
+      asked: node,
+      server: node,
+      ...times,
+      ...outcome,
+    };
     return letter === " " ? [] : { ...answer, ...more };
   });
 }

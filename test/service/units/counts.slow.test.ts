@@ -7,7 +7,6 @@ import { judgeSuite } from "../../../src/suite/judge-suite.ts";
 import { runRows } from "../../../src/suite/run-rows.ts";
 import { openSuite } from "../../../src/suite/suite-run.ts";
 import { buildSuiteTable } from "../../../src/suite/suite-table.ts";
-import { adviseOnCounts } from "../../../src/results/work-counts.ts";
 import { createShop, ERRORS, NO_ANSWER, runShop } from "./shop.ts";
 
 const kill = (node: string) => ({ kind: "kill", node, at: "4s", for: "2s" });
@@ -28,7 +27,9 @@ describe("learned counts", () => {
   ])("of a shop that %s, under %j", async (mode, fault, lost, repeated) => {
     const { counts, result } = await runShop(mode, { faults: [fault], strict: true });
     expect(counts).toEqual({ lost, repeated });
-    expect(result.exitCode).toBe(0);
+    const failed = result.verdicts.flatMap(({ checker, violation }) => (violation === undefined ? [] : checker));
+    expect(failed).toEqual([...(lost ? ["no-lost-work"] : []), ...(repeated ? ["no-repeated-work"] : [])]);
+    expect(result.exitCode).toBe(failed.length === 0 ? 0 : 1);
   });
 
   it("wait for an hourly reconciler, and show its delay", async () => {
@@ -60,7 +61,7 @@ describe("learned counts", () => {
   ])("print a check that fails a shop that %s, and passes its fix", async (mode, fault, text) => {
     const { result, counts } = await runShop(mode, { faults: [fault] });
     expect(result.workCounts).toMatchObject([{ text }]);
-    const pasted = { faults: [fault], ...(parse(adviseOnCounts(result.workCounts!)![1]) as object) };
+    const pasted = { faults: [fault], ...(parse(`checks: [all, ${result.workCounts![0]!.check}]`) as object) };
     expect(await runShop(mode, pasted)).toMatchObject({ result: { exitCode: 1 }, counts });
     expect((await runShop("retries", pasted)).result.exitCode).toBe(0);
   });
@@ -84,11 +85,10 @@ describe("a table of incidents", () => {
     return { row: rows.find(({ title }) => title === "pay fails")!, notes: notes.join("\n") };
   }
 
-  it("does not say that a row with a count has survived", async () => {
-    const { row, notes } = await buildTable("forgets");
-    expect(row).toMatchObject({ verdictText: "lost work", metrics: { "lost work": "4", "repeated work": "0" } });
+  it("fails a row with a count", async () => {
+    const { row } = await buildTable("forgets");
+    expect(row).toMatchObject({ verdictText: "failed", metrics: { "lost work": "4", "repeated work": "0" } });
     expect(row.reason).toMatch(/^4 of \d+ accepted orders never reached pay POST \/charges$/);
-    expect(notes).toContain("checks: [all, { leads-to: { from: shop POST /orders,");
   });
 
   it("shows no zero where nothing was learned", async () => {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { measureByWork } from "../../../src/results/metrics.ts";
 import { keepFeltWork } from "../../../src/suite/incidents/felt-work.ts";
 
-it("keeps the steps and the jobs that no flow covers", () => {
+it("keeps the steps, and the calls that no client waits for", () => {
   const downtime = measureByWork("us", [
     ["POST /orders", { value: 1 }],
     ["PUT /report to mail", { value: 2, isRare: true }],
@@ -11,6 +11,6 @@ it("keeps the steps and the jobs that no flow covers", () => {
   ]);
   const delay = measureByWork("us", [["shop POST /orders → pay POST /charges", { value: 4 }]]);
   const felt = keepFeltWork({ downtime, "extra-delay": delay });
-  expect(Object.keys(felt["downtime"]?.byWork ?? {})).toEqual(["POST /orders", "PUT /report to mail"]);
-  expect(felt).toMatchObject({ downtime: { value: 2 }, "extra-delay": delay });
+  expect(Object.keys(felt["downtime"]?.byWork ?? {})).toEqual(["POST /charges to pay", "POST /orders", "PUT /report to mail"]);
+  expect(felt).toMatchObject({ downtime: { value: 4 }, "extra-delay": delay });
 });

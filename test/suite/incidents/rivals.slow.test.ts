@@ -25,9 +25,9 @@ describe("a leader that is cut from a store with an unknown protocol", () => {
   const cut = (app: object, more = {}) =>
     play(createStack("keeps leading", { count: 2, ...app }, { nodes, ...more }), "app is cut from store");
 
-  it("warns without any check, and measures the time with two leaders", async () => {
+  it("fails without any check, and measures the time with two leaders", async () => {
     const { verdict, reason, metrics, advice, trial } = await cut({});
-    expect(verdict).toBe("warned");
+    expect(verdict).toBe("failed");
     expect(reason).toContain("two replicas led at once");
     expect(advice?.join()).toMatch(/lease.*fencing token/);
     // The lease of 4 s passes first, and each end of the overlap waits for a turn of 2 s.

@@ -3,25 +3,26 @@ import type { WarningKind } from "../../../src/results/warning-kinds.ts";
 
 export const FOLDER = import.meta.dirname;
 
+/** A run with one of these does not pass. Only stored results have the last. */
+type NeverPassing = "fault-not-started" | "split-brain";
+
 /** A part of each kind's text. The scenario `KIND.yaml` gives it, except that only a test can have a `script`. */
-export const TEXTS: Readonly<Record<WarningKind, string>> = {
+export const TEXTS: Readonly<Record<Exclude<WarningKind, NeverPassing>, string>> = {
   rule: "tolerated because the disk of api was full",
   "nothing-checked": "Nothing was checked",
   "unknown-host": "A program looked up the host",
   "dropped-traffic": "reached nobody",
   "restart-loop": "api keeps restarting",
-  "fault-not-started": "No call started the fault",
-  script: "unheard-of",
+  script: "began after the default end of the workloads",
   setup: "api was never ready",
   "not-simulated": "A program tried to start",
   program: "stub has no route",
   "endless-work": "The cluster never became idle",
-  "split-brain": "both acknowledged writes",
-  coverage: "of its 50 rounds",
+  coverage: "of its 4 rounds",
 };
 
-/** The tests of `declare.mjs`: one for each kind, and one more for the fault of a script. */
-export const TEST_COUNT = Object.keys(TEXTS).length + 1;
+/** The tests of `declare.mjs`: one for each kind. */
+export const TEST_COUNT = Object.keys(TEXTS).length;
 
 /** Runs the tests of `declare.mjs` with a runner, with and without `FAULTLINE_STRICT`. */
 export function expectEveryKind(
@@ -34,7 +35,6 @@ export function expectEveryKind(
   ] as const) {
     const output = run({ FAULTLINE_STRICT: strict, FAULTLINE_REPORT: "false" });
     expect(output).toContain(summary);
-    for (const text of [...Object.values(TEXTS), "never started, because it found no target"])
-      expect(output).toContain(text);
+    for (const text of Object.values(TEXTS)) expect(output).toContain(text);
   }
 }

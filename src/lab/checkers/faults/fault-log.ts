@@ -29,6 +29,7 @@ export class StartedFault {
     this.groups = JSON.parse(textOf(fields["groups"]) || "[]") as string[][];
     this.isAtStep = fields["trigger"] !== undefined;
     this.from = time;
+    if (facts?.isMoment === true) this.to = time;
     this.#nodes = new Set(this.groups.flat());
   }
 
@@ -103,6 +104,7 @@ export class FaultLog implements TraceListener {
     if (record.phase === "stop") fault.to = record.time;
     else {
       fault.touchedAt = record.time;
+      if (fault.facts?.isMoment === true) fault.to = record.time;
       this.effective.push(fault);
     }
   }

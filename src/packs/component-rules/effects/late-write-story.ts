@@ -26,7 +26,7 @@ const DOUBTS = {
   batch: "It is one of several that were sent together; check just before such a batch",
   unawaited: "That work began under the lock; await it before the release, or take the lock again",
   queued: "Whether its task had checked is not known, because that code works for several tasks",
-  recognised: "Check the lock before each write",
+  untold: "Check the lock before each write",
 } as const;
 
 const LOSSES = new Map([

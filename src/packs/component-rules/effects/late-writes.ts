@@ -43,7 +43,7 @@ export interface LateSeries {
   readonly culprit: LateWrite;
   readonly clue: Clue;
   /** Set if the evidence is weak: why it is. */
-  readonly doubt?: "retry" | "no effect" | "coincidence" | "queued" | "batch" | "unawaited" | "recognised";
+  readonly doubt?: "retry" | "no effect" | "coincidence" | "queued" | "batch" | "unawaited" | "untold";
 }
 
 export interface LateWrites {
@@ -113,8 +113,7 @@ class SeriesJudge {
     const culprit = units.slice(PERSISTENT_WRITES - 1).find(({ owner }) => owner.step.time >= due);
     const result = culprit && judgeOvertaken(this.#service, lost);
     if (culprit === undefined || result === undefined) return undefined;
-    const doubt =
-      result === "warning" ? "recognised" : this.#findDoubt(culprit, { isPersistent: true, isQueued: false });
+    const doubt = result === "warning" ? "untold" : this.#findDoubt(culprit, { isPersistent: true, isQueued: false });
     return { writes, culprit, clue: "time", ...(doubt !== undefined && { doubt }) };
   }
 
@@ -147,7 +146,6 @@ class SeriesJudge {
       const isQueued = owner.certainty === "unknown" && writes.length <= this.#countHolders(first);
       const doubt = isRetry ? "retry" : this.#findDoubt(write, { isPersistent, isQueued });
       if (doubt === undefined) return { writes, culprit: write, clue };
-      if (doubt === "recognised") return { writes, culprit: write, clue, doubt };
       weak ??= { writes, culprit: write, clue, doubt };
     }
     if (weak !== undefined) return weak;
@@ -182,7 +180,7 @@ class SeriesJudge {
   }
 
   #findDoubt(
-    { action, protection, token, declared, wanted }: LateWrite,
+    { action, protection, token, declared }: LateWrite,
     { isPersistent, isQueued }: { readonly isPersistent: boolean; readonly isQueued: boolean },
   ): LateSeries["doubt"] {
     if (isQueued) return "queued";
@@ -192,8 +190,7 @@ class SeriesJudge {
     // A message of an unknown protocol may be a retry, or may have waited in a buffer.
     const isHarmful =
       (isPersistent && hasArrived) || (action.call !== undefined && this.#service.findEffect(action) !== undefined);
-    if (!isHarmful) return "no effect";
-    return wanted.evidence === "announced" ? undefined : "recognised";
+    return isHarmful ? undefined : "no effect";
   }
 
   /** After an error, the other parts of a `Promise.all` end soon after the release. A retry in the background comes much later. */

@@ -2,6 +2,7 @@
 //
 // Each finding is one sequence: a task reads an item, another holder changes it, and the first task writes it all the same. That is a
 // warning, since the write may not depend on the read. It is a failure if the item is a counter, and both tasks wrote the same count.
+import { suggestExemption } from "../../../lab/checkers/views/calls-view.ts";
 import { isClaimedAt } from "../../../service/task-states.ts";
 import { groupBy } from "../../../data/maps.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
@@ -39,11 +40,9 @@ export function findLostUpdates(service: Service, actions: readonly Action[]): F
       .map(({ locks }) => nameKeySpace(locks[0]))
       .sort()
       .join()}`;
-  return [...groupBy(conflicts, nameConflict).values()].flatMap((all) => {
+  return [...groupBy(conflicts, nameConflict).values()].map((all) => {
     const conflict = (all.find(({ isLost }) => isLost) ?? all[0]) as Conflict;
-    const finding = describeConflict(service, conflict);
-    // `unawaited-writes.ts` warns of an early release, with or without a conflict.
-    return conflict.cause === "early release" && !finding.isCertain ? [] : finding;
+    return describeConflict(service, conflict);
   });
 }
 
@@ -129,6 +128,9 @@ function describeConflict(service: Service, conflict: Conflict): Finding {
     nodes: [...new Set([write.node, other.write.node, write.to])],
     headline,
     message: `${write.node} sent ${formatPlace(service, write)}, although ${rival} had changed that data since its ${formatPlace(service, read)}. ${reason}. ${advice}`,
+    ...(!isLost && {
+      hint: `${suggestExemption(service.activity.run, write.to, write.kind)}, if the last write may win.`,
+    }),
     expected: "one lock that is held from the read to the write",
     observed: counted === undefined ? "a change in between" : `two updates from ${counted.from} to ${counted.to}`,
     related: [read.sent.record, other.write.sent.record],
@@ -142,5 +144,5 @@ function describeConflict(service: Service, conflict: Conflict): Finding {
       }),
     ]),
   };
-  return { violation, isCertain: isLost && locks[0].evidence === "announced" };
+  return { violation, isCertain: true };
 }

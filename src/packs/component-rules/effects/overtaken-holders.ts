@@ -20,5 +20,6 @@ export function judgeOvertaken(
   // A lock that nobody renews has no way to tell its holder. But without any fault, it is too short for its work.
   const canTell =
     session !== undefined || work.leases.some((one) => one.family === family && one.renewed !== undefined);
-  return canTell || time < firstFault ? "warning" : undefined;
+  if (time < firstFault) return "warning";
+  return canTell ? "failure" : undefined;
 }

@@ -16,12 +16,13 @@ type Config = Omit<ClientConfig, "fields"> & { readonly fields: WorkloadFields }
 export function reportShortfall({ observer }: NodeEnv, config: Config, { ended, hadLull }: Team): void {
   const { clients, intervalMs, target, fields } = config;
   const { rounds, missedRounds, unsentRounds, busyMs } = ended;
-  const report = (text: string): void =>
-    observer.point(SHORTFALL_POINT, { text: `The workload for ${target} ${text}` });
+  const report = (text: string, more: { readonly isMost?: true } = {}): void =>
+    observer.point(SHORTFALL_POINT, { text: `The workload for ${target} ${text}`, ...more });
   if (unsentRounds > 0) {
     const asked = (fields.rounds ?? 0) * clients;
     report(
       `${UNSENT} ${asked - unsentRounds} of its ${asked} rounds, because it reached "until" or the end of the run.`,
+      2 * unsentRounds > asked && fields.mayEndEarly !== true ? { isMost: true } : {},
     );
   }
   if (hadLull || missedRounds < Math.max(1, TOLERANCE * (rounds + missedRounds))) return;
@@ -35,9 +36,11 @@ export function reportShortfall({ observer }: NodeEnv, config: Config, { ended, 
   );
 }
 
-/** Rounds that were never sent weaken a pass. A lower rate is the usual effect of a fault, so it is only a note. */
+/** Rounds that were never sent weaken a pass, and undo it if they are most. A lower rate is the usual effect of a fault, so it is only a note. */
 export const describeShortfall: NoteWriter = ({ fields }) => {
   const text = String(fields["text"]);
+  if (fields["isMost"] === true)
+    return { kind: "unproven", text: `${text} If that is intended, set mayEndEarly: true.` };
   return { kind: text.includes(UNSENT) ? "coverage" : "info", text };
 };
 

@@ -135,7 +135,7 @@ export class Session {
     if (waits.abandoned.size === 0) return;
     // A call that goes on would use the module's variables, and so send the rest of its transaction on the next connection.
     waits.abandoned.clear();
-    this.#namespace = undefined;
+    if (this.#options.kind.keepsVariables !== true) this.#namespace = undefined;
   }
 
   /** The top level of a module may connect to a server, and fail like `open`. */

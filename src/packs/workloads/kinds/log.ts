@@ -15,7 +15,7 @@ import {
   type Turn,
 } from "../kind.ts";
 import { refuseResult, toScalar } from "../results.ts";
-import { defineHistoryRule, warnOfLostReads } from "../rules/history-rule.ts";
+import { defineHistoryRule, demandsDurableReads } from "../rules/history-rule.ts";
 
 const PERCENT = { send: 50, rewind: 5, commit: 50, committed: 5 };
 /** Above so many records, a consumer starts again more rarely, so that the history does not grow with the square of its length. */
@@ -30,12 +30,12 @@ const logKeepsRecords = defineHistoryRule("log-keeps-records", {
   details: ["Polls return records in the order of their offsets, and skip none."],
   models: ["log"],
   needsFinalReads: true,
-  check: (judged) =>
-    warnOfLostReads(checkLog(judged.history, { keepsWhatWasRead: judged.fields.durableReads === true }), judged),
+  check: (judged) => checkLog(judged.history, { keepsWhatWasRead: demandsDurableReads(judged) }),
 });
 
 export const log: Kind = {
   name: "log",
+  keepsVariables: true,
   functions: [
     { name: "send", parameters: ["topic", "value"] },
     { name: "poll", parameters: ["topic", "offset"] },

@@ -18,6 +18,7 @@ const queueDelivers = defineHistoryRule("queue-delivers", {
 
 export const queue: Kind = {
   name: "queue",
+  keepsVariables: true,
   functions: [
     { name: "enqueue", parameters: ["value"] },
     { name: "dequeue", parameters: [] },

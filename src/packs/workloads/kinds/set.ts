@@ -3,7 +3,7 @@ import { durableReadsField } from "../fields.ts";
 import { chance, hasFailedToWrite, listParts, OK, ONLY_KEY, pick, SHARDED_KEYS } from "../kind.ts";
 import type { Caller, Generator, GeneratorOptions, Kind, Part, Request, Turn } from "../kind.ts";
 import { refuseResult, toList } from "../results.ts";
-import { defineHistoryRule, warnOfLostReads } from "../rules/history-rule.ts";
+import { defineHistoryRule, demandsDurableReads } from "../rules/history-rule.ts";
 
 /** Each read has the whole set, so reads are few. */
 const PERCENT = { read: 5, readAfterFailure: 25, remove: 20 };
@@ -16,12 +16,12 @@ const setComplete = defineHistoryRule("set-complete", {
   rule: "In the end, the set has each element whose add was acknowledged, and none that was removed, refused or never added.",
   models: ["set"],
   needsFinalReads: true,
-  check: (judged) =>
-    warnOfLostReads(checkSet(judged.history, { keepsWhatWasRead: judged.fields.durableReads === true }), judged),
+  check: (judged) => checkSet(judged.history, { keepsWhatWasRead: demandsDurableReads(judged) }),
 });
 
 export const set: Kind = {
   name: "set",
+  keepsVariables: true,
   functions: [
     { name: "add", parameters: ["element"] },
     { name: "read", parameters: [] },

@@ -142,13 +142,9 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
   });
 }
 
-/** Warns of an element that was read and then disappeared, unless the scenario says whether that may happen. */
-export function warnOfLostReads(result: HistoryVerdict, { fields, finalReads, context }: Judged): HistoryVerdict {
-  const [loss] = result.allowed ?? [];
-  const advice = "no write of it was acknowledged, so this fails only with durableReads: true";
-  if (loss !== undefined && fields.durableReads === undefined && finalReads?.isSettled === true)
-    context.warn(`${loss.headline}; ${advice}`);
-  return result;
+/** True if an element that a read has returned must stay. Before the system has settled, it may only be missing for now. */
+export function demandsDurableReads({ fields, finalReads }: Judged): boolean {
+  return fields.durableReads ?? finalReads?.isSettled === true;
 }
 
 function ignore(): void {

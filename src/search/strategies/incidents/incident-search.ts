@@ -1,4 +1,5 @@
 // The incidents in a search. A seed such as `incidents-1` stands for the first timings of a few, and some numbered seeds combine them.
+import { quoteFailure } from "../../../suite/incidents/incident-base.ts";
 import { Rng } from "../../../sim/kernel/rng.ts";
 import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import { trySeed, type SearchStrategy } from "../seed.ts";
@@ -54,16 +55,19 @@ export class IncidentSearch implements SearchStrategy {
       ? playTiming(base, { incident, timing }, options)
       : playIncidents(base, this.#drawAims(seed), options));
     const ofLoad = await blameLoad(run.trial, base, options);
-    const trial = ofLoad === undefined ? run.trial : await this.#runWithOwnLoad(options);
+    const trial = ofLoad === undefined ? run.trial : await this.#runWithOwnLoad(options, run.trial);
     if (incident === undefined) return trial;
     const outcome = ofLoad ?? judgeTiming(run, { base, incident: await fitRemedies(incident, trial, options) });
     const group = this.#groups.findIndex((incidents) => incidents.includes(incident));
     return { ...trial, incidents: { [incident.id]: { ...outcome, seed: nameIncidentSeed(group), timing } } };
   }
 
-  async #runWithOwnLoad(options: TrialOptions): Promise<Trial> {
+  async #runWithOwnLoad(options: TrialOptions, failed: Trial): Promise<Trial> {
     const { template, survey } = this.#base;
-    return { ...(await trySeed(new SiteSearch(template, survey), options)), isVariationDropped: true };
+    return {
+      ...(await trySeed(new SiteSearch(template, survey), options)),
+      droppedVariation: quoteFailure(failed.result),
+    };
   }
 
   #drawAims(seed: string): [Aim, ...Aim[]] {

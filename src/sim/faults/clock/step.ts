@@ -15,3 +15,8 @@ export const step = defineFault({
   ends: () => "",
   draws: { fields: ({ ms }) => ({ by: ms(-5_000, 5_000) }), isMoment: true, breaksPromises: true },
 });
+
+/** True for a step without an end. It is over once the clock has moved, and the end of the load does not undo it. */
+export function isMoment(fault: { readonly kind: string; readonly for?: unknown; readonly until?: unknown }): boolean {
+  return fault.kind === step.kind && (fault.for ?? fault.until) === undefined;
+}

@@ -9,7 +9,8 @@ import { NODES } from "../../../../lab/checkers/views/node-world.ts";
 import { mayUseComponent } from "../../../../lab/checkers/facts.ts";
 import { leasesView } from "../../../../service/leases.ts";
 import type { HeldLease } from "../../../../trace/tasks/lease.ts";
-import { judgeRecognisedLocks, listRecognisedLocks } from "../misused-locks.ts";
+import type { OtherRuns } from "../../../../lab/checkers/other-runs.ts";
+import { isDeleted, judgeRecognisedLocks, listRecognisedLocks, SHARED_KEYS } from "../misused-locks.ts";
 import { PausedAdapters } from "../paused-adapters.ts";
 import { HolderDeadlines } from "../steps/holder-deadlines.ts";
 import { GroupGrants } from "../steps/group-grants.ts";
@@ -40,6 +41,7 @@ class LockOwnership implements CheckerFold {
   /** Requested at once, so that it receives every record. */
   readonly #clock;
   readonly #deadlines = new Map<string, Deadline>();
+  #sharedFamilies: readonly string[] | undefined;
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -57,8 +59,12 @@ class LockOwnership implements CheckerFold {
     return this.#listRecognised().length > 0;
   }
 
+  async consult(runs: OtherRuns): Promise<void> {
+    if (this.#listRecognised().some(isDeleted)) this.#sharedFamilies = (await runs.readBaseline(SHARED_KEYS)).value;
+  }
+
   end(): void {
-    judgeRecognisedLocks(this.#context, this.#listRecognised());
+    judgeRecognisedLocks(this.#context, this.#listRecognised(), this.#sharedFamilies);
   }
 
   #listRecognised(): HeldLease[] {

@@ -1,0 +1,20 @@
+// The failures that accepted results excuse. Damage that is accepted as a cost is one of them, even if its row lists no such failure:
+// version 0.12 stored only the cost, and a row stores the costs of more timings than its failures.
+import { DAMAGE_RULES } from "../results/damage.ts";
+import { formatFailureId } from "../runner/failures/failure-ids.ts";
+import type { Accepted, Cost } from "./suite.ts";
+
+export function listKnownFailures(cost: Cost | undefined): string[] {
+  if (cost === undefined) return [];
+  const ofCosts = Object.entries(DAMAGE_RULES).flatMap(([metric, rule]) => {
+    const hasDamage = ({ metrics }: Pick<Cost, "metrics">): boolean => (metrics[metric]?.most ?? 0) > 0;
+    const works = Object.entries(cost.byWork ?? {}).flatMap(([work, own]) => (hasDamage(own) ? work : []));
+    return (works.length === 0 && hasDamage(cost) ? [""] : works).map((work) => formatFailureId(rule, work));
+  });
+  return [...new Set([...cost.fails, ...ofCosts])];
+}
+
+/** Those of any row. */
+export function listAllKnownFailures(accepted: Accepted | undefined): string[] {
+  return [...new Set([...(accepted?.values() ?? [])].flatMap(listKnownFailures))];
+}
