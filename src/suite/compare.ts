@@ -301,7 +301,7 @@ export function describeMove(move: Move): string {
 
 /** The highest values, as in the table. If only the cheaper timings have moved, the typical ones. */
 export function findShownValues({ before, after, limit = 0 }: Move): { from: number; to: number; isTypical: boolean } {
-  const hasGrown = after.typical >= before.typical;
+  const hasGrown = after.typical >= before.typical || (limit > 0 && after.most > limit);
   const margin = Math.max(0, limit - before.most);
   const isTypical = hasGrown ? after.most <= limit && before.least < before.most : after.most >= before.most - margin;
   const key = isTypical ? "typical" : "most";

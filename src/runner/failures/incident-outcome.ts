@@ -36,6 +36,8 @@ export interface IncidentCost {
   readonly normalAfter?: Micros;
   /** If it was not back: the time for which the run waited. */
   readonly abnormalFor?: Micros;
+  /** And what was not back, as clauses. Absent before version 0.13. */
+  readonly abnormal?: readonly string[];
   /** Absent in a search of an earlier version. */
   readonly metrics?: Metrics;
 }

@@ -88,7 +88,7 @@ export function describeDoubling(
     nodes,
     headline: isSecondLeader ? sending : `${sending} too often`,
     message: finding,
-    hint: describeExemption(work, log.run),
+    hint: describeExemption(work, log.run, "grow"),
     expected: isSecondLeader ? "one replica at a time, as without faults" : "the rate of the run without faults",
     observed,
     facts: { calls: nameWork(work, log.run), ...(isSecondLeader && { isDoubling: true }) },

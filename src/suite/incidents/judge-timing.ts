@@ -8,7 +8,7 @@ import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
 import { findReason } from "../../runner/failures/failure.ts";
-import type { IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
+import type { IncidentCost, IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
 import { showsBug } from "../../runner/failures/judges.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { createReference, isSound } from "../../runner/faults/variations.ts";
@@ -29,10 +29,10 @@ type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 const UNIT_METRICS = ["lost", "repeated", "delay", "extra-delay"];
 
 /** The work came back only in a longer run, or the rules of the scenario leave it open. */
-const NOT_BACK: Judged = {
-  verdict: "warned",
-  reason: "no rule failed, but the service was not back to normal in time",
-};
+function describeNotBack({ abnormal: [first] = [] }: IncidentCost): Judged {
+  const reason = "no rule failed, but the service was not back to normal in time";
+  return { verdict: "warned", reason: first === undefined ? reason : `${reason}: ${maskSecrets(first)}` };
+}
 
 /** @param subject  Absent for the faults that a scenario lists itself. */
 export function judgeTiming(
@@ -66,7 +66,7 @@ export function judgeTiming(
   const { workCounts } = result;
   // Breaks of single calls follow each other, so their backlog may take any time to drain.
   const isLate = cost.abnormalFor !== undefined && subject?.incident.ways === undefined;
-  const ofRules = judged.verdict === "passed" && isLate ? NOT_BACK : judged;
+  const ofRules = judged.verdict === "passed" && isLate ? describeNotBack(cost) : judged;
   const ofLeaders = withTwoLeaders(ofRules, result);
   const verdict = run.doubt === undefined ? ofLeaders : withDoubt(ofLeaders, run.doubt);
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";

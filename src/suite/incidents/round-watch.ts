@@ -12,6 +12,7 @@ import { findLongestLimit } from "../../runner/plans/settling.ts";
 import { type NamedFault } from "../../runner/steering/fault-writer.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
+import { formatRoughly } from "../../service/recovery/words.ts";
 import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import { outageMeter } from "../../service/outages/meter.ts";
 import { requestLog } from "../../service/outages/requests.ts";
@@ -117,7 +118,18 @@ export class RoundWatch {
     yield* this.waitUntil(limit, () => !this.#run.isRuleWaiting(healedAt) || isSpinning());
     const isBack = isNormal();
     round.cost = this.#measure(round, isBack ? undefined : this.#now - healedAt);
+    if (!isBack) round.cost = { ...round.cost, abnormal: this.#describeAbnormal(recovery) };
     return isBack;
+  }
+
+  #describeAbnormal({ open, states }: Recovery): string[] {
+    const ofWork = open.map(({ id, label, gapMax }) =>
+      states[id]?.type === "multiplied"
+        ? `${label} came much more often than every ${formatRoughly(gapMax)}, as it does without faults`
+        : `${label} had not come back`,
+    );
+    const hasFailing = this.#run.readView(outageMeter).listFailing().length > 0;
+    return [...new Set(ofWork), ...(hasFailing ? ["requests were still failing"] : [])];
   }
 
   #measure(round: Round, abnormalFor: Micros | undefined): IncidentCost {

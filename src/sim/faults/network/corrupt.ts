@@ -13,6 +13,6 @@ export const corrupt = defineFault({
   on: "links",
   fields: { rate: shareSchema().describe("Share of the messages.") },
   start: (fault) => affectLinks(fault, { corruptPpm: fault.spec.rate }),
-  begins: ({ ofWhom }) => `Messages ${ofWhom} begin to arrive altered.`,
+  begins: ({ ofWhom }) => `Messages ${ofWhom} begin to be damaged, and are dropped on arrival.`,
   draws: { fields: ({ percent }) => ({ rate: percent(1, 60) }) },
 });
