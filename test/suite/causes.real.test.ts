@@ -23,7 +23,7 @@ duration: 20s`,
     /repeated work 0 → 1 for pay POST \/charges\n.*such as "[\da-f-]{36}"[^]*again at payer.mjs:4/,
   );
   expect(read(/report (\S+timeline.html)/.exec(stdout)![1]!)).toMatch(
-    /pill failed[^]*Repeated work rose from 0 to 1[^]*payer.mjs:4/,
+    /pill failed[^]*POST \/charges took effect twice[^]*payer.mjs:4/,
   );
 });
 

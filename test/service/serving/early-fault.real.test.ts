@@ -68,7 +68,7 @@ function runPause(node: object, length: string): string {
   return stdout;
 }
 
-const SPLIT = /split-brain|two leaders/i;
+const SPLIT = /split-brain|both acknowledged writes/i;
 
 describe.each(["503", "closed"])("nodes that do not serve yet (%s)", (UNTIL_THEN) => {
   const createNode = (BEGINS: string) => ({ run: "./peer.mjs", env: { ID: "{id}", BEGINS, UNTIL_THEN } });
@@ -78,14 +78,14 @@ describe.each(["503", "closed"])("nodes that do not serve yet (%s)", (UNTIL_THEN
   });
 
   it("are second leaders if only the fault makes them serve", () => {
-    expect(runPause(createNode("after silence"), "2s")).toContain("warning split-brain");
+    expect(runPause(createNode("after silence"), "2s")).toContain("no-split-brain failed");
     expect(runPause(createNode("after silence"), "100ms")).not.toMatch(SPLIT);
   });
 });
 
 it("still reports two leaders if the run without faults has them only at its start", () => {
   const env = { ID: "{id}", BEGINS: "briefly, and after silence", UNTIL_THEN: "503" };
-  expect(runPause({ run: "./peer.mjs", env }, "4s")).toContain("warning split-brain");
+  expect(runPause({ run: "./peer.mjs", env }, "4s")).toContain("no-split-brain failed");
 });
 
 it.runIf(IS_SUPPORTED)("takes no command that joins late for a second leader", () => {

@@ -5,6 +5,7 @@
 import { callPairs } from "./pairs/calls.mjs";
 import { clusterPairs } from "./pairs/cluster.mjs";
 import { componentPairs } from "./pairs/components.mjs";
+import { damagePairs } from "./pairs/damage.mjs";
 import { servicePairs, workPairs } from "./pairs/services.mjs";
 import { workloadPairs } from "./pairs/workloads.mjs";
 
@@ -33,6 +34,7 @@ export const pairs = [
   ...workloadPairs,
   ...callPairs,
   ...workPairs,
+  ...damagePairs,
 ];
 
 /** @param {Pair} pair */
