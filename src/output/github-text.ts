@@ -8,6 +8,9 @@ import { didFail, type Case, type TestResult } from "./results/test-result.ts";
 /** The entries of one table or list in the summary of a job. */
 export const ENTRIES_SHOWN = 200;
 
+/** GitHub cuts a longer annotation (`_maxIssueMessageLength` in actions/runner). */
+const MESSAGE_LENGTH_MAX = 4_096;
+
 export interface Annotation {
   readonly level: "error" | "warning";
   /** The workflow command, which must begin a line of the log. */
@@ -60,7 +63,15 @@ export function formatAnnotation(
   const properties = Object.entries(about).flatMap(([key, value]) =>
     value === undefined ? [] : [`${key}=${escapeProperty(value)}`],
   );
-  return `::${level} ${properties.join(",")}::${escapeMessage(text)}\n`;
+  return `::${level} ${properties.join(",")}::${escapeMessage(shorten(text))}\n`;
+}
+
+/** Cuts the middle out of a long text, because its replay line is at the end. */
+function shorten(text: string): string {
+  if (text.length <= MESSAGE_LENGTH_MAX) return text;
+  const gap = "\n…\n";
+  const half = Math.floor((MESSAGE_LENGTH_MAX - gap.length) / 2);
+  return text.slice(0, half) + gap + text.slice(-half);
 }
 
 /** A row of a Markdown table that ends with the command for a replay. */

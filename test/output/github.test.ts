@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { formatAllAnnotations, formatJobSummary } from "../../src/output/github.ts";
+import { formatAnnotation } from "../../src/output/github-text.ts";
 import { fromRun } from "../../src/output/results/from-run.ts";
 import type { TestResult } from "../../src/output/results/test-result.ts";
 import { brokenResult, passed } from "./results.ts";
@@ -37,6 +38,13 @@ describe("the github reporter", () => {
       ["7", "expect n1 leads"],
       ["4", "fault cut touches something"],
     ]);
+  });
+
+  it("keeps the replay line of a text that GitHub would cut", () => {
+    const line = formatAnnotation("error", {}, `Error: ${"x".repeat(14_000)}\nreplay faultline run a.yaml`);
+    const message = decodeURIComponent(line.slice("::error ::".length).trimEnd());
+    expect(message.length).toBeLessThanOrEqual(4_096);
+    expect(message).toMatch(/^Error: x+\n…\nx+\nreplay faultline run a\.yaml$/);
   });
 
   it("puts a whole text on one line, with digest and replay line", async () => {
