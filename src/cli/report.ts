@@ -4,6 +4,7 @@ import "../lab/catalog/all-packs.ts";
 import { writeReport } from "../report/write-report.ts";
 import { ednHistories } from "../report/exports/edn-history.ts";
 import type { ExportSlice } from "../report/exports/export-format.ts";
+import { EMPTY_OTLP, otlpTraces } from "../report/exports/otlp-traces.ts";
 import { EXPORT_FORMATS } from "../report/exports/formats.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { nearest } from "../text/nearest.ts";
@@ -14,7 +15,7 @@ import { parseDuration } from "../text/units.ts";
 import { settingsFor } from "./config/settings.ts";
 import { consoleReport } from "../output/console/console-report.ts";
 import type { FlagsOf, REPORT_OF_RUN } from "./flags.ts";
-import { forPeople, stdout } from "../output/console/output.ts";
+import { forPeople, stderr, stdout } from "../output/console/output.ts";
 import { makeFolder, writing } from "../output/reports-folder.ts";
 import { readStored } from "./stored-run.ts";
 import { join } from "../text/paths.ts";
@@ -84,6 +85,10 @@ async function write(
   if (known === undefined) return [];
   const path = join(folder, `run.${known.extension}`);
   await writeWhole(path, known.pieces(result, trace, slice, { isBare }));
+  if (known === otlpTraces && statSync(path).size === EMPTY_OTLP.length)
+    stderr.write(
+      `${path} has no spans, because no request over TCP lies in this run or slice. For other messages, use --format chrome-trace.\n`,
+    );
   return [path];
 }
 

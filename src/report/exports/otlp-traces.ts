@@ -14,6 +14,9 @@ import type { ExportFormat, ExportSlice } from "./export-format.ts";
 
 const KIND = { internal: 1, server: 2, client: 3, consumer: 5 } as const;
 const STATUS_ERROR = 2;
+const HTTP_CLIENT_ERROR = 400;
+/** The export of a run without requests. */
+export const EMPTY_OTLP = '{"resourceSpans":[]}\n';
 const BATCH_LENGTH = 256_000;
 /** Wall time at the start of a scenario without a `date`. */
 const DEFAULT_DATE = "2026-01-01T00:00:00Z";
@@ -86,14 +89,17 @@ class SpanWriter {
     const { call, request, start, end, hasFailed, place, children: steps } = span;
     let inner = parent;
     if (call !== undefined) {
-      const attributes = { ...describeCall(span, call), "server.address": call.to, ...describePlace(place) };
+      // A caller that gave up never saw the answer. For a client, the conventions of HTTP also count a 4xx as an error.
+      const seen = describeCall(span, span.isAnswered === true ? call : { ...call, answered: undefined });
+      const isRefused = Number(seen["http.response.status_code"]) >= HTTP_CLIENT_ERROR;
+      const attributes = { ...seen, "server.address": call.to, ...describePlace(place) };
       inner = this.#add(span, inner, {
         service: call.from,
         kind: "client",
         start,
         end,
         attributes,
-        hasFailed,
+        hasFailed: hasFailed || isRefused,
         steps: [],
       });
     }
@@ -171,7 +177,15 @@ class SpanWriter {
 }
 
 /** In the names of OpenTelemetry's semantic conventions, where they have one. */
-function describeCall({ text, answer }: Span, { protocol, decoder, answered, waited }: Call): Attributes {
+function describeCall(
+  { text, answer }: Span,
+  {
+    protocol,
+    decoder,
+    answered,
+    waited,
+  }: Pick<Call, "protocol" | "decoder" | "waited"> & { readonly answered?: Call["answered"] | undefined },
+): Attributes {
   const own = { "faultline.answer": answer, "faultline.waited_for": waited?.lock };
   const named = decoder.describeSpan?.(text, answered?.text) ?? {
     "network.protocol.name": protocol,

@@ -25,6 +25,8 @@ export interface Span {
   readonly answer: string;
   /** A failure of the server, or a connection that ended before the answer. */
   readonly hasFailed: boolean;
+  /** True if the answer of its call has reached the caller in time. */
+  readonly isAnswered?: boolean;
   readonly place?: SourceLine | undefined;
   readonly call?: Call;
   /** The task whose steps are the children. */
@@ -106,6 +108,7 @@ class SpanBuilder {
       record,
       text: describeCall(call, this.#disclosure),
       answer: describeAnswer(call, this.#disclosure) + (isLate ? ", after the caller gave up" : ""),
+      isAnswered: arrival !== undefined,
       hasFailed: arrival === undefined ? lost !== undefined : call.answered?.outcome === "failed",
       place,
       call,
