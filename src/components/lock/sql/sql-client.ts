@@ -75,12 +75,16 @@ export function readRow<Column extends string>(
   if (Array.isArray(row))
     throw unreadableAnswer(component, expected, "a list in place of a row, as in [rows, metadata]");
   if (rows.length !== 1) throw unreadableAnswer(component, expected, `${rows.length} rows`);
+  // The transform `pascal` of postgres gives each name a capital. All our columns are one word in small letters.
+  const values = Object.fromEntries(
+    Object.entries(Object(row) as object).map(([name, value]) => [name.toLowerCase(), value as unknown]),
+  );
   for (const [column, pattern] of Object.entries<RegExp>(columns)) {
-    const value = (Object(row) as Record<string, unknown>)[column];
+    const value = values[column];
     if (typeof value !== "string" || !pattern.test(value))
       throw unreadableAnswer(component, expected, `a row whose ${column} is ${describe(value)}`);
   }
-  return row as Record<Column, string>;
+  return values as Record<Column, string>;
 }
 
 function unreadableAnswer(component: string, expected: string, got: string): FaultlineError {
