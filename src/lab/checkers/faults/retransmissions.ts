@@ -1,5 +1,5 @@
-// The time for which TCP prolongs a fault. It doubles its pause after each lost attempt, so a link that heals after 32 s carries
-// the next SYN only at 63 s. No program can shorten that wait, and so no deadline counts it. The same holds for a DNS
+// The time for which TCP prolongs a fault. It doubles its pause between attempts, so a link that heals after 36 s carries
+// the next SYN only at 67 s. No program can shorten that wait, and so no deadline counts it. The same holds for a DNS
 // look-up that began during the fault.
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
