@@ -5,6 +5,7 @@ import type { Explanation } from "../results/explanation.ts";
 import { CRASH_RULES, isHopelessStart, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
 import { findEarliestViolated } from "../results/headline.ts";
 import type { FaultOutcome, RunResult } from "../results/result.ts";
+import type { Verdict } from "../results/verdict.ts";
 import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
 import type { Trace } from "../trace/trace.ts";
 
@@ -122,7 +123,7 @@ async function explainAsCluster(
   // The latest faults that no record links to the violation are tried in any case.
   const ranked = acted.filter(({ id }) => !known.includes(id)).sort((a, b) => isContext(a) - isContext(b));
   const suspects = ranked.slice(-TRIALS_MAX).map(({ id }) => id);
-  const trials = await tryWithout(suspects, related, rule);
+  const trials = await tryWithout(suspects, related, verdict);
   return trials === undefined ? first : explainCluster(run, result.explanation, trials);
 }
 
@@ -227,7 +228,7 @@ async function explain(
   const untried = explainViolation({ result, log, origins }, SHOWN);
   const contrast = needsContrast(untried) ? findPassingRun(related) : undefined;
   await contrast;
-  const trials = await tryWithout(suspects, related, findFirstViolated(result)?.checker);
+  const trials = await tryWithout(suspects, related, findFirstViolated(result));
   const first = trials === undefined ? untried : explainViolation({ result, log, origins, trials }, SHOWN);
   const passing = needsContrast(first) ? await (contrast ?? findPassingRun(related)) : undefined;
   if (first === undefined || passing === undefined) return first;
@@ -246,19 +247,24 @@ async function explain(
 /**
  * Repeats a failed run without each of these faults in turn.
  *
- * @param rule  The rule whose failure is being explained.
+ * @param failed  The verdict that is being explained. If another check of its rule fails, that is another failure.
  */
 async function tryWithout(
   ids: readonly string[],
   { runs, signal }: Related,
-  rule: string | undefined,
+  failed: Verdict | undefined,
 ): Promise<Explanation["trials"]> {
   const trials: Record<string, "needed" | "unneeded"> = {};
   for (const id of ids) {
     const without = await runExclusively(() => runs.judgeWithout([id]));
     if (signal?.aborted === true) break;
     if (without === undefined) continue;
-    const recurs = without.verdicts.some(({ checker, violation }) => checker === rule && violation !== undefined);
+    const recurs = without.verdicts.some(
+      ({ checker, violation }) =>
+        checker === failed?.checker &&
+        violation !== undefined &&
+        violation.facts?.check === failed.violation?.facts?.check,
+    );
     if (recurs || without.error === undefined) trials[id] = recurs ? "unneeded" : "needed";
   }
   return Object.keys(trials).length === 0 ? undefined : trials;

@@ -10,7 +10,7 @@ it.each([
   ["early", [expect.stringContaining('It got the lock "addresses" only after that read')]],
   ["guarded", []],
   ["locked", []],
-])("a free row that is chosen %s", async (mode, warnings) => {
+])("a free row that is chosen %s", async (mode, violations) => {
   const nodes = [
     { name: "db", program: "postgres", config: { init } },
     { name: "app", run: join(import.meta.dirname, "postgres/addresses.mjs"), args: [mode], count: 2, after: "db" },
@@ -26,6 +26,6 @@ it.each([
     },
   ];
   const { result } = await runScenario({ name: mode, nodes, workload }, { seed: 1 });
-  expect(result.outcome).toBe("holds");
-  expect(result.verdicts.flatMap((verdict) => verdict.warnings ?? [])).toEqual(warnings);
+  expect(result.verdicts.flatMap(({ violation }) => violation?.message ?? [])).toEqual(violations);
+  expect(result.verdicts.flatMap((verdict) => verdict.warnings ?? [])).toEqual([]);
 });

@@ -29,7 +29,11 @@ export function formatRate(rate: number): string {
 }
 
 /** The rate of regular work is only learned from a run without faults, so its user may exempt it. */
-export function describeExemption({ type, operation, latest }: RegularWork, run: RunFacts, change: "stop" | "grow" = "stop"): string {
+export function describeExemption(
+  { type, operation, latest }: RegularWork,
+  run: RunFacts,
+  change: "stop" | "grow" = "stop",
+): string {
   const source = `If this work is meant to ${change}, the failure is a false alarm.`;
   return type === "message"
     ? `${source} To accept it, list the rule in skipChecks.`

@@ -12,4 +12,3 @@ export interface Rivalry {
   /** A write of the later leader, and then one of the earlier leader. */
   readonly writes: readonly [LeaderWrite, LeaderWrite];
 }
-

@@ -46,7 +46,11 @@ describe("words for faults", () => {
       "Of messages of n1 only 20 fit on a link at once.",
       "The network is as before.",
     ],
-    [told("corrupt", []), "Messages between nodes begin to be damaged, and are dropped on arrival.", "The network is as before."],
+    [
+      told("corrupt", []),
+      "Messages between nodes begin to be damaged, and are dropped on arrival.",
+      "The network is as before.",
+    ],
     [
       told("strobe", [["n1"]], { offset: "2s" }),
       "The wall clock of n1 jumps by +2s and back, again and again.",

@@ -11,6 +11,10 @@ it("keeps the steps, and the calls that no client waits for", () => {
   ]);
   const delay = measureByWork("us", [["shop POST /orders → pay POST /charges", { value: 4 }]]);
   const felt = keepFeltWork({ downtime, "extra-delay": delay });
-  expect(Object.keys(felt["downtime"]?.byWork ?? {})).toEqual(["POST /charges to pay", "POST /orders", "PUT /report to mail"]);
+  expect(Object.keys(felt["downtime"]?.byWork ?? {})).toEqual([
+    "POST /charges to pay",
+    "POST /orders",
+    "PUT /report to mail",
+  ]);
   expect(felt).toMatchObject({ downtime: { value: 4 }, "extra-delay": delay });
 });

@@ -31,7 +31,11 @@ function shop(bug, kind) {
     const steps = [{ request: "POST /orders", json: { id: "{uuid}" } }];
     return {
       nodes: [
-        { name: s.node("pay"), program: "http-stub", config: { routes: { "POST /charges": { status: 201, idempotencyKey: "Idempotency-Key" } } } },
+        {
+          name: s.node("pay"),
+          program: "http-stub",
+          config: { routes: { "POST /charges": { status: 201, idempotencyKey: "Idempotency-Key" } } },
+        },
         {
           name: s.node("shop"),
           ...s.file(`${PROGRAMS}/charges.mjs`, { PAY: s.node("pay"), BUG: s.isBroken ? bug : "" }),
