@@ -223,7 +223,7 @@ export const FOLDERS: readonly Folder[] = [
   {
     path: SERVICE,
     mayImport: [TOPOLOGY, ...TRACE, RESULTS, "sim/faults", "lab/checkers", "lab/scenario", "lab/stack", "lab/run"],
-    packages: [],
+    packages: ["escape-string-regexp", "node:util"],
   },
   { path: ORIGINS, mayImport: [...LAB, SERVICE] },
   { path: SERVICE_EXTENSION, mayImport: [...LAB, SERVICE, FURTHER_RUNS], packages: [] },

@@ -80,7 +80,10 @@ it.each([
   ["", []],
   ["1", ["fencing-grows"]],
 ])("tokens that a flush repeats matter only if writes carry them: %j", async (SENDS_TOKEN, rules) => {
-  const faults = [{ kind: "redis-flush", at: "1s" }];
+  // Tokens come from the server's clock, so a flush repeats them only if that clock goes back.
+  const flush = { kind: "redis-flush", at: "1s" };
+  expect((await run(createWorkers("RedisLock", { faults: [flush], env: { SENDS_TOKEN } }))).failed).toEqual([]);
+  const faults = [flush, { kind: "step", node: "store", by: "-1h", at: "1s" }];
   expect((await run(createWorkers("RedisLock", { faults, env: { SENDS_TOKEN } }))).failed).toEqual(rules);
 });
 

@@ -7,6 +7,8 @@ import { expect, it } from "vitest";
 const FIRST_VERSIONS: Record<string, number> = {
   checkout: 5,
   "setup-node": 5,
+  "setup-python": 6,
+  "setup-go": 6,
   "upload-artifact": 6,
   "download-artifact": 7,
 };
