@@ -111,7 +111,8 @@ describe("the time that TCP waits before it tries again", () => {
 
   it("is followed by the usual bound, and a late answer is called late", async () => {
     const { findings } = await runCut("proxy.mjs", { env: "SLOW: 31000", step: "timeout: 1s" });
-    expect(findings).toMatch(/was answered late: at 9\d\.\d+ s, more than 30s after TCP had tried again/);
+    // The first SYN after the partition is the one at 2 s + 35 s, and the handler then takes 31 s.
+    expect(findings).toMatch(/was answered late: at 68\.\d+ s, more than 30s after TCP had tried again/);
   });
 
   it("does not count against the recovery of a service, or the excuse of its clients", async () => {
