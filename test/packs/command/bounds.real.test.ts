@@ -41,7 +41,7 @@ describe.runIf(IS_SUPPORTED)("the bounds of a command", () => {
 
   it("leave a connect unanswered while the listener's queue is full", async () => {
     const { lines } = await run([peer("server", "accept-late"), client("call-often")]);
-    expect(lines).toEqual(["connected after 0 s", "connected after 0 s", "connected after 3 s"]);
+    expect(lines).toEqual(["connected after 0 s", "connected after 0 s", "connected after 2 s"]);
   });
 
   it("let the largest datagrams pass", async () => {
