@@ -50,7 +50,9 @@ describe.runIf(IS_SUPPORTED)("the machine of a command", () => {
     ["0.6.0", 1],
     ["0.7.0", 2],
     ["0.9.0", 2],
-    ["0.10.0", undefined],
+    ["0.10.0", 3],
+    ["0.12.0", 3],
+    ["0.13.0", undefined],
   ])("repeats a stored run of %s with the revision %s", (version, revision) => {
     const input = withEarlierKernel({ name: "boxes", nodes: boxes("true") }, { tool: { name: "faultline", version } });
     expect(input?.kernelRevision).toBe(revision);
