@@ -8,4 +8,5 @@ nodes:
   - { name: children, run: ./src/children.js }
 faults:
   - { kind: crash, node: disk, at: 300ms, for: 100ms }
+checks: [no-uncaught-exception]
 duration: 1s
