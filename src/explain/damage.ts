@@ -1,6 +1,6 @@
 // The start of every explanation: the data, the request or the error that a violation is about.
+import { FAILURE_RULES, findCrash, isMember } from "../results/main-failure.ts";
 import { NO_REPEATED_WORK } from "../results/damage.ts";
-import { CRASH_RULES, findError, listOwnVerdicts } from "../results/findings.ts";
 import type { ErrorOutcome, RunResult } from "../results/result.ts";
 import type { Verdict, Violation } from "../results/verdict.ts";
 import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
@@ -27,43 +27,9 @@ export interface ObservedDamage {
   readonly error?: ErrorOutcome | undefined;
 }
 
-const FAILURE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit)$/;
 const BAD_READS_MAX = 200;
 /** Time in which a client reads the body of an answer and reacts, µs. */
 const REACTION = 20_000;
-
-/** The verdicts that a run is about, without the failed requests and stalls that came after a crash. */
-export function listPrimaryVerdicts(result: RunResult): readonly Verdict[] {
-  const verdicts = listOwnVerdicts(result);
-  const crashes = verdicts.flatMap(({ checker, violation }) =>
-    violation !== undefined && CRASH_RULES.includes(checker) && violation.nodes.every((id) => isMember(result, id))
-      ? violation.time
-      : [],
-  );
-  const isSymptom = ({ checker, violation }: Verdict): boolean => {
-    if (violation === undefined || CRASH_RULES.includes(checker) || violation.time < Math.min(...crashes)) return false;
-    if (violation.facts?.["isStall"] === true || FAILURE_RULES.test(checker)) return true;
-    return checker === "clients-succeed" && /^5\d\d\b|no answer/.test(violation.observed);
-  };
-  return verdicts.filter((verdict) => !isSymptom(verdict));
-}
-
-/** A broken rule about data says more than the crash beside it. */
-export function findFirstViolated(result: RunResult): Verdict | undefined {
-  const isCrash = ({ violation }: Verdict): number =>
-    Number(violation !== undefined && findCrash(result, violation) !== undefined);
-  return listPrimaryVerdicts(result)
-    .filter(({ violation }) => violation !== undefined)
-    .sort((a, b) => isCrash(a) - isCrash(b) || (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
-}
-
-function findCrash(result: RunResult, violation: Violation): ErrorOutcome | undefined {
-  return violation.nodes.every((id) => isMember(result, id)) ? findError(result, violation) : undefined;
-}
-
-export function isMember({ nodes }: RunResult, id: string): boolean {
-  return nodes.some((node) => node.id === id && node.role === "node");
-}
 
 interface LoggedRun {
   readonly result: RunResult;

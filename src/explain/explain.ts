@@ -17,6 +17,7 @@
  *
  * A diagnosis claims only what the records prove. If none fits, the explanation shows the relevant steps and names no cause.
  */
+import { findMainVerdict, isMember } from "../results/main-failure.ts";
 import type { Column, Explanation } from "../results/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
 import type { ErrorOutcome, RunResult } from "../results/result.ts";
@@ -26,7 +27,7 @@ import type { Verdict, Violation } from "../results/verdict.ts";
 import { CONTEXT_HEADING, shortenUuids } from "../text/words.ts";
 import type { LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeBody, describeCall } from "./step-text.ts";
-import { findDamage, findFirstViolated, isMember, type ObservedDamage } from "./damage.ts";
+import { findDamage, type ObservedDamage } from "./damage.ts";
 import { RelevanceRatings, lowerOf, RELEVANCE } from "./relevance.ts";
 import { cutExcerpts, noteMissingMap } from "./excerpts.ts";
 import { addInterruption, isAimedAt, listHits, isDuring, type FaultHit } from "./faults.ts";
@@ -158,7 +159,7 @@ interface Diagnosed {
 }
 
 function diagnose(run: ExplainedLog, trials: Explanation["trials"] = {}): Diagnosed | undefined {
-  const verdict = findFirstViolated(run.result);
+  const verdict = findMainVerdict(run.result);
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined) return undefined;
   const whole = gatherEvidence(run, violation, findDamage(verdict, violation, run));

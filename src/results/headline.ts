@@ -1,10 +1,8 @@
 // Says in a few words what went wrong in a run, for the console, test reports and the page.
 import { describeAssertion } from "./assertion.ts";
-import type { Moment } from "./cluster-explanation.ts";
 import { withSignalName } from "../trace/crash.ts";
 import { truncateWords } from "../trace/decoder.ts";
 import type { Explanation } from "./explanation.ts";
-import { listOwnVerdicts } from "./findings.ts";
 import { findRootError, fitLine } from "../trace/log-lines.ts";
 import type { ErrorOutcome, RunResult } from "./result.ts";
 import { maskSecrets } from "../text/secrets/masks.ts";
@@ -15,29 +13,6 @@ const HEADLINE_MAX = 90;
 /** The root of an error is the most useful part of its headline, which may therefore be longer. */
 const ROOT_MAX = 120;
 const REQUEST_MAX = 60;
-
-/** The verdict that was violated first, among those that the run is about. */
-export function findEarliestViolated(result: Parameters<typeof listOwnVerdicts>[0]): Verdict | undefined {
-  return listOwnVerdicts(result)
-    .filter(({ violation }) => violation !== undefined)
-    .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
-}
-
-/** The verdict that the headline of a run is about. */
-export function findMainVerdict(result: RunResult): Verdict | undefined {
-  const rule = result.clusterExplanation?.rule ?? result.explanation?.rule.name;
-  const explained = result.verdicts.find(({ checker, violation }) => checker === rule && violation !== undefined);
-  return explained ?? findEarliestViolated(result);
-}
-
-/** The one moment by which a failure is shown: its wrong step, which its rule may have noticed only later. */
-export function findFailureMoment(result: RunResult): Moment | undefined {
-  const violation = findMainVerdict(result)?.violation;
-  if (violation === undefined) return undefined;
-  const steps: readonly (Moment & { readonly isBad?: true })[] =
-    result.clusterExplanation?.steps ?? result.explanation?.rows ?? violation.steps ?? [];
-  return steps.findLast(({ isBad, time }) => isBad && time <= violation.time) ?? violation;
-}
 
 /** The headline of a run's explanation, if it has one. */
 export function findTitle({ clusterExplanation, explanation }: RunResult): string | undefined {

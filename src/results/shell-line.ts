@@ -1,5 +1,6 @@
 // The node and the moment at which a shell shows a failure best, and the command that opens it there.
-import { findEarliestViolated, findFailureMoment, findTitle } from "./headline.ts";
+import { readAccount } from "./account.ts";
+import { findTitle } from "./headline.ts";
 import type { Micros } from "../trace/record.ts";
 import { commandLine, shellWord } from "./replay-line.ts";
 import type { RunResult } from "./result.ts";
@@ -9,7 +10,7 @@ import { formatSeconds } from "../text/units.ts";
 export function findFailure(
   result: RunResult,
 ): { readonly time: Micros; readonly nodes: readonly string[] } | undefined {
-  const first = findEarliestViolated(result)?.violation;
+  const first = readAccount(result)?.main?.violation;
   if (first === undefined) return undefined;
   // A title or a message begins with the node that did wrong.
   const nodes = [...`${findTitle(result) ?? ""} ${first.message}`.split(/[^\w.-]+/), ...first.nodes];
@@ -38,7 +39,7 @@ export function chooseShellNode(result: RunResult): string | undefined {
  * @returns `undefined` unless the run was simulated, and has a violation, and a node with a shell.
  */
 export function formatShellLine(result: RunResult, source?: string): string | undefined {
-  const time = findFailureMoment(result)?.time;
+  const time = readAccount(result)?.moment.time;
   const node = chooseShellNode(result);
   const path = source ?? result.source?.path;
   if (result.live !== undefined || time === undefined || node === undefined || path === undefined) return undefined;

@@ -1,9 +1,9 @@
 // Makes the further runs that an explanation needs. A fault is shown as a cause only if a record links it to the violation, or if the
 // failure vanishes without it. The shrinker may have shown that already. For any other fault in doubt, this file makes one run without it.
+import { findMainVerdict } from "../results/main-failure.ts";
 import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Explanation } from "../results/explanation.ts";
 import { CRASH_RULES, isHopelessStart, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
-import { findEarliestViolated } from "../results/headline.ts";
 import type { FaultOutcome, RunResult } from "../results/result.ts";
 import type { Verdict } from "../results/verdict.ts";
 import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
@@ -45,7 +45,9 @@ export interface ExplainOptions {
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
   if (isHopelessStart(run.result)) return { ...run, result: (await addReactions(run)).result };
   const findRelated = createRelatedFinder(run.result, options);
-  const { result, trace } = await addReactions(await addOrigins(run, findRelated, options));
+  const { result, trace } = await addReactions(
+    await addOrigins(await addRecords(run, findRelated), findRelated, options),
+  );
   if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)
     return { ...run, result };
   const clusterExplanation = await explainAsCluster({ result, trace }, findRelated);
@@ -59,6 +61,18 @@ export async function explainExpiredWait({ result, trace }: FinishedRun): Promis
   if (trace === undefined || result.files === undefined) return result;
   const clusterExplanation = await explainAsCluster({ result, trace }, createRelatedFinder(result, {}));
   return clusterExplanation?.steps.some(({ isBad }) => !isBad) ? { ...result, clusterExplanation } : result;
+}
+
+/** A failure has the same steps with and without a report. A run of Node.js files gets its records together with its origins. */
+async function addRecords(run: FinishedRun, findRelated: () => Related | undefined): Promise<FinishedRun> {
+  const { outcome, files, live, error, counts, seed, digest } = run.result;
+  const isWanted = run.trace === undefined && outcome === "violated" && (files ?? live ?? error) === undefined;
+  const related = isWanted && counts.records <= PORT_RECORDS_MAX ? findRelated() : undefined;
+  if (related === undefined) return run;
+  const { loaded, signal } = related;
+  const options = { purpose: "explanation", seed, strict: false, keepTrace: true, ...(signal && { signal }) } as const;
+  const { result, trace } = await runExclusively(() => runScenario(loaded, options));
+  return trace !== undefined && result.digest === digest ? { ...run, trace } : run;
 }
 
 async function addReactions(run: FinishedRun): Promise<FinishedRun> {
@@ -104,9 +118,9 @@ async function explainAsCluster(
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
   findRelated: () => Related | undefined,
 ): Promise<ClusterExplanation | undefined> {
-  const { chooseVerdict, explainCluster } = await import("../explain/cluster/explain-cluster.ts");
+  const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
   const { isStall } = await import("../explain/service/stall.ts");
-  const verdict = chooseVerdict(result);
+  const verdict = findMainVerdict(result);
   const { checker: rule, violation } = verdict ?? {};
   const canRepeat = result.live === undefined && result.error === undefined && trace.count <= CONTRAST_RECORDS_MAX;
   const needsControl = canRepeat && result.files !== undefined && verdict !== undefined && isStall(verdict);
@@ -129,7 +143,7 @@ async function explainAsCluster(
 
 async function addStatus(result: RunResult, signal: AbortSignal | undefined): Promise<RunResult> {
   const { nodes = [] } = result.scenario as Partial<ScenarioInput>;
-  const own = findEarliestViolated(result);
+  const own = findMainVerdict(result);
   const loaded = nodes.some(({ status }) => status !== undefined)
     ? load(result.scenario, findRunCatalog(result))
     : undefined;
@@ -210,7 +224,6 @@ async function explain(
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
   related: Related,
 ): Promise<Explanation | undefined> {
-  const { findFirstViolated } = await import("../explain/damage.ts");
   const { buildRequestLog } = await import("../explain/request-log.ts");
   const { explainViolation, listSuspects } = await import("../explain/explain.ts");
   const { compareAnswers } = await import("../explain/contrast.ts");
@@ -228,7 +241,7 @@ async function explain(
   const untried = explainViolation({ result, log, origins }, SHOWN);
   const contrast = needsContrast(untried) ? findPassingRun(related) : undefined;
   await contrast;
-  const trials = await tryWithout(suspects, related, findFirstViolated(result));
+  const trials = await tryWithout(suspects, related, findMainVerdict(result));
   const first = trials === undefined ? untried : explainViolation({ result, log, origins, trials }, SHOWN);
   const passing = needsContrast(first) ? await (contrast ?? findPassingRun(related)) : undefined;
   if (first === undefined || passing === undefined) return first;

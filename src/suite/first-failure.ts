@@ -1,12 +1,12 @@
 // A suite needs no more of its run without faults than the first failure. A wrong status at 0.5 s is then reported at once, and not
 // after three minutes of load.
+import { findMainVerdict } from "../results/main-failure.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { endAtViolation } from "../runner/failures/early-end.ts";
 import { withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../runner/plans/generate-plan.ts";
 import { runWritten, surveyWatched } from "../runner/run-scenario.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
-import { findEarliestViolated } from "../results/headline.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../results/result.ts";
 import { formatDuration, parseDuration } from "../text/units.ts";
@@ -23,7 +23,7 @@ export interface FailedStart {
 export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSignal): Promise<FailedStart | undefined> {
   const end = endAtViolation(undefined, signal);
   const { result: cut } = await surveyWatched(loaded, { signal: end.signal, extensions: [end.extension] });
-  const first = findEarliestViolated(cut);
+  const first = findMainVerdict(cut);
   if (!end.hasEnded() || first === undefined) return undefined;
 
   const { input, scenario } = withoutPlan(withStaggeredBoots(withoutWrittenFaults(loaded), SURVEY_SEED));
@@ -32,7 +32,7 @@ export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSig
   if (short === undefined) return undefined;
   const { result } = await runWritten(short, { purpose: "discovery", seed: SURVEY_SEED, ...(signal && { signal }) });
   // A rule may tolerate in the end what has looked like a violation, such as a failed start that a restart cures.
-  const isSame = findEarliestViolated(result)?.violation?.record === first.violation?.record;
+  const isSame = findMainVerdict(result)?.violation?.record === first.violation?.record;
   return result.outcome === "violated" && isSame ? { written, result } : undefined;
 }
 

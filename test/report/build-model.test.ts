@@ -1,3 +1,4 @@
+import { readAccount } from "../../src/results/account.ts";
 import { describe, expect, it } from "vitest";
 import { PointFold } from "../../src/report/model/fold-points.ts";
 import { encodeModel } from "../../src/report/packed/data-block.ts";
@@ -128,10 +129,11 @@ describe("the may-write row", () => {
     expect(writeOverlaps(writers)).toEqual([]);
   });
 
-  it("shows two writers as an overlap, which is then the headline", () => {
+  it("shows two writers as an overlap, whose length follows the headline", () => {
     const bad = buildModel(failing.result, failing.trace);
     expect(writeOverlaps(bad.writers ?? [])).toEqual([{ from: 10_642_000, to: 10_980_000, writers: [0, 2] }]);
-    expect(bad.headline).toBe("Two nodes could write for 0.338 s");
+    expect(bad.headline).toBe(readAccount(failing.result)?.headline);
+    expect(bad.lede).toMatch(/^Two nodes could write for 0\.338 s\. /);
   });
 });
 

@@ -62,6 +62,7 @@ describe("the sentence under the headline of two who write", () => {
     const before = verdict?.violation && {
       ...verdict.violation,
       time: 9_000_000,
+      nodes: ["n1"],
       message: "Something else was wrong.",
     };
     const verdicts = [{ ...verdict, violation: before } as Verdict, ...broken.result.verdicts];

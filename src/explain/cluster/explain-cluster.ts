@@ -16,6 +16,7 @@
  *
  * A claim is a **fact**, which the records prove, or an **inference**, which says "seems". Anything weaker is left out.
  */
+import { findMainVerdict } from "../../results/main-failure.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import {
   byMoment,
@@ -30,13 +31,11 @@ import {
   type Period,
 } from "../../results/cluster-explanation.ts";
 import type { Explanation } from "../../results/explanation.ts";
-import { countRunsWithoutFaults, CRASH_RULES, listNeededFaults } from "../../results/findings.ts";
+import { countRunsWithoutFaults, listNeededFaults } from "../../results/findings.ts";
 import { describeViolation } from "../../results/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
-import type { RunResult } from "../../results/result.ts";
 import type { PrintedLine, Verdict, Violation } from "../../results/verdict.ts";
-import { findFirstViolated, listPrimaryVerdicts } from "../damage.ts";
 import { buildRequestLog, type RequestLog } from "../request-log.ts";
 import { explainEarlyFailure } from "../service/early-failure.ts";
 import { explainSecondLeader } from "../service/second-leader.ts";
@@ -98,7 +97,7 @@ export function explainCluster(
   service?: Explanation,
   trials: Explanation["trials"] = {},
 ): ClusterExplanation | undefined {
-  const verdict = chooseVerdict(result);
+  const verdict = findMainVerdict(result);
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined || violation.comparison !== undefined) return undefined;
   const run = new ClusterRun(result, trace);
@@ -215,35 +214,6 @@ function quoteOutput(
     [...new Set([own, ...nodes])],
     findLastWords(run.trace.record(record), crash, run) ?? period.to,
   );
-}
-
-/**
- * Among the verdicts that the run is about, the operations of an anomaly say most, above all those of the strongest rule.
- * A rule with steps of its own names a cause, of which a failed request or check is a symptom. Next comes a violation between two nodes, such as two primaries.
- */
-export function chooseVerdict(whole: RunResult): Verdict | undefined {
-  const result = { ...whole, verdicts: listPrimaryVerdicts(whole) };
-  const findFirst = (isMeant: (violation: Violation) => boolean): Verdict | undefined =>
-    findFirstViolated({
-      ...result,
-      verdicts: result.verdicts.filter(({ violation }) => violation && isMeant(violation)),
-    });
-  const ofComponents = findFirstViolated({
-    ...result,
-    verdicts: result.verdicts.filter(({ isAboutComponents }) => isAboutComponents),
-  });
-  return (
-    findFirst(({ comparison }) => comparison !== undefined) ??
-    result.verdicts.find(({ checker, violation }) => checker === "linearizable" && violation?.anomaly !== undefined) ??
-    findFirst(({ anomaly }) => anomaly !== undefined) ??
-    (ofComponents?.violation?.steps === undefined || hasCrashed(result) ? undefined : ofComponents) ??
-    findFirst(({ nodes }) => nodes.length > 1) ??
-    findFirstViolated(result)
-  );
-}
-
-function hasCrashed({ verdicts }: RunResult): boolean {
-  return verdicts.some(({ checker, violation }) => violation !== undefined && CRASH_RULES.includes(checker));
 }
 
 function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Account {

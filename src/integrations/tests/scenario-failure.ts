@@ -1,3 +1,4 @@
+import { readAccount } from "../../results/account.ts";
 import { findServiceExplanation } from "../../results/headline.ts";
 import { stripVTControlCharacters } from "node:util";
 import { formatClusterExplanation } from "../../output/console/cluster-lines.ts";
@@ -71,9 +72,10 @@ export function failureText(given: FinishedRun): string {
     .join("\n\n");
 }
 
-/** `one-leader failed at 2.300 s`: the first thing that was wrong. */
+/** `one-leader failed at 2.300 s`: the main failure. */
 export function failureTitle(result: RunResult): string {
-  const { what, time } = findReason(result);
+  const { what, time: reasonTime } = findReason(result);
+  const { time = reasonTime } = readAccount(result)?.moment ?? {};
   const [first = result.outcome] = what;
   const more = what.length > 1 ? ` and ${String(what.length - 1)} more` : "";
   switch (result.outcome) {
@@ -100,21 +102,17 @@ export function failureTitle(result: RunResult): string {
 function reasonLines({ result, trace }: FinishedRun, quoted: readonly PrintedLine[] = []): string[] {
   const isNew = ({ node, time, text }: PrintedLine): boolean =>
     !quoted.some((line) => line.node === node && line.time === time && text.includes(line.text));
-  const broken = result.verdicts.flatMap(({ checker, violation }) =>
-    violation === undefined ? [] : [{ checker, violation }],
-  );
-  const lines = broken
-    .toSorted((a, b) => a.violation.record - b.violation.record)
-    .slice(0, VIOLATIONS_MAX)
-    .flatMap(({ checker, violation }, i) => [
-      `  ${checker}: ${violation.message}`,
-      `  expected ${violation.expected}`,
-      `  observed ${violation.observed}`,
-      ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
-      ...formatPrinted({ lines: violation.lines?.filter(isNew) ?? [] }).map((line) => `  ${line}`),
-      // The rules broken after the first one mostly follow from it.
-      ...(trace === undefined || i > 0 ? [] : whyLines(result, trace, violation)),
-    ]);
+  const account = readAccount(result);
+  const broken = account === undefined ? [] : [account.main, ...account.others];
+  const lines = broken.slice(0, VIOLATIONS_MAX).flatMap(({ checker, violation }, i) => [
+    `  ${checker}: ${violation.message}`,
+    `  expected ${violation.expected}`,
+    `  observed ${violation.observed}`,
+    ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
+    ...formatPrinted({ lines: violation.lines?.filter(isNew) ?? [] }).map((line) => `  ${line}`),
+    // The rules broken beside the main one mostly follow from it.
+    ...(trace === undefined || i > 0 ? [] : whyLines(result, trace, violation)),
+  ]);
   if (broken.length > VIOLATIONS_MAX) lines.push(`  and ${String(broken.length - VIOLATIONS_MAX)} more rules`);
   for (const { text, held, reason } of result.expects)
     if (!held) lines.push(`  expected ${text}: ${reason ?? "it did not happen"}`);

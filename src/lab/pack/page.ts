@@ -49,11 +49,10 @@ export interface HeadlineFacts {
 
 /** Replacements for the usual sentences. */
 export interface Headline {
+  /** For a run that passes. A failure has the same headline in every output. */
   readonly headline?: string;
   /** Replaces the sentence under the headline. */
   readonly lede?: string;
   /** Stands before the usual sentence under the headline. */
   readonly opening?: string;
-  /** The period that the headline describes. The sentence under it then names a violation in that period. */
-  readonly during?: { readonly from: Micros; readonly to: Micros };
 }

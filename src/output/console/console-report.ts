@@ -1,3 +1,4 @@
+import { readAccount } from "../../results/account.ts";
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import { programFrames } from "../../lab/run/stack-frames.ts";
 import type { Verification } from "../../runner/verify.ts";
@@ -7,7 +8,7 @@ import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { describeChecked, listCheckedRules } from "./checked.ts";
 import { hasJudged, describePass } from "../../results/findings.ts";
-import { findFailureMoment, findTitle } from "../../results/headline.ts";
+import { findTitle } from "../../results/headline.ts";
 import { formatRepeatLine } from "../../results/replay-line.ts";
 import { formatShellLine } from "../../results/shell-line.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -106,7 +107,7 @@ function story(result: RunResult): string[] {
 
 /** The lines that lead up to the failure. An explanation tells the failure itself, so the story then ends before it. */
 function listBriefStory(result: RunResult): Part {
-  const time = findFailureMoment(result)?.time ?? result.expects.find(({ held }) => !held)?.at ?? result.endTime;
+  const time = readAccount(result)?.moment.time ?? result.expects.find(({ held }) => !held)?.at ?? result.endTime;
   const earlier = result.story.filter((line) => line.time < time).length;
   if (isRetold(result, earlier)) return { paragraph: "story", lines: [] };
   const lines = story(result).slice(0, findTitle(result) === undefined ? undefined : earlier);

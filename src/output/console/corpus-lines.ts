@@ -1,6 +1,6 @@
+import { readAccount } from "../../results/account.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { assert } from "../../system/ports/errors.ts";
-import { findEarliestViolated } from "../../results/headline.ts";
 import { replayLine } from "../../results/replay-line.ts";
 import type { RunResult } from "../../results/result.ts";
 import { labelWarning, listWarnings } from "../../results/warnings.ts";
@@ -54,6 +54,6 @@ export class CorpusReporter implements Reporter<ReportedRun> {
 }
 
 function describeFailure(result: RunResult): string[] {
-  const { checker, violation } = findEarliestViolated(result) ?? {};
+  const { checker, violation } = readAccount(result)?.main ?? {};
   return violation === undefined ? [] : [`  ${checker} failed: ${violation.message}`];
 }

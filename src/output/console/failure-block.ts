@@ -1,17 +1,12 @@
 // The one block in which the console tells why a run failed: its headline, its rule and time, its steps and its evidence.
+import { readAccount, type RunAccount } from "../../results/account.ts";
 import { findError } from "../../results/findings.ts";
-import {
-  describeViolation,
-  findFailureMoment,
-  findMainVerdict,
-  findServiceExplanation,
-  findTitle,
-} from "../../results/headline.ts";
+import { findServiceExplanation } from "../../results/headline.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { formatSeconds } from "../../text/units.ts";
-import type { Verdict, Violation } from "../../results/verdict.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { anomalyLines } from "./anomaly-lines.ts";
 import { formatStatus, listClusterParts } from "./cluster-lines.ts";
 import { listComparisonParts } from "./comparison-lines.ts";
@@ -40,13 +35,12 @@ export interface ShownRun {
  */
 export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part[] {
   const { result, trace } = run;
-  const verdict = findMainVerdict(result);
-  const violation = verdict?.violation;
-  if (verdict === undefined || violation === undefined) return [];
+  const account = readAccount(result);
+  if (account === undefined) return [];
+  const { main: verdict, moment, headline } = account;
+  const { violation } = verdict;
   const cluster = result.clusterExplanation;
   const service = findServiceExplanation(result);
-  const headline = findTitle(result) ?? describeViolation(verdict, result);
-  const moment = findFailureMoment(result) ?? violation;
   const rule = `  ${verdict.checker} failed  t=${formatSeconds(moment.time).replace(" ", "")}`;
   // A name may fit only one of the ways in which its rule fails.
   const promise = verdict.title === verdict.checker ? "" : `  ${pc.dim(`rule: ${verdict.title}`)}`;
@@ -65,7 +59,7 @@ export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part
       paragraph: "evidence",
       lines: [...labelLines("hint", [violation.hint ?? []].flat()), ...formatLink(run, moment)],
     },
-    { paragraph: "evidence", rank: "other failures", linesMin: 1, ...keepFirst(formatOtherFailures(run, verdict)) },
+    { paragraph: "evidence", rank: "other failures", linesMin: 1, ...keepFirst(formatOtherFailures(run, account)) },
     { paragraph: "status", rank: "status", ...keepFirst((result.status ?? []).flatMap(formatStatus)) },
   ];
 }
@@ -141,13 +135,12 @@ function formatStack(result: RunResult, violation: Violation): string[] {
 }
 
 /** The rules that fail beside the main one mostly follow from it, so each has one line. */
-function formatOtherFailures(run: ShownRun, main: Verdict): string[] {
+function formatOtherFailures(run: ShownRun, { main, others }: RunAccount): string[] {
   const { result, isVerbose = false } = run;
-  const violated = result.verdicts.filter(({ violation }) => violation !== undefined).map(({ checker }) => checker);
+  const violated = [main, ...others].map(({ checker }) => checker);
   const weaker = listWeakerRules(violated).filter((rule) => rule !== main.checker);
-  const lines = result.verdicts.flatMap((verdict) => {
-    const { checker, violation } = verdict;
-    if (violation === undefined || verdict === main || weaker.includes(checker)) return [];
+  const lines = others.flatMap(({ checker, violation }) => {
+    if (weaker.includes(checker)) return [];
     const { anomaly, message } = violation;
     const [first = "", ...rest] = (anomaly?.headline ?? message).split("\n");
     const line = `${checker} failed: ${first}`;

@@ -1,3 +1,4 @@
+import { readAccount } from "../../results/account.ts";
 import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../results/result.ts";
 import { findError } from "../../results/findings.ts";
@@ -75,11 +76,13 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
     case "inconclusive":
       return { ...base, state: "error", kind: "inconclusive", message: reason, details: [`rule ${rule}`] };
     case "violated": {
+      const account = readAccount(result);
+      const ofMain = account?.main.checker === checker ? account : undefined;
       const seen =
         violation === undefined
           ? []
           : [
-              `at ${formatSeconds(violation.time)}`,
+              `at ${formatSeconds((ofMain?.moment ?? violation).time)}`,
               `expected ${violation.expected}`,
               `observed ${violation.observed}`,
               ...formatPrinted(violation),

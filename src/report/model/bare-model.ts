@@ -1,4 +1,5 @@
-import { describeViolation, findEarliestViolated } from "../../results/headline.ts";
+import { readAccount } from "../../results/account.ts";
+import { describeViolation } from "../../results/headline.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { ReportModel } from "./model.ts";
 
@@ -7,7 +8,7 @@ import type { ReportModel } from "./model.ts";
  * kinds, and findings their rules.
  */
 export function stripModel(model: ReportModel, result: RunResult): ReportModel {
-  const violated = findEarliestViolated(result);
+  const violated = readAccount(result)?.main;
   const { findings, rules, faults, messageTypes, points, operationWords, effects, outcome } = model;
   return {
     ...model,

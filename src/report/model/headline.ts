@@ -1,5 +1,5 @@
+import { readAccount } from "../../results/account.ts";
 import { hasJudged, describePass } from "../../results/findings.ts";
-import { describeViolation, findEarliestViolated } from "../../results/headline.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { formatCount, listWords, plural, sentence, shorten } from "../../text/words.ts";
@@ -78,12 +78,9 @@ function describeUnserved({ metrics }: RunResult): string {
 }
 
 function violatedHeadline(result: RunResult, own: Headline): { readonly headline: string; readonly lede: string } {
-  const violated = result.verdicts
-    .filter((verdict) => verdict.verdict === "violated")
-    .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0));
+  const account = readAccount(result);
   const unmet = result.expects.filter((expect) => !expect.held);
-  const first = findEarliestViolated(result) ?? violated[0];
-  if (first === undefined) {
+  if (account === undefined) {
     const expect = unmet[0];
     if (expect?.exceeded !== undefined) return { headline: describeExcess(expect.exceeded), lede: expect.reason ?? "" };
     const headline =
@@ -92,15 +89,10 @@ function violatedHeadline(result: RunResult, own: Headline): { readonly headline
         : `${formatCount(unmet.length)} expected steps did not happen`;
     return { headline, lede: expect === undefined ? "" : sentence(expect.reason ?? expect.text) };
   }
-  const { from = Infinity, to = 0 } = own.during ?? {};
-  const shown =
-    violated.find(({ violation }) => violation !== undefined && violation.time >= from && violation.time <= to) ??
-    first;
-  const count = violated.length > 1 ? ` In total, ${plural(violated.length, "rule")} failed.` : "";
-  return {
-    headline: own.headline ?? describeViolation(first, result),
-    lede: own.lede ?? sentence(shown.violation?.message ?? shown.rule) + count,
-  };
+  const { main, others, headline } = account;
+  const count = others.length > 0 ? ` In total, ${plural(others.length + 1, "rule")} failed.` : "";
+  const lede = own.lede ?? sentence(main.violation.message) + count;
+  return { headline, lede: own.opening === undefined ? lede : `${own.opening} ${lede}` };
 }
 
 function heldLede({ verdicts }: RunResult, { opening, lede }: Headline): string {

@@ -1,4 +1,5 @@
 // Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
+import { readAccount } from "../../results/account.ts";
 import { explainCluster } from "../../explain/cluster/explain-cluster.ts";
 import { listTwoLeaders } from "../../explain/cluster/two-leaders.ts";
 import { readActivity } from "../../explain/service/activity.ts";
@@ -6,7 +7,7 @@ import type { Anomaly } from "../../history/anomaly.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
 import type { Explanation } from "../../results/explanation.ts";
-import { findServiceExplanation, describeViolation, findEarliestViolated } from "../../results/headline.ts";
+import { findServiceExplanation } from "../../results/headline.ts";
 import type { GroupStatus } from "../../results/node-status.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -68,10 +69,9 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   const recorded = buildModel(result, trace, { masked });
   const whole = activity === undefined ? recorded : addServiceLanes(recorded, activity, disclosure);
   // A result of an earlier version has no explanation of its cluster.
-  const found = disclosure.isBare
+  const ofCluster = disclosure.isBare
     ? undefined
     : (result.clusterExplanation ?? explainCluster({ result, trace }, result.explanation));
-  const ofCluster = found && withPackHeadline(found, result, whole);
   const ofService = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
   const service = ofCluster === undefined ? ofService : undefined;
   const anomaly = result.verdicts.find(({ checker }) => checker === ofCluster?.rule)?.violation?.anomaly;
@@ -106,7 +106,7 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     stack:
       disclosure.isBare || ofCluster
         ? undefined
-        : maskTexts(findEarliestViolated(result)?.violation?.crash?.stack, secrets.mask),
+        : maskTexts(readAccount(result)?.main?.violation?.crash?.stack, secrets.mask),
     hasCluster: hasCluster(result, whole),
     explanation: service && maskExplanation(service, secrets),
     comparison: comparison && maskTexts(comparison, secrets.mask),
@@ -126,18 +126,6 @@ function maskExplanation(explanation: Explanation, secrets: Secrets): Explanatio
 
 function withoutWrites(model: ReportModel): ReportModel {
   return { ...model, acknowledged: [], acknowledgedPerSecond: { ...model.acknowledgedPerSecond, counts: [] } };
-}
-
-/** A pack may have measured the violation of its own rule, as the time in which two nodes could write. */
-function withPackHeadline(
-  explanation: ClusterExplanation,
-  result: RunResult,
-  { headline }: ReportModel,
-): ClusterExplanation {
-  const first = findEarliestViolated(result);
-  const isOfPack = first !== undefined && headline !== describeViolation(first, result);
-  const hasAnomaly = result.verdicts.some(({ violation }) => violation?.anomaly !== undefined);
-  return isOfPack && !hasAnomaly ? { ...explanation, headline } : explanation;
 }
 
 function hasCluster({ nodes }: RunResult, { names, messages }: ReportModel): boolean {

@@ -1,5 +1,6 @@
 // The words and the faults on the card of a failure.
-import { findEarliestViolated, findTitle } from "../../results/headline.ts";
+import { readAccount } from "../../results/account.ts";
+import { findTitle } from "../../results/headline.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome, RunResult } from "../../results/result.ts";
@@ -44,7 +45,7 @@ function nameFailure({ outcome, what: [first = ""] }: Reason, result: RunResult 
   if (outcome === "non-deterministic") return "The run is not deterministic";
   if (outcome !== "violated") return `The run ended with the error ${first}`;
   if (first.startsWith(EXPECTATION)) return `Expectation failed: ${first.slice(EXPECTATION.length)}`;
-  return `Rule failed: ${(result && findEarliestViolated(result)?.title) ?? first}`;
+  return `Rule failed: ${(result && readAccount(result)?.main?.title) ?? first}`;
 }
 
 function listFaults({ faults, endTime }: RunResult, failedAt: Micros): ShownFault[] {

@@ -1,6 +1,6 @@
-import { findError, listOwnVerdicts, readFound } from "../../results/findings.ts";
+import { readAccount } from "../../results/account.ts";
+import { findError, readFound } from "../../results/findings.ts";
 import { isDamage } from "../../results/damage.ts";
-import { describeViolation } from "../../results/headline.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outcome, RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -91,21 +91,11 @@ interface Reason {
 export function findReason(result: RunResult): Reason {
   const { error } = result;
   if (error !== undefined) return { what: [error.code], message: error.message, time: result.endTime };
-  const listBroken = (verdicts: readonly Verdict[]): (Verdict & { readonly violation: Violation })[] =>
-    verdicts.flatMap((verdict) =>
-      verdict.violation === undefined ? [] : [{ ...verdict, violation: verdict.violation }],
-    );
-  const broken = listBroken(result.verdicts);
-  if (broken.length > 0) {
-    const first = listBroken(listOwnVerdicts(result)).reduce((a, b) =>
-      b.violation.record < a.violation.record ? b : a,
-    );
-    return {
-      what: broken.map(({ checker }) => checker),
-      message: first.violation.message,
-      headline: describeViolation(first, result),
-      time: first.violation.time,
-    };
+  const account = readAccount(result);
+  if (account !== undefined) {
+    const { main, others, headline } = account;
+    const { message, time } = main.violation;
+    return { what: [main, ...others].map(({ checker }) => checker), message, headline, time };
   }
   const missed = result.expects.filter(({ held }) => !held);
   const [firstMissed] = missed;

@@ -1,4 +1,5 @@
 // The verdict and the cost of one timing.
+import { findMainVerdict } from "../../results/main-failure.ts";
 import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
@@ -18,7 +19,6 @@ import type { IncidentRun } from "./incident-run.ts";
 import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
-import { findEarliestViolated } from "../../results/headline.ts";
 import { hasTwoLeaders, NO_SPLIT_BRAIN } from "../../results/damage.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
@@ -98,10 +98,10 @@ function withTwoLeaders(judged: Judged, result: RunResult): Judged {
   const { verdict, reason = "" } = judged;
   const { overlap, "two-writers": fences } = result.metrics ?? {};
   if (verdict !== "failed" || reason.includes("open fences")) return judged;
-  if (findEarliestViolated(result)?.checker === NO_SPLIT_BRAIN && overlap !== undefined)
+  if (findMainVerdict(result)?.checker === NO_SPLIT_BRAIN && overlap !== undefined)
     return { verdict, reason: describeOverlap(overlap) };
   if (overlap !== undefined && hasTwoLeaders(result)) return withDoubt(judged, describeOverlap(overlap));
-  const hasOldEpoch = findEarliestViolated(result)?.violation?.facts?.["otherEpoch"] !== undefined;
+  const hasOldEpoch = findMainVerdict(result)?.violation?.facts?.["otherEpoch"] !== undefined;
   if (fences === undefined || fences.value === 0 || !hasOldEpoch) return judged;
   return { verdict, reason: `${reason}, for ${formatMeasurement(fences)}` };
 }

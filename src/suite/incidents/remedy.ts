@@ -1,11 +1,11 @@
 // What a row that has failed or warned tells its reader to do.
+import { findMainVerdict } from "../../results/main-failure.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ClientLibrary, IncidentRemedies } from "../../lab/pack/incident-kind.ts";
 import type { RunResult } from "../../results/result.ts";
 import { listWarnings } from "../../results/warnings.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { Incident } from "./incident.ts";
-import { findEarliestViolated } from "../../results/headline.ts";
 import { TWO_LEADERS_REMEDY } from "../../explain/remedies.ts";
 import { hasTwoLeaders, NO_REPEATED_WORK } from "../../results/damage.ts";
 import { findOverlap } from "../../results/metrics.ts";
@@ -68,7 +68,7 @@ function findLibrary(result: RunResult, target: string): ClientLibrary | undefin
     all.filter(({ programs }) =>
       result.nodes.some(({ id, group, program }) => [id, group].includes(server) && programs.includes(program)),
     );
-  const { calls, server } = findEarliestViolated(result)?.violation?.facts ?? {};
+  const { calls, server } = findMainVerdict(result)?.violation?.facts ?? {};
   const callee = String(server ?? / -> (\S+)/.exec(String(calls))?.[1] ?? "");
   // A failed request of a client names only the service itself, so any of its stores may be the one.
   const ofCall =

@@ -13,7 +13,7 @@ describe("the timeline of letters", () => {
     const text = textOf(failing);
     const row = (name: string): string =>
       text.split("\n").find((line) => line.startsWith(`${name.padEnd(14)} `)) ?? `no row ${name}`;
-    expect(text).toContain("**split-2-3**, seed `8841`: Two nodes could write for 0.338 s");
+    expect(text).toContain("**split-2-3**, seed `8841`: At 10.642 s two nodes had write access");
     const at = row("violations").indexOf("▲");
     expect(row("writers").charAt(at)).toBe("!");
     expect(row("n3").charAt(at - 2) + row("n3").charAt(at + 1)).toBe("FL");

@@ -2,7 +2,7 @@
 import { Impairments } from "../../../lab/checkers/faults/impairments.ts";
 import type { MetricValues } from "../../../lab/checkers/meter.ts";
 import type { Headline, HeadlineFacts } from "../../../lab/pack/page.ts";
-import { writeGaps, writeOverlaps } from "../../../lab/pack/write-spans.ts";
+import { writeGaps } from "../../../lab/pack/write-spans.ts";
 import { plural } from "../../../text/words.ts";
 import { replayTrace } from "../../../trace/listeners.ts";
 import type { RunResult } from "../../../results/result.ts";
@@ -15,10 +15,8 @@ export function writersHeadline(result: RunResult, facts: HeadlineFacts): Headli
   if (facts.writers === undefined) return undefined;
   const metrics = result.metrics?.["no-writer"] === undefined ? measureStoredRun(result, facts.trace) : result.metrics;
   if (result.outcome === "holds") return describeFailover(result, metrics, facts);
-  const [during] = writeOverlaps(facts.writers);
-  const headline = describeDamage(metrics);
-  if (result.outcome !== "violated" || during === undefined || headline === undefined) return undefined;
-  return { headline, during };
+  const damage = describeDamage(metrics);
+  return result.outcome === "violated" && damage !== undefined ? { opening: `${damage}.` } : undefined;
 }
 
 /** `49 acknowledged writes were lost, and two nodes could write for 19.628 s` */

@@ -1,0 +1,57 @@
+// Chooses the one failure by which a run is shown. It reads only the verdicts, so no explanation or further run can change the choice.
+import { CRASH_RULES, findError, listOwnVerdicts } from "./findings.ts";
+import type { ErrorOutcome, RunResult } from "./result.ts";
+import type { Verdict, Violation } from "./verdict.ts";
+
+/** The rules that fail for a crash, or for a request that got no good answer. */
+export const FAILURE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit)$/;
+
+export type ViolatedVerdict = Verdict & { readonly violation: Violation };
+
+/**
+ * The operations of an anomaly say most, above all those of the strongest rule. A rule with steps of its own names a cause, of which a
+ * failed request or check is a symptom. Next comes a violation between two nodes, such as two primaries.
+ */
+export function findMainVerdict(result: RunResult): ViolatedVerdict | undefined {
+  const isCrash = ({ violation }: ViolatedVerdict): number => Number(findCrash(result, violation) !== undefined);
+  // A broken rule about data says more than the crash beside it.
+  const verdicts = listPrimaryVerdicts(result).sort(
+    (a, b) => isCrash(a) - isCrash(b) || a.violation.time - b.violation.time,
+  );
+  const ofComponents = verdicts.find(({ isAboutComponents }) => isAboutComponents);
+  const hasCrashed = verdicts.some(({ checker }) => CRASH_RULES.includes(checker));
+  return (
+    verdicts.find(({ violation }) => violation.comparison !== undefined) ??
+    verdicts.find(({ checker, violation }) => checker === "linearizable" && violation.anomaly !== undefined) ??
+    verdicts.find(({ violation }) => violation.anomaly !== undefined) ??
+    (ofComponents?.violation.steps === undefined || hasCrashed ? undefined : ofComponents) ??
+    verdicts.find(({ violation }) => violation.nodes.length > 1) ??
+    verdicts[0]
+  );
+}
+
+export function isViolated(verdict: Verdict): verdict is ViolatedVerdict {
+  return verdict.violation !== undefined;
+}
+
+/** The violations that a run is about, without the failed requests and stalls that came after a crash. */
+function listPrimaryVerdicts(result: RunResult): ViolatedVerdict[] {
+  const verdicts = listOwnVerdicts(result).filter(isViolated);
+  const crashes = verdicts.flatMap(({ checker, violation }) =>
+    CRASH_RULES.includes(checker) && violation.nodes.every((id) => isMember(result, id)) ? violation.time : [],
+  );
+  const isSymptom = ({ checker, violation }: ViolatedVerdict): boolean => {
+    if (CRASH_RULES.includes(checker) || violation.time < Math.min(...crashes)) return false;
+    if (violation.facts?.["isStall"] === true || FAILURE_RULES.test(checker)) return true;
+    return checker === "clients-succeed" && /^5\d\d\b|no answer/.test(violation.observed);
+  };
+  return verdicts.filter((verdict) => !isSymptom(verdict));
+}
+
+export function findCrash(result: RunResult, violation: Violation): ErrorOutcome | undefined {
+  return violation.nodes.every((id) => isMember(result, id)) ? findError(result, violation) : undefined;
+}
+
+export function isMember({ nodes }: RunResult, id: string): boolean {
+  return nodes.some((node) => node.id === id && node.role === "node");
+}
