@@ -1,4 +1,5 @@
-// Keeps the RedisLock of a release and its SQL components as one module each, so that tests can run them in a clone without history.
+// Keeps the RedisLock of a release, its SQL components and its database node as one module each, so that tests can run them in a clone
+// without history.
 // For a release: node test/releases/bundle-lock.mjs COMMIT
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -7,14 +8,18 @@ import { join } from "node:path";
 import { build } from "rolldown";
 
 const LOCK_FOLDER = "./src/components/lock";
+const NODE_FOLDER = "./src/system/database-node";
 const BUNDLES = {
-  "redis-lock.mjs": { RedisLock: "redis-lock.ts" },
+  "redis-lock.mjs": { RedisLock: `${LOCK_FOLDER}/redis-lock.ts` },
   "sql-components.mjs": {
-    PostgresLock: "postgres/postgres-lock.ts",
-    SqlEpochBook: "sql/sql-epoch-book.ts",
-    SqlFencingGuard: "sql/sql-fencing-guard.ts",
+    PostgresLock: `${LOCK_FOLDER}/postgres/postgres-lock.ts`,
+    SqlEpochBook: `${LOCK_FOLDER}/sql/sql-epoch-book.ts`,
+    SqlFencingGuard: `${LOCK_FOLDER}/sql/sql-fencing-guard.ts`,
   },
+  "database-node.mjs": { startNode: `${NODE_FOLDER}/start-node.ts`, backUpNode: `${NODE_FOLDER}/backup.ts` },
 };
+/** A bundle imports these packages from the checkout. */
+const PACKAGES = ["node-sqlite3-wasm", "yaml", "zod"];
 
 const commit = process.argv[2];
 const folder = mkdtempSync(join(tmpdir(), "faultline-bundle-"));
@@ -23,12 +28,13 @@ try {
   execFileSync("tar", ["-x"], { cwd: folder, input: archive });
   const { version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   for (const [file, names] of Object.entries(BUNDLES)) {
-    const exports = Object.entries(names).map(([name, path]) => `export { ${name} } from "${LOCK_FOLDER}/${path}";`);
+    const exports = Object.entries(names).map(([name, path]) => `export { ${name} } from "${path}";`);
     writeFileSync(join(folder, "entry.ts"), exports.join("\n"));
     await build({
       cwd: folder,
       input: "entry.ts",
       platform: "node",
+      external: PACKAGES,
       output: {
         file: join(import.meta.dirname, version, file),
         comments: false,
