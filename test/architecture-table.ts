@@ -222,7 +222,17 @@ export const FOLDERS: readonly Folder[] = [
   { path: "races", mayImport: LAB },
   {
     path: SERVICE,
-    mayImport: [TOPOLOGY, ...TRACE, RESULTS, "sim/faults", "lab/checkers", "lab/scenario", "lab/stack", "lab/run"],
+    mayImport: [
+      TOPOLOGY,
+      ...TRACE,
+      RESULTS,
+      HISTORY,
+      "sim/faults",
+      "lab/checkers",
+      "lab/scenario",
+      "lab/stack",
+      "lab/run",
+    ],
     packages: ["escape-string-regexp", "node:util"],
   },
   { path: ORIGINS, mayImport: [...LAB, SERVICE] },

@@ -38,6 +38,7 @@ export async function run(flags: FlagsOf<typeof LIST>): Promise<number> {
       unwatch();
       line.clear();
     });
+    if (plan.rows.length === 0) for (const note of plan.notes) stderr.write(`${name}: ${note}\n`);
     for (const row of plan.rows) {
       const own = { name: nameTest(name, row.name), about: row.obstacle ?? row.title, path, incident: row.name };
       rows.push({ ...own, detail: describeRow(row) });

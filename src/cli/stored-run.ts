@@ -5,7 +5,7 @@ import { toolVersion } from "../lab/run/tool-version.ts";
 import { withEarlierKernel } from "../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
-import { withFirstRevision } from "../lab/scenario/workload-revision.ts";
+import { withStoredRevision } from "../lab/scenario/workload-revision.ts";
 import { nearest } from "../text/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
@@ -213,7 +213,7 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
 
 /** @returns `undefined` if the current workloads and kernel repeat the run. */
 function withEarlierRevisions(input: ScenarioInput, result: RunResult): ScenarioInput | undefined {
-  const withWorkloads = withFirstRevision(input, result);
+  const withWorkloads = withStoredRevision(input, result);
   if (result.tool.version === toolVersion()) return withWorkloads;
   return withEarlierKernel(withWorkloads ?? input, result) ?? withWorkloads;
 }

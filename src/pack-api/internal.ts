@@ -48,6 +48,24 @@ export { listAccessedIds } from "../trace/calls/use.ts";
 export type { ReactionEvidence, ReactionStep } from "../results/why/reaction-evidence.ts";
 export { isProber } from "../lab/checkers/facts.ts";
 export { needsWritableSystem } from "../lab/checkers/history/writes.ts";
+export {
+  type Audit,
+  type AuditedStep,
+  type Exchange,
+  type Leaves,
+  nameSubject,
+  PROMISES,
+} from "../history/promises/audit.ts";
+export { type Breach, listBreaches, listReadsOf } from "../history/promises/breaches.ts";
+export { readNumber } from "../history/promises/counters.ts";
+export { guessReading } from "../history/promises/learn.ts";
+export {
+  AUDIT_END_POINT,
+  type AuditEnd,
+  EXCHANGE_POINT,
+  type ExchangeFields,
+  toExchange,
+} from "../lab/checkers/history/audit-log.ts";
 
 // General utilities.
 export { crc32 } from "../system/ports/crc32.ts";

@@ -11,6 +11,7 @@ import { requestsTimeOut } from "../service/calls/requests-time-out.ts";
 import { clientsSucceed } from "../service/failures/clients-succeed.ts";
 import { noFailedExit } from "../service/failures/no-failed-exit.ts";
 import { noUncaughtException } from "../service/failures/no-uncaught-exception.ts";
+import { createPromiseRules } from "../service/promises/promise-rules.ts";
 import { failsOver } from "../service/serving/fails-over.ts";
 import { noSplitBrain } from "../service/serving/no-split-brain.ts";
 import { noLostWork, noRepeatedWork } from "../service/units/work-rules.ts";
@@ -28,5 +29,6 @@ export const SERVICE_ANALYSIS: Analysis = {
       ...checks.flatMap(rhythmRulesOf).map(createRhythmChecker),
     ];
   },
+  createPromiseRules,
   extension: analyseService(),
 };

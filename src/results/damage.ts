@@ -1,4 +1,5 @@
 // The rules that fail a run for damage which a metric measures. A limit on that metric replaces the rule.
+import { isPromiseRule } from "./promises.ts";
 import type { RunResult } from "./result.ts";
 
 export const NO_SPLIT_BRAIN = "no-split-brain";
@@ -31,5 +32,6 @@ export function hasTwoLeaders({ verdicts, expects, warnings = [] }: RunResult): 
 
 /** @param id  Of a failure. Unlike a crash or stopped work, such a failure leaves the costs of its run whole. */
 export function isDamage(id: string): boolean {
-  return findDamageMetric(id.split(":")[0] ?? "") !== undefined;
+  const [rule = ""] = id.split(":");
+  return findDamageMetric(rule) !== undefined || isPromiseRule(rule);
 }

@@ -32,6 +32,8 @@ export interface FaultOutcome {
   /** Number of its effects, as the fault kind counts them. 0 makes a fault inert unless it is `optional`. */
   readonly touched: number;
   readonly optional: boolean;
+  /** If it never started for lack of a target: why, as a clause. Absent before version 0.13. */
+  readonly obstacle?: string;
 }
 
 /** One assertion of the scenario's `expect` and what came of it. */

@@ -10,7 +10,7 @@ import { formatSeconds } from "../text/units.ts";
 export function findFailure(
   result: RunResult,
 ): { readonly time: Micros; readonly nodes: readonly string[] } | undefined {
-  const first = readAccount(result)?.main?.violation;
+  const first = readAccount(result)?.main.violation;
   if (first === undefined) return undefined;
   // A title or a message begins with the node that did wrong.
   const nodes = [...`${findTitle(result) ?? ""} ${first.message}`.split(/[^\w.-]+/), ...first.nodes];

@@ -83,7 +83,7 @@ export async function readStatus(
 /** A node sees only the programs that its scenario may run. The command becomes an operation, which a run never starts by itself. */
 function withTools({ input, scenario }: LoadedScenario): LoadedScenario {
   const nodes = input.nodes.map((group) =>
-    group.status === undefined
+    !Array.isArray(group.status)
       ? group
       : { ...group, operator: { ...group.operator, "read-status": { exec: group.status } } },
   );

@@ -166,7 +166,7 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
     startUp = new StartUpCost(template.scenario);
     return [startUp];
   };
-  const quiet = withoutPlan(withStaggeredBoots(template, SURVEY_SEED));
+  const quiet = withoutPromises(withoutPlan(withStaggeredBoots(template, SURVEY_SEED)));
   const { result } = await runWritten(quiet, {
     ...watch,
     purpose: "discovery",
@@ -177,6 +177,12 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
   const survey = withShortClusterWindow((surveyor as Surveyor).finish(result), template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };
+}
+
+/** The requests of an auditor are no work of the programs, and no place for a fault. */
+function withoutPromises(loaded: LoadedScenario): LoadedScenario {
+  const { promises, ...input } = loaded.input;
+  return promises === undefined ? loaded : recheck(loaded, input);
 }
 
 /** A survey prepares for faults as a search does, but adds none. A rule that needs a fault must give that as its reason. */

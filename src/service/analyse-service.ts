@@ -23,6 +23,7 @@ import { maskSecrets } from "../text/secrets/masks.ts";
 import { stopHopelessStart } from "./failures/hopeless-start.ts";
 import { inferTargets } from "./inferred-targets.ts";
 import { outageMeter, type OutageMeter } from "./outages/meter.ts";
+import { promiseJudge } from "./promises/promise-rules.ts";
 import type { JudgedRun } from "./runs/judged-run.ts";
 import type { EndedWorld } from "./runs/long-run.ts";
 import { OpenWorld } from "./runs/open-world.ts";
@@ -57,7 +58,10 @@ export function analyseService(options: ServiceOptions = {}): AnalysisExtension 
         targets.connect?.(steering);
         starts.connect?.(steering);
       },
-      listViews: (run) => (mayHaveFaults(run) ? [outageMeter, workMeter] : []),
+      listViews: (run) => [
+        ...(mayHaveFaults(run) ? [outageMeter, workMeter] : []),
+        ...(scenario.promises === undefined ? [] : [promiseJudge]),
+      ],
       begin: (run, context) => new ServiceAnalysis(run, scenario, { ...options, ...context }),
     };
   };
@@ -160,6 +164,7 @@ class ServiceAnalysis implements RunAnalysis {
       // A limit needs the final value of its metric before the verdicts.
       assume: (check) => !limitsMetric && this.#world.assume(check),
     });
+    if (scenario.promises !== undefined && !isLive) await run.checkers.read(promiseJudge).consult(others);
     if (!this.#hasServices) {
       if (soughtRule === undefined && !isLive) await this.#meters?.outage.consultAboutCluster(others);
       return;

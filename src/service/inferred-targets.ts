@@ -8,6 +8,8 @@ import { soloWorkersView } from "./regular/solo-worker.ts";
 import type { RunHooks } from "../lab/run/extension.ts";
 import { servingLog } from "./serving/serving-log.ts";
 
+const LEADER_ROLES = ["leader", "primary", "followers", "any-follower"];
+
 /** Only a run that may ask for such a target pays for its view. */
 export function inferTargets(scenario: Scenario): RunHooks {
   const { faults, catalog, script, nodes } = scenario;
@@ -15,7 +17,7 @@ export function inferTargets(scenario: Scenario): RunHooks {
   const mayName = (isMeant: (target: string) => boolean): boolean => script !== undefined || targets.some(isMeant);
   const needsHolder = mayName((target) => parseHolder(target) !== undefined);
   const needsLeader =
-    mayName((target) => parseRole(target).role === "leader") &&
+    mayName((target) => LEADER_ROLES.includes(parseRole(target).role)) &&
     nodes.some(({ run }) => run !== undefined) &&
     !nodes.some(({ observe = {} }) => Object.keys(observe).some((state) => /^role\b/.test(state)));
   return {

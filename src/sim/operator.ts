@@ -16,6 +16,18 @@ export interface MemberChange {
   onEnd(): void;
 }
 
+/** Carries out the command `request`, which is the only one that a node with `run` has. */
+export interface OperatorClient {
+  /** True for a node that has no other commands. */
+  serves(node: string): boolean;
+  /** @param onEnd  Gets the body of the answer, or the error. */
+  send(
+    node: string,
+    words: readonly string[],
+    options: { timeout: Micros; onEnd: (isSuccess: boolean, text: string) => void },
+  ): void;
+}
+
 export interface Operator {
   change(change: MemberChange): void;
 }

@@ -22,7 +22,7 @@ import type { Kernel } from "./kernel/kernel.ts";
 import type { Rng } from "./kernel/rng.ts";
 import type { NetworkConfig } from "./network/link-effect.ts";
 import { SimNetwork } from "./network/sim-network.ts";
-import type { Deployer, Operator } from "./operator.ts";
+import type { Deployer, Operator, OperatorClient } from "./operator.ts";
 import type { ExecResult } from "./process/exec-result.ts";
 import { ServiceRegistry } from "./process/sim-machine.ts";
 import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts";
@@ -87,6 +87,7 @@ export class SimWorld {
   findSoloWorker: ((candidates: readonly string[]) => string | undefined) | undefined;
   /** Present if a group of the scenario has set-up or operations. */
   operator: Operator | undefined;
+  operatorClient: OperatorClient | undefined;
   /** Present in the run of a scenario. */
   deployer: Deployer | undefined;
   readonly hostNames: HostNames;
@@ -189,6 +190,11 @@ export class SimWorld {
   /** Ends the process only. */
   kill(id: NodeId): boolean {
     return this.node(id).kill();
+  }
+
+  /** Gives a node another IP address. */
+  moveAddress(id: string): void {
+    Hosts.of(this.network.ids).move(this.node(id).id);
   }
 
   /** Starts a node again that is down, as its next incarnation; the event is scheduled at this moment. */

@@ -17,6 +17,7 @@ import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { durationSchema } from "../sim/faults/units.ts";
 import { groupBy } from "../data/maps.ts";
+import { PROMISES } from "../history/promises/audit.ts";
 import { listMetricUnits } from "../results/metrics.ts";
 import { byCodeUnit } from "../data/plain.ts";
 import { formatDuration, parseDuration } from "../text/units.ts";
@@ -25,7 +26,7 @@ import type { Accepted, Cost, Range, Settings, WorkCost } from "./suite.ts";
 
 const ENDLESS = "never ends";
 const RANGE_TEXT = "three rising counts or durations, such as [1s, 1.5s, 4s]";
-const SETTINGS = ["faultline", "revision", "timings", "checks", "margin", "nodes"] as const;
+const SETTINGS = ["faultline", "revision", "timings", "checks", "margin", "nodes", "promises"] as const;
 /** A row has this in place of a setting that the head has and the row lacks. */
 const DEFAULT = "default";
 
@@ -41,6 +42,7 @@ const settings = {
   checks: z.string().optional(),
   margin: z.string().optional(),
   nodes: z.record(z.string(), z.int().min(0)).or(z.literal(DEFAULT)).optional(),
+  promises: z.array(z.enum(PROMISES)).or(z.literal(DEFAULT)).optional(),
 };
 
 export const version1Schema = z.strictObject({

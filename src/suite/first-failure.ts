@@ -32,7 +32,7 @@ export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSig
   if (short === undefined) return undefined;
   const { result } = await runWritten(short, { purpose: "discovery", seed: SURVEY_SEED, ...(signal && { signal }) });
   // A rule may tolerate in the end what has looked like a violation, such as a failed start that a restart cures.
-  const isSame = findMainVerdict(result)?.violation?.record === first.violation?.record;
+  const isSame = findMainVerdict(result)?.violation.record === first.violation.record;
   return result.outcome === "violated" && isSame ? { written, result } : undefined;
 }
 

@@ -6,7 +6,7 @@ import { isDamage } from "../results/damage.ts";
 import { groupBy } from "../data/maps.ts";
 import { plural } from "../text/words.ts";
 import { compareCosts, describeMove, type CompareOptions, type Comparison } from "./compare.ts";
-import { isAddedSince, REVISION, type Revision } from "./revisions.ts";
+import { isAddedSince, precedesPromises, REVISION, type Revision } from "./revisions.ts";
 import { listKnownFailures } from "./known-failures.ts";
 import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
@@ -34,6 +34,8 @@ export interface RowContext {
   readonly isUpdate: boolean;
   /** A row without an accepted result is inconclusive. */
   readonly requiresAccepted?: boolean | undefined;
+  /** The rules of the promises that the scenario does not declare. */
+  readonly learnedRules?: readonly string[];
   /** Default: those of this release. */
   readonly revisions?: readonly Revision[];
   readonly definitions?: CompareOptions["definitions"];
@@ -49,8 +51,9 @@ interface SortedFailures {
   readonly strays: readonly IdentifiedFailure[];
 }
 
-/** @param all  The timings so far, in their order. */
-export function judgeRow(row: PlannedRow, all: readonly TimingOutcome[], context: RowContext): RowResult {
+/** @param played  The timings so far, in their order. */
+export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], context: RowContext): RowResult {
+  const all = played.map((outcome) => excuseNewPromises(outcome, context));
   const { accepted, margins, isStrict, isUpdate, requiresAccepted = false } = context;
   const old = accepted?.get(row.name);
   // Further timings only refine the costs.
@@ -140,6 +143,19 @@ export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOut
   // A few timings may all meet the expensive case of a row that is known to vary.
   const varies = hasVaryingCost(cost, margins) || (!isUpdate && old !== undefined && hasVaryingCost(old, margins));
   return isOpen && varies ? FURTHER_FACTOR * timings : timings;
+}
+
+/** An upgrade alone must not fail a build. Until the next update, a promise that Faultline has only learned warns. */
+function excuseNewPromises(
+  outcome: TimingOutcome,
+  { accepted, isUpdate, learnedRules = [] }: RowContext,
+): TimingOutcome {
+  const failures = outcome.failures.filter(({ rule }) => !learnedRules.includes(rule));
+  const isNew = failures.length < outcome.failures.length && accepted !== undefined && precedesPromises(accepted);
+  if (!isNew || isUpdate) return outcome;
+  if (failures.length > 0) return { ...outcome, failures };
+  const reason = `${outcome.reason ?? ""} Faultline has begun to judge data since the last update, so this only warns.`;
+  return { ...outcome, failures, verdict: "warned", reason };
 }
 
 function describeRare(move: Move, outcomes: readonly TimingOutcome[]): string {

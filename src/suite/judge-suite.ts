@@ -12,7 +12,7 @@ import { linkTimelines } from "./timelines.ts";
 /** What is known of a suite apart from its rows. Plain data. */
 export interface SuiteFacts extends Pick<
   SuiteResult,
-  "scenario" | "path" | "flags" | "accepted" | "update" | "margins" | "notes"
+  "scenario" | "path" | "flags" | "accepted" | "update" | "margins" | "notes" | "isDataUnjudged"
 > {
   /** The number of all its rows, whether or not the command has chosen them. */
   readonly rowCount: number;
@@ -53,7 +53,7 @@ export interface Coverage {
 }
 
 export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
-  const { scenario, path, flags, accepted, update, margins, notes } = parts.facts;
+  const { scenario, path, flags, accepted, update, margins, notes, isDataUnjudged } = parts.facts;
   const rows = linkTimelines(parts.rows.map(({ result }) => result));
   const checked = [...new Set(parts.rows.flatMap((row) => row.checked))];
   const mayPass = rows.every((row) => row.exitCode === 0 && !isUnfinished(row));
@@ -75,6 +75,7 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     notes: [...notes, ...(mayPass ? describeOutgrown(rows) : [])],
     notices: update === undefined ? [...new Set(notices)] : [],
     checked,
+    isDataUnjudged,
     exitCode: worstExitCode([
       ...rows.map(({ exitCode }) => exitCode),
       doubts.length > 0 ? exitCodeOf("inconclusive") : 0,

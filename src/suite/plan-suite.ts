@@ -8,7 +8,11 @@ import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenari
 import { measureFailover } from "../runner/faults/failover.ts";
 import { runExclusively } from "../runner/run-alone.ts";
 import { surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
-import type { Survey } from "../runner/survey/survey.ts";
+import { hasPassed } from "../runner/faults/variations.ts";
+import { describeData } from "./incidents/audited-table.ts";
+import { learnPromises } from "./incidents/incident-run.ts";
+import { listAcceptedPromises } from "./known-failures.ts";
+import { SURVEY_SEED, type Survey } from "../runner/survey/survey.ts";
 import { forgetRequests } from "../service/runs/following.ts";
 import type { RunResult } from "../results/result.ts";
 import { readAccepted } from "./accepted-file.ts";
@@ -28,13 +32,15 @@ import { describeWrittenFaults } from "./written-title.ts";
 import { describeLease } from "./incidents/list/lengths.ts";
 
 const NO_INCIDENTS =
-  "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
+  "No built-in incident fits: no node is a service that makes or gets calls, and no members of a group talk to each other. For a command that serves clients, set service: true. Or list your own incidents under incidents.add.";
 
 export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly rows: readonly PlannedRow[];
   readonly renames: readonly (readonly [string, string])[];
   readonly margins: Margins;
   readonly notes: readonly string[];
+  readonly acceptedPromises?: PlannedRow["promises"];
+  readonly isDataUnjudged?: true | undefined;
   /** With incidents: the run without faults, and what it has shown. */
   readonly faultless?: RunResult;
   readonly survey?: Survey;
@@ -92,9 +98,13 @@ async function planIncidents(loaded: LoadedScenario): Promise<SuitePlan> {
   const renames = findRenames(stored, incidents, labels);
   const accepted = applyRenames(stored, renames);
   const lengths = listLengths(accepted);
+  const acceptedPromises = listAcceptedPromises(accepted);
+  const hasRuns = incidents.length > 0 && hasPassed(faultless);
+  const taught = hasRuns ? await runExclusively(() => learnPromises(base, { seed: SURVEY_SEED })) : undefined;
+  const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught) : undefined;
   return {
     rows: chooseIncidents(base, lengths).map((incident) => {
-      const row = planRow(incident, base);
+      const row = { ...planRow(incident, base), ...(data?.promises && { promises: data.promises }) };
       const { length = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
       return length > incident.length ? { ...row, outgrown: { length, longestTimer: describeLease(base) } } : row;
     }),
@@ -103,8 +113,11 @@ async function planIncidents(loaded: LoadedScenario): Promise<SuitePlan> {
     notes: [
       ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
       ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
+      ...(data?.notes ?? []),
       ...listScenarioNotes(faultless),
     ],
+    acceptedPromises,
+    ...(data?.isUnjudged === true && { isDataUnjudged: true }),
     faultless,
     survey,
     startUpShare: surveyed.startUpShare,

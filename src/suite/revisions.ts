@@ -13,6 +13,8 @@ export interface Revision {
   readonly rows: readonly string[];
   /** The built-in incidents that it adds. */
   readonly incidents: readonly string[];
+  /** True if it has begun to judge data by learned promises. */
+  readonly addsPromises?: true;
 }
 
 /** Append an entry for each release with such changes. Version 1 of the accepted results has revision 0, which precedes them all. */
@@ -42,7 +44,21 @@ export const REVISIONS: readonly Revision[] = [
       "a message of * is cut short by a reset",
     ],
   },
-  { metrics: [], rows: ["each call to * fails once"], incidents: [] },
+  {
+    metrics: [],
+    rows: ["each call to * fails once"],
+    incidents: [
+      "*a member of *",
+      "two members of * fail in turn",
+      "* is split",
+      "all of *",
+      "the controller * is down",
+      "the links within * are slow",
+      "* has a rolling restart",
+      "* is killed while it shuts down",
+    ],
+    addsPromises: true,
+  },
 ];
 
 export const REVISION = REVISIONS.length;
@@ -70,6 +86,16 @@ export function findRedefinition(
 /** True for a built-in incident that the release of the accepted results did not have. */
 export function isAddedSince({ name, faults }: PlannedRow, accepted: Accepted, revisions = REVISIONS): boolean {
   if (faults !== undefined || accepted.has(name)) return false;
-  const oldest = Math.min(REVISION, ...[...accepted.values()].map(({ revision = 0 }) => revision));
-  return revisions.slice(oldest).some(({ incidents }) => incidents.some((pattern) => matchesName(name, pattern)));
+  return listLaterRevisions(accepted, revisions).some(({ incidents }) =>
+    incidents.some((pattern) => matchesName(name, pattern)),
+  );
+}
+
+/** True if the release of the accepted results judged no data. */
+export function precedesPromises(accepted: Accepted): boolean {
+  return listLaterRevisions(accepted, REVISIONS).some(({ addsPromises }) => addsPromises);
+}
+
+function listLaterRevisions(accepted: Accepted, revisions: readonly Revision[]): readonly Revision[] {
+  return revisions.slice(Math.min(REVISION, ...[...accepted.values()].map(({ revision = 0 }) => revision)));
 }

@@ -26,7 +26,7 @@ export function measureCost(
   outcomes: readonly TimingOutcome[],
   further: readonly TimingOutcome[] = [],
 ): Cost {
-  const { length, load, faults, timings, checks, margin, nodes } = row;
+  const { length, load, faults, timings, checks, margin, nodes, promises } = row;
   const samples = groupBy(
     [...outcomes, ...further].flatMap((outcome) => listSamples(outcome)),
     ({ work }) => work,
@@ -64,6 +64,7 @@ export function measureCost(
     checks,
     margin,
     nodes,
+    ...(promises && { promises }),
   };
 }
 

@@ -7,7 +7,7 @@ import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
 import type { Cost, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import type { Blame, Regression } from "../results/regression.ts";
 import { listGrownCounts } from "./causes.ts";
-import { listAllKnownFailures } from "./known-failures.ts";
+import { listAcceptedPromises, listAllKnownFailures } from "./known-failures.ts";
 import { judgeSample, listSampledTimings } from "./sample-row.ts";
 import { findCulprit } from "./culprit.ts";
 
@@ -58,6 +58,12 @@ export class RowRun {
     return listAllKnownFailures(this.#settings.accepted);
   }
 
+  /** An update must meet the failures that its promises will have once they are stored. */
+  get #declaredPromises(): PlannedRow["promises"] {
+    const { accepted, isUpdate } = this.#settings;
+    return isUpdate ? this.planned.promises : listAcceptedPromises(accepted);
+  }
+
   get isDone(): boolean {
     return this.outcomes.length >= this.needed;
   }
@@ -85,6 +91,7 @@ export class RowRun {
       timing: this.#sampled[this.played.length] ?? this.played.length + 1,
       survey,
       known: this.known,
+      promises: this.#declaredPromises,
       isAccepted: accepted?.has(this.planned.name) === true,
       confirmed: this.outcomes.flatMap(({ failures }) => failures),
       confirmedCounts: this.outcomes.flatMap(({ workCounts = [] }) => workCounts),

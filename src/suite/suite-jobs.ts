@@ -15,7 +15,7 @@ import type { RunResult } from "../results/result.ts";
 import type { WorkCount } from "../results/work-counts.ts";
 import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
-import { playTiming, playWritten, readUsual, type IncidentRun } from "./incidents/incident-run.ts";
+import { learnPromises, playTiming, playWritten, readUsual, type IncidentRun } from "./incidents/incident-run.ts";
 import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
@@ -35,6 +35,8 @@ export interface TimingJob {
   readonly sharedRuns?: string | undefined;
   /** The ids of the accepted failures. */
   readonly known: readonly string[];
+  /** See {@link IncidentBase.acceptedPromises}. */
+  readonly promises?: PlannedRow["promises"];
   /** True if the row has an accepted result. A failure is then no reason to leave it out. */
   readonly isAccepted?: boolean;
   /** See {@link Incident.onlyBreaks}. */
@@ -118,7 +120,9 @@ async function makeSharedRuns(
   { signal }: JobWatch,
 ): Promise<string> {
   const base = findIncidentBase(loaded, survey);
-  if (base.obstacle === undefined) await runExclusively(() => readUsual(base, { seed: SURVEY_SEED, signal }));
+  const options = { seed: SURVEY_SEED, signal };
+  if (base.obstacle === undefined) await runExclusively(() => readUsual(base, options));
+  await runExclusively(() => learnPromises(base, options));
   return exportSharedRuns(loaded.scenario.catalog);
 }
 
@@ -140,7 +144,10 @@ async function runPart(
 ): Promise<PlayedTiming> {
   const { row, timing, survey, known, confirmed, confirmedCounts, identified = [] } = job;
   const { signal } = watch;
-  const base = row.name === WRITTEN_ROW ? undefined : findIncidentBase(loaded, survey as Survey);
+  const base =
+    row.name === WRITTEN_ROW
+      ? undefined
+      : { ...findIncidentBase(loaded, survey as Survey), acceptedPromises: job.promises };
   const incident =
     base && chooseIncidents(base, new Map([[row.name, row.length]])).find(({ name }) => name === row.name);
   const subject = base &&
@@ -233,8 +240,8 @@ function readInput({ input }: LoadedScenario, _job: object): Promise<ScenarioInp
 
 /** The ordinary scenario for which the seed of a timing stands. @throws {ScenarioError} `SEED` if it names no incident that can run. */
 export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
-  const { rows, survey } = await planSuite(loaded, { hasIncidents: true });
-  const base = findIncidentBase(loaded, survey as Survey);
+  const { rows, survey, acceptedPromises } = await planSuite(loaded, { hasIncidents: true });
+  const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
   const incidents = chooseIncidents(base, new Map(rows.map(({ name, length }) => [name, length])));
   const incident = findBySeed(incidents, seed);
   const timing = parseTimingSeed(seed) ?? 1;

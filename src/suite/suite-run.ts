@@ -1,5 +1,7 @@
 // One suite from its plan to its result, with the update of its accepted results.
 import { dirname } from "node:path";
+import { PROMISES } from "../history/promises/audit.ts";
+import { PROMISE_WORDS } from "../results/promises.ts";
 import { isJudgedBySearch, listRequiredRules } from "../lab/run/listed-rules.ts";
 import { findAcceptedPath, listOrphans } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -70,6 +72,9 @@ export class SuiteRun {
       survey,
       definitions: loaded.scenario.catalog.names.metrics,
       isStrict: loaded.scenario.strict === true,
+      learnedRules: PROMISES.flatMap((name) =>
+        loaded.scenario.promises?.[name] === true ? [] : PROMISE_WORDS[name].rule,
+      ),
     };
     this.all = this.isBroken ? [] : [...rows, ...gone].map((row) => new RowRun(row, settings));
     this.chosen = this.all;
@@ -206,6 +211,7 @@ export class SuiteRun {
       update: this.#update,
       margins,
       notes: [...notes, ...usual.map((warning) => `Without faults, a warning of ${formatWarning(warning)}`)],
+      isDataUnjudged: this.plan.isDataUnjudged,
       rowCount: this.all.length,
       ...(input.incidents !== undefined && { incidents }),
       requiredFile: this.#requiresAccepted ? (this.#path ?? "their file") : undefined,

@@ -14,6 +14,7 @@
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
 //
 // This file has the data of those steps. All of it is plain, and has no wall time.
+import type { PromiseName } from "../history/promises/audit.ts";
 import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
@@ -82,6 +83,8 @@ export interface Settings {
   readonly margin?: string | undefined;
   /** The number of nodes in each group. */
   readonly nodes?: Readonly<Record<string, number>> | undefined;
+  /** What the cluster promises about its data; absent without an auditor. */
+  readonly promises?: readonly PromiseName[] | undefined;
 }
 
 /** What a row is measured under. Costs are comparable only if these are equal. */
@@ -110,7 +113,7 @@ export interface Cost extends Conditions, Settings {
 /** By the names of rows. */
 export type Accepted = ReadonlyMap<string, Cost>;
 
-export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin" | "nodes"> {
+export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin" | "nodes" | "promises"> {
   readonly name: string;
   /** With the length and the role: `the leader of worker is paused for 13 s`. */
   readonly title: string;
@@ -221,6 +224,8 @@ export interface SuiteResult {
   readonly notices?: readonly string[];
   /** The rules that have judged something. */
   readonly checked: readonly string[];
+  /** Present for a cluster whose data no rule has judged. */
+  readonly isDataUnjudged?: true | undefined;
   readonly exitCode: number;
 }
 

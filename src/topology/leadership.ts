@@ -79,9 +79,7 @@ export class LeaderWatch implements TraceListener {
   findLeader(evidence: LeaderEvidence, now: Micros): string | undefined {
     if (evidence === "acknowledgements") return this.acknowledgements.at(-1)?.node;
     if (evidence === "role") return [...this.#claims].sort(([, a], [, b]) => a - b).at(-1)?.[0];
-    const [first, second] = this.#rankByMessages(now);
-    if (first === undefined || first.count < MESSAGES_MIN) return undefined;
-    return first.count >= HUB_RATIO * (second?.count ?? 0) ? first.node : undefined;
+    return findHub(this.#countMessages(now));
   }
 
   hasSteppedDown(node: string, since: Micros): boolean {
@@ -106,12 +104,12 @@ export class LeaderWatch implements TraceListener {
     return own.length >= CENTRE_SHARE * this.#messages.length;
   }
 
-  #rankByMessages(now: Micros): { readonly node: string; readonly count: number }[] {
+  #countMessages(now: Micros): Map<string, number> {
     this.#messages.splice(0, this.#messages.findLastIndex(({ time }) => time < now - RECENT) + 1);
     const counts = new Map<string, number>();
     for (const { node, to } of this.#messages)
       for (const end of [node, to]) counts.set(end, (counts.get(end) ?? 0) + 1);
-    return [...counts].map(([node, count]) => ({ node, count })).sort((a, b) => b.count - a.count);
+    return counts;
   }
 
   #onSent(record: SentRecord): void {
@@ -137,6 +135,12 @@ export class LeaderWatch implements TraceListener {
     this.#asked.add(node);
     if (record.outcome === "ok") this.acknowledgements.push({ node, beganAt: invoke.time, time: record.time });
   }
+}
+
+/** The node that takes part in clearly more messages than any other. @param counts  By node. */
+export function findHub(counts: ReadonlyMap<string, number>): string | undefined {
+  const [[node, most] = ["", 0], [, next] = ["", 0]] = [...counts].sort(([, a], [, b]) => b - a);
+  return most >= MESSAGES_MIN && most >= HUB_RATIO * next ? node : undefined;
 }
 
 /** True for every invoked operation whose name is not known as that of a read. */

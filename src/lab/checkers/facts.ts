@@ -75,9 +75,15 @@ export function mayUseComponent({ nodes, stack }: RunFacts, component: string): 
   );
 }
 
-/** @internal True for a client that only watches a node, and whose requests are no part of the load. */
+/** @internal True for a client that only watches nodes, as a prober or an auditor does, and whose requests are no part of the load. */
 export function isProber({ role, config }: Pick<NodeFacts, "role" | "config">): boolean {
-  return role === "client" && "firstClient" in Object(config) && "probe" in Object(config);
+  const keys = Object(config) as object;
+  return role === "client" && "firstClient" in keys && ("probe" in keys || "audit" in keys);
+}
+
+/** @internal True if an auditor adds its requests to those of the workload. */
+export function hasAuditor({ nodes }: RunFacts): boolean {
+  return nodes.some((node) => isProber(node) && "audit" in Object(node.config));
 }
 
 /** One fault of the scenario, as written after defaults. */

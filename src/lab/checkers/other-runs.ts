@@ -1,6 +1,7 @@
 // Further runs that a rule may consult before its verdict. Each is a function of the written scenario and the seed, so a replay
 // gets the same answers. None changes the records of the run that is judged.
 import type { TraceListener } from "../../trace/listeners.ts";
+import type { Lesson } from "../../history/promises/learn.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { FollowedTasks } from "../../trace/tasks/steps.ts";
@@ -66,6 +67,8 @@ export interface OtherRuns {
   readonly confirmedRules: readonly string[];
   /** Reads the scenario without its faults. That run has a fixed seed, and lasts at least as long as the scenario. */
   readBaseline<Fold extends TraceListener, Value>(reading: Reading<Fold, Value>): Promise<BaselineReading<Value>>;
+  /** @internal What four control runs teach about the data of the cluster. All seeds share them. */
+  learnPromises(): Promise<ProbeResult<Lesson>>;
   /**
    * Continues the run that is judged.
    *

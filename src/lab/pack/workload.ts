@@ -36,18 +36,33 @@ export interface ClientConfig {
   readonly isProbed?: true;
   /** @internal Present for a prober, which takes no part in the load. */
   readonly probe?: ProberConfig;
+  /** @internal True if the workload has an auditor, which must know of every write. */
+  readonly isAudited?: true;
+  /** @internal Present for that auditor, which takes no part in the load. */
+  readonly audit?: AuditorConfig;
+}
+
+/** @internal The time in which a prober or an auditor sends requests. */
+export interface WatchSpan {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Replaces these times in a run that decides them while it is under way. */
+  readonly findSpan?: () => Pick<WatchSpan, "fromMs" | "untilMs">;
+}
+
+/** @internal */
+export interface AuditorConfig extends WatchSpan {
+  readonly nodes: readonly string[];
+  /** If above 0: the time after its final reads at which it reads everything again. */
+  readonly watchMs: number;
 }
 
 /** @internal The node that a prober watches, and the time in which it does. */
-export interface ProberConfig {
+export interface ProberConfig extends WatchSpan {
   readonly node: string;
   /** Its place among the probers of its workload, from 0, and their number. */
   readonly index: number;
   readonly count: number;
-  readonly fromMs: number;
-  readonly untilMs: number;
-  /** Replaces these times in a run that decides them while it is under way. */
-  readonly findSpan?: () => Pick<ProberConfig, "fromMs" | "untilMs">;
 }
 
 /** Clients that make operations: one program, started once for each client. */
@@ -99,6 +114,8 @@ export interface Workload {
    * takes {@link ClientConfig.probe}.
    */
   readonly asksNodes?: "with-probes" | "without-probes" | undefined;
+  /** @internal Present if its program takes {@link ClientConfig.audit}. @returns a sentence if these fields rule that out. */
+  readonly findAuditObstacle?: (fields: Readonly<Record<string, unknown>>) => string | undefined;
   /** @internal True if an incident may give a workload with these fields `laterSteps: send`. */
   readonly canSendLaterSteps?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** @internal Grades the end of an operation. Default: any outcome but `ok` is a missing answer. */

@@ -30,6 +30,8 @@ export interface Analysis {
   readonly damageRules: readonly Checker[];
   /** Creates the rules about calls that a scenario writes out in `checks`. */
   createCallRules(scenario: Scenario): Checker[];
+  /** Creates the rules for the key `promises`, which judge the run whatever `checks` lists. */
+  createPromiseRules(scenario: Scenario): Checker[];
   /** Joins each run that is given no other. It makes no further runs. */
   readonly extension: AnalysisExtension;
 }

@@ -15,7 +15,7 @@ import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";
 import { createStateReader } from "./observed.ts";
 import { FaultTargets } from "./expect-targets.ts";
-import { stateSources } from "../scenario/validate.ts";
+import { stateSources } from "../scenario/state-sources.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
 import { hasMarkedSteps } from "../scenario/workload-revision.ts";
 import { listLoads, listResumableClients } from "./loads.ts";
@@ -126,7 +126,13 @@ function listUnaskedRules(scenario: Scenario): Checker[] {
   const { catalog, skipChecks = [], expect } = scenario;
   const replaced = [...skipChecks, ...expect.map(({ metric = "" }) => DAMAGE_RULES[metric])];
   const damageRules = catalog.analysis.damageRules.filter(({ name }) => !replaced.includes(name));
-  return [catalog.analysis.errorRule, ...catalog.unaskedRules, ...damageRules, ...listWorkloadRules(scenario)];
+  return [
+    catalog.analysis.errorRule,
+    ...catalog.unaskedRules,
+    ...damageRules,
+    ...listWorkloadRules(scenario),
+    ...catalog.analysis.createPromiseRules(scenario),
+  ];
 }
 
 /** How a live run checks the rule with this name; `undefined` if it does not. */

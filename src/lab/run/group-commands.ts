@@ -21,7 +21,9 @@ export function describeCommands(scenario: Scenario, group: Resolved<NodeGroup>)
   const variants: (StartChanges | undefined)[] = [first, join, recover, upgrade];
   for (const fault of scenario.faults) {
     if (fault.kind !== "exec" && fault.kind !== "restart" && fault.kind !== "rolling-restart") continue;
-    const groups = isBuiltIn(scenario, fault.kind) ? listTargetGroups(scenario, fault) : [];
+    const groups = isBuiltIn(scenario, fault.kind)
+      ? listTargetGroups(scenario, fault).filter((own) => own.spec.command)
+      : [];
     if (!groups.includes(group)) continue;
     const command = fault.command?.map(toWord);
     if (fault.kind !== "exec") variants.push({ command, image: fault.image, env: toVariables(fault.env) });

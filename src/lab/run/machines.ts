@@ -9,8 +9,9 @@ import type { RunResult } from "../../results/result.ts";
 import { findDefinition, findSoftware, findWorkload, loadProgram } from "../catalog/lookups.ts";
 import type { Device } from "../pack/pack.ts";
 import type { AnyProgram, LoadContext } from "../pack/program.ts";
-import type { ClientConfig, ProberConfig, Workload } from "../pack/workload.ts";
-import { listFinalNodes } from "../scenario/check-operator.ts";
+import { chooseAuditedLoad } from "./audited-load.ts";
+import type { AuditorConfig, ClientConfig, ProberConfig, Workload } from "../pack/workload.ts";
+import { listFinalNodes, sendsOperatorRequests } from "../scenario/check-operator.ts";
 import { findServers, findUrlWorkload } from "../scenario/check-stack.ts";
 import { BUILT_IN_CLIENT } from "../scenario/client-modules.ts";
 import { findServingIds } from "../scenario/serving-nodes.ts";
@@ -40,6 +41,8 @@ type Config = Readonly<Record<string, PlainConfig>>;
 
 /** Number of keys of a workload without `keys`. */
 export const KEYS = WORKLOAD_DEFAULTS.keys;
+
+const AUDITOR = "auditor";
 
 export interface Machines extends StackPlan {
   readonly specs: readonly NodeSpec[];
@@ -114,7 +117,7 @@ class MachineList implements Machines {
       : written;
     // A program on ports may use no TCP; it serves from its start.
     const ready = stated ?? (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
-    if (hasOperator(spec)) this.operated.push({ ...spec, label, ids, firstIds, ready });
+    if (hasOperator(spec)) this.operated.push({ ...spec, label, ids, firstIds, ready, isHeld: spec.run === undefined });
     // Clients wait for what they need. Another node may be a worker, which never listens.
     const isNeeded = spec.delay === undefined && (spec.ready !== undefined || this.#scenario.workload.length === 0);
     for (const [i, id] of (ids as readonly NodeId[]).entries()) {
@@ -171,9 +174,15 @@ class MachineList implements Machines {
       ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
     };
     const probers = this.#listProbers(spec, common);
-    const clients = [...ids.map((id) => ({ id, probe: undefined })), ...probers];
-    for (const [client, { id, probe }] of clients.entries()) {
-      const own: object = { client, ...common, ...(probers.length > 0 && { isProbed: true }), ...(probe && { probe }) };
+    const auditors = this.#listAuditors(spec, common);
+    const clients: (Pick<ClientConfig, "probe" | "audit"> & { id: string })[] = [
+      ...ids.map((id) => ({ id })),
+      ...probers,
+      ...auditors,
+    ];
+    const watched = { ...(probers.length > 0 && { isProbed: true }), ...(auditors.length > 0 && { isAudited: true }) };
+    for (const [client, { id, ...part }] of clients.entries()) {
+      const own: object = { client, ...common, ...watched, ...part };
       this.#addClient(id, program, { ...programConfig(spec.config), ...own });
       this.starts.push({
         id,
@@ -183,9 +192,23 @@ class MachineList implements Machines {
         isNeeded: preparing.includes(id),
       });
       const reportsEnd = workload.reportsEnd === true;
-      const hasFinalPhase = hasGenerator(spec) && probe === undefined;
+      const hasFinalPhase = part.audit !== undefined || (hasGenerator(spec) && part.probe === undefined);
       this.clients.push({ id, isScript: false, reportsEnd, hasFinalPhase, until });
     }
+  }
+
+  /** A scenario with `promises` has one auditor. */
+  #listAuditors(
+    spec: WorkloadSpec,
+    { fromMs, untilMs }: Omit<ClientConfig, "client">,
+  ): { id: string; audit: AuditorConfig }[] {
+    const scenario = this.#scenario;
+    const choice = scenario.promises === undefined || this.#isLive ? undefined : chooseAuditedLoad(scenario);
+    if (choice?.type !== "audited" || scenario.nodeList.workloads[choice.index]?.spec !== spec) return [];
+    const { from = 1_000 * fromMs, until = 1_000 * untilMs, watch = 0 } = spec.audit ?? {};
+    const toMs = (time: number): number => Math.floor(time / 1_000);
+    const audit = { nodes: choice.nodes, fromMs: toMs(from), untilMs: toMs(until), watchMs: toMs(watch) };
+    return [{ id: this.#list.findMembers(AUDITOR).length > 0 ? nameProber(AUDITOR) : AUDITOR, audit }];
   }
 
   /** A node that an earlier workload watches gets no second prober. */
@@ -258,7 +281,7 @@ class MachineList implements Machines {
   /** The clients that send the requests of `ready` and of a script. The first starts with its first request. */
   async addRequestClients(): Promise<void> {
     const { script, nodes, catalog } = this.#scenario;
-    const hasProbe = nodes.some(({ ready = {} }) => "request" in ready);
+    const hasProbe = nodes.some(({ ready = {} }) => "request" in ready) || sendsOperatorRequests(this.#scenario);
     if (script === undefined && !hasProbe) return;
     const program = await catalog.packs.find(({ scriptClient }) => scriptClient)?.scriptClient?.();
     if (program === undefined) throw new RangeError("No pack has a client for scripts.");

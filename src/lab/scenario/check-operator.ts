@@ -2,8 +2,9 @@
 import { isRole } from "../../sim/faults/targets.ts";
 import type { Scenario } from "./model.ts";
 import type { NodeGroup, Resolved } from "./nodes.ts";
-import { KNOWN_OPERATIONS } from "./operator-schema.ts";
+import { isRequestCommand, KNOWN_OPERATIONS } from "./operator-schema.ts";
 import type { Path, Problem } from "./problems.ts";
+import { missingFile } from "./run-files.ts";
 import { targetsOf } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
 import { editDistance } from "../../text/nearest.ts";
@@ -13,7 +14,7 @@ type Group = Resolved<NodeGroup>;
 export function checkOperator(scenario: Scenario): Problem[] {
   return [
     ...checkOperationNames(scenario),
-    ...checkNextImages(scenario),
+    ...checkNextVersions(scenario),
     ...checkTextFiles(scenario),
     ...checkFaults(scenario),
     ...checkFinals(scenario),
@@ -25,11 +26,12 @@ export function isBuiltIn({ catalog: { faultKinds } }: Scenario, kind: string): 
   return faultKinds.builtIn.includes(faultKinds.find(kind) as never);
 }
 
-/** The groups that the targets of a fault may mean. A role may mean any group with a command. */
+/** The groups that the targets of a fault may mean. A role may mean any group with a command or a file. */
 export function listTargetGroups(scenario: Scenario, fault: Scenario["faults"][number]): Group[] {
   const { groups } = scenario.nodeList;
   const targets = targetsOf(fault, scenario.catalog.faultKinds).flat();
-  if (targets.length === 0 || targets.some(isRole)) return groups.filter(({ spec }) => spec.command !== undefined);
+  if (targets.length === 0 || targets.some(isRole))
+    return groups.filter(({ spec }) => (spec.command ?? spec.run) !== undefined);
   return groups.filter(({ ids, label }) => targets.some((target) => target === label || ids.includes(target)));
 }
 
@@ -39,6 +41,23 @@ export function listFinalNodes({ nodeList }: Scenario, name: unknown): readonly 
   if (typeof name !== "string") return commands.length === 1 ? (commands[0] as Group).ids : [];
   const named = commands.find(({ label }) => label === name)?.ids ?? nodeList.findMembers(name);
   return named.filter((id) => commands.some(({ ids }) => ids.includes(id)));
+}
+
+/** True if a node with `run` may get a request of its operator. */
+export function sendsOperatorRequests({ nodes, faults }: Scenario): boolean {
+  const hasOperations = nodes.some(
+    ({ run, operator, status }) => run !== undefined && (operator ?? status) !== undefined,
+  );
+  return hasOperations || faults.some((fault) => fault.kind === "exec" && isRequestCommand(fault.command));
+}
+
+/** The port for an operator's request that has only a path: that of the node's `ready`, or else the one that a workload asks. */
+export function findServicePort({ nodeList, workload }: Scenario, node: string): string {
+  const { spec, label } = nodeList.groups.find(({ ids }) => ids.includes(node)) as Group;
+  const { ready = {} } = spec;
+  if ("request" in ready && ready.port !== undefined) return String(ready.port);
+  const urls = workload.flatMap(({ target }) => (URL.canParse(target) ? new URL(target) : []));
+  return urls.find(({ hostname }) => hostname === label || nodeList.findMembers(hostname).includes(node))?.port || "80";
 }
 
 /** A misspelt `leave` would be run as a plain command, and would remove members that still count. */
@@ -68,8 +87,9 @@ export function listOperatorWarnings({ nodeList }: Scenario): string[] {
   );
 }
 
-function checkNextImages({ nodes }: Scenario): Problem[] {
+function checkNextVersions({ nodes }: Scenario): Problem[] {
   return nodes.flatMap(({ image, upgrade }, i): Problem[] => {
+    if (upgrade?.run !== undefined) return missingFile(upgrade.run, ["nodes", i, "upgrade", "run"]);
     if (upgrade?.image === undefined || image !== undefined) return [];
     const message = "upgrade.image is set, but the group has no image.";
     return [
@@ -94,7 +114,9 @@ function checkFaults(scenario: Scenario): Problem[] {
   return scenario.faults.flatMap((fault, i): Problem[] => {
     const { kind } = fault;
     if ((kind !== "exec" && kind !== "join" && kind !== "leave") || !isBuiltIn(scenario, kind)) return [];
-    const isAble = ({ spec }: Group): boolean => (kind === "exec" ? spec.command : spec.operator?.[kind]) !== undefined;
+    const isAble = ({ spec }: Group): boolean =>
+      (kind !== "exec" ? spec.operator?.[kind] : isRequestCommand(fault.command) ? spec.run : spec.command) !==
+      undefined;
     const targets = targetsOf(fault, scenario.catalog.faultKinds).flat();
     const groups = listTargetGroups(scenario, fault);
     const isNamed = targets.length > 0 && !targets.some(isRole);
@@ -104,7 +126,7 @@ function checkFaults(scenario: Scenario): Problem[] {
       return [{ code: "SCENARIO_MISSING_KEY", path: ["faults", i], message, expected: "via, with a member of one" }];
     }
     if (isNamed ? able.length === groups.length : able.length > 0) return [];
-    const key = kind === "exec" ? "command or image" : `operator.${kind}`;
+    const key = kind === "exec" ? (isRequestCommand(fault.command) ? "run" : "command or image") : `operator.${kind}`;
     const lacking = isNamed ? `${groups.find((group) => !isAble(group))?.label ?? ""} has none` : "no group has one";
     const message = `A fault of kind ${kind} needs a group with ${key}, and ${lacking}.`;
     return [{ code: "SCENARIO_FAULT_REFUSED", path: ["faults", i, "kind"], message, expected: `a node with ${key}` }];

@@ -26,7 +26,7 @@ export interface PackFinalKeys {}
 type PackFields = Readonly<Record<string, unknown>>;
 
 /** `workload-revision.ts` says what they mean. */
-const WORKLOAD_REVISIONS = [1, 2] as const;
+const WORKLOAD_REVISIONS = [1, 2, 3] as const;
 export type WorkloadRevision = (typeof WORKLOAD_REVISIONS)[number];
 
 const UNTIL_TEXT = [
@@ -105,11 +105,21 @@ const workloadFields = z.strictObject({
     .describe(
       "Adds [a write to each node every 250 ms](metrics.md#clusters), unless the load is as dense. The incidents of a cluster set this key themselves.",
     ),
-  revision: z
-    .literal(WORKLOAD_REVISIONS, { error: "1 or 2" })
+  audit: z
+    .strictObject({
+      from: durationSchema().describe("Time of the auditor's first request, counted like the workload's `from`."),
+      until: durationSchema().describe("Time at which the auditor stops writing."),
+      watch: durationSchema().optional().describe("Time after the final reads at which it reads everything again."),
+    })
     .optional()
     .describe(
-      "Keeps the requests that [a generated workload](regression-cases.md#saved-findings) sends for a seed the same across releases. Default 2, or 1 in a scenario with `found`.",
+      "With `promises`: limits [the auditor](promises.md) to a part of the load. The incidents of a cluster set this key themselves.",
+    ),
+  revision: z
+    .literal(WORKLOAD_REVISIONS, { error: "1, 2 or 3" })
+    .optional()
+    .describe(
+      "Keeps the requests that [a generated workload](regression-cases.md#saved-findings) sends for a seed the same across releases. Default 3, or 1 in a scenario with `found`.",
     ),
   config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload."),
 });

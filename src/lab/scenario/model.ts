@@ -15,6 +15,7 @@ import { nodeGroupSchema } from "./node-schema.ts";
 import { createFinalSchema, createWorkloadSchema } from "./client-schema.ts";
 import type { ProjectCode } from "./definitions.ts";
 import { EPOCH_MS } from "../../text/units.ts";
+import { promisesSchema } from "./promises-schema.ts";
 import { incidentsSchema, marginSchema } from "./suite-schema.ts";
 
 /** Name of a scenario, which is its file's name too. */
@@ -236,6 +237,11 @@ export const scenarioSchema = z
     incidents: incidentsSchema
       .optional()
       .describe("Makes the scenario a [suite](incidents.md): `faultline run` runs one test for each incident."),
+    promises: promisesSchema
+      .optional()
+      .describe(
+        "Judges the data by [the cluster's promises](promises.md). `true` declares a promise, `false` denies it, and control runs teach the others. The table of a cluster and `explore` do that without this key.",
+      ),
     margin: marginSchema
       .optional()
       .describe(

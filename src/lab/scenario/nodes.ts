@@ -56,11 +56,11 @@ export function resolveNodes(scenario: Pick<Scenario, "nodes" | "workload" | "fi
   const groups = written.map((group) =>
     group.spec.surge === true ? { ...group, ids: [...group.ids, nameExtra(group)] } : group,
   );
-  const workloads = numbered(scenario.workload, ({ prefix = WORKLOAD_DEFAULTS.prefix, clients }) => ({
-    prefix,
-    count: clients,
-  }));
   const memberIds = groups.flatMap(({ ids }) => ids);
+  const isFree = (prefix: string): boolean =>
+    !memberIds.some((id) => id.replace(/\d+$/, "") === prefix && id !== prefix);
+  const usualPrefix = [WORKLOAD_DEFAULTS.prefix, "client"].find(isFree) ?? "workload-client";
+  const workloads = numbered(scenario.workload, ({ prefix = usualPrefix, clients }) => ({ prefix, count: clients }));
   const groupNames = new Map(
     written.flatMap((group) =>
       group.spec.name !== undefined && group.ids.length > 1 ? [[group.spec.name, listFirstIds(group)]] : [],

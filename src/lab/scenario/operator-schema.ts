@@ -1,7 +1,10 @@
 // The keys of a group that say what its operator does: found the cluster, change its members, start it again, and upgrade it.
 import { z } from "zod";
+import { valueAt } from "./problems.ts";
 import { imageSchema } from "./image-schema.ts";
-import { commandSchema, envSchema, envValue } from "./process-schema.ts";
+import { REQUEST_COMMAND } from "../../sim/faults/process/command-fields.ts";
+import { plainSchema } from "./config-schema.ts";
+import { commandSchema, envSchema, envValue, runSchema } from "./process-schema.ts";
 
 const SPARES = 2;
 /** The operations that Faultline understands. Every other name is a command that the search may run at any time. */
@@ -20,17 +23,49 @@ function hasKeys(entry: object): boolean {
   return Object.keys(entry).length > 0;
 }
 
-const joinSchema = z.strictObject({
-  exec: commandSchema
+const REQUEST_TEXT = 'a method and a URL or a path, such as "POST http://{node}:8000/leave"';
+const requestFields = {
+  request: z
+    .string({ error: REQUEST_TEXT })
+    .regex(/^[A-Z]+ (\/|https?:\/\/)\S*$/, { error: REQUEST_TEXT })
     .optional()
-    .describe("The command that adds `{node}`. It runs on a member, and is repeated until it exits with code 0."),
-  ...startFields,
-  start: z
-    .enum(["after", "before"])
-    .default("after")
-    .describe("The new node starts after the command has succeeded, or before it runs."),
-  spares: z.int().min(1).max(16).default(SPARES).describe("Number of further nodes, which are down until they join."),
-});
+    .describe("With `run`, in place of `exec`: a request. A path goes to the member on which a command would run."),
+  json: plainSchema.optional().describe("The body of that request."),
+};
+
+type WrittenOperation = z.output<z.ZodObject<typeof requestFields>> & { readonly exec?: Command | undefined };
+type Command = z.output<typeof commandSchema>;
+
+/** A request is the one command that a node with `run` has. */
+function withCommand<Operation extends WrittenOperation>({
+  request,
+  json,
+  ...operation
+}: Operation): Omit<Operation, "request" | "json"> {
+  if (request === undefined) return operation;
+  const body = json === undefined ? [] : [JSON.stringify(json)];
+  return { ...operation, exec: [REQUEST_COMMAND, ...request.split(" "), ...body] };
+}
+
+function hasOneCommand({ exec, request }: WrittenOperation): boolean {
+  return exec === undefined || request === undefined;
+}
+
+const joinSchema = z
+  .strictObject({
+    exec: commandSchema
+      .optional()
+      .describe("The command that adds `{node}`. It runs on a member, and is repeated until it exits with code 0."),
+    ...requestFields,
+    ...startFields,
+    start: z
+      .enum(["after", "before"])
+      .default("after")
+      .describe("The new node starts after the command has succeeded, or before it runs."),
+    spares: z.int().min(1).max(16).default(SPARES).describe("Number of further nodes, which are down until they join."),
+  })
+  .refine(hasOneCommand, { error: "either exec or request" })
+  .transform(withCommand);
 
 const recoverSchema = z.strictObject({
   rank: commandSchema
@@ -42,10 +77,16 @@ const recoverSchema = z.strictObject({
   ...startFields,
 });
 
-const operationSchema = z.strictObject(
-  { exec: commandSchema.describe("The command. It runs on a member.") },
-  { error: "an operation, such as { exec: [etcdctl, defrag] }" },
-);
+const AN_OPERATION = "an operation, such as { exec: [etcdctl, defrag] } or { request: POST /compact }";
+const operationSchema = z
+  .strictObject(
+    { exec: commandSchema.optional().describe("The command. It runs on a member."), ...requestFields },
+    { error: AN_OPERATION },
+  )
+  .refine((operation) => hasOneCommand(operation) && (operation.exec ?? operation.request) !== undefined, {
+    error: AN_OPERATION,
+  })
+  .transform((operation) => withCommand(operation) as { exec: Command });
 
 type AnyOperation = typeof operationSchema | typeof joinSchema | typeof recoverSchema;
 /** TypeScript wants the type of an object's other keys to include those of its named keys. */
@@ -85,31 +126,75 @@ export const operatorFields = {
     .catchall(otherOperationSchema)
     .optional()
     .describe(
-      "With `command`: the [operations](operator.md) of this group by name. A search mixes them with its faults.",
+      "With `command` or `run`: the [operations](operator.md) of this group by name. A search mixes them with its faults.",
     ),
-  status: commandSchema
+  status: z
+    .union(
+      [
+        commandSchema,
+        z
+          .strictObject({ request: requestFields.request.unwrap() })
+          .transform(({ request }): Command => [REQUEST_COMMAND, ...request.split(" ")]),
+      ],
+      {
+        error: "a command, or a request such as { request: GET /status }",
+      },
+    )
     .optional()
     .describe(
-      "With `command`: a command that prints the state of a member, such as `[etcdctl, endpoint, status]`. After a failure, a second run starts it on each member just before the violation, and the [summary](operator.md#show-the-status-of-each-member) shows the lines that differ.",
+      "A command that prints the state of a member, such as `[etcdctl, endpoint, status]`, or with `run` a request, such as `{ request: GET /status }`. After a failure, a second run starts it on each member just before the violation, and the [summary](operator.md#show-the-status-of-each-member) shows the lines that differ.",
     ),
   upgrade: z
     .strictObject({
+      run: runSchema.optional().describe("Replaces the group's file."),
       command: startFields.command,
       image: imageSchema.optional().describe("Replaces the group's image."),
       env: startFields.env,
     })
-    .refine(hasKeys, { error: "at least one of command, image and env" })
+    .refine(hasKeys, { error: "at least one of run, command, image and env" })
     .optional()
-    .describe("With `command`: the next version of the group. A search upgrades it under load and faults."),
+    .describe("With `command` or `run`: the next version of the group. A search upgrades it under load and faults."),
 };
 
 export type OperatorKeys = z.output<z.ZodObject<typeof operatorFields>>;
 
-/** For `superRefine`: refuses these keys in a group that runs no Linux program. */
-export function checkNeedsCommand(group: OperatorKeys, context: z.RefinementCtx): void {
-  for (const key of Object.keys(operatorFields))
+/** For `superRefine`: refuses those of these keys that the kind of a group cannot have. */
+export function checkOperatorKeys(
+  group: OperatorKeys & { readonly run?: string | undefined },
+  { isCommand, context }: { readonly isCommand: boolean; readonly context: z.RefinementCtx },
+): void {
+  const refuse = (path: string[], message: string): void => context.addIssue({ code: "custom", message, path });
+  const { operator = {}, status, upgrade, run } = group;
+  const commands = [
+    ...Object.entries(operator).map(([name, operation]) => ({ path: ["operator", name], exec: operation?.exec })),
+    { path: ["status"], exec: status },
+  ];
+  if (isCommand) {
+    if (upgrade?.run !== undefined) refuse(["upgrade", "run"], "no such key without run; use command or image");
+    for (const { path, exec } of commands)
+      if (isRequestCommand(exec)) refuse(path, "a command, such as curl, since the group has no run");
+    return;
+  }
+  const allowed = run === undefined ? [] : ["operator", "status", "upgrade"];
+  for (const key of Object.keys(operatorFields).filter((own) => !allowed.includes(own)))
     if (Reflect.get(group, key) !== undefined)
-      context.addIssue({ code: "custom", message: "no such key without command or image", path: [key] });
+      refuse([key], `no such key without ${["init", "first", "setup"].includes(key) ? "" : "run, "}command or image`);
+  if (run === undefined) return;
+  const ofCommands = [
+    ["operator", "recover"],
+    ["operator", "join", "command"],
+    ["upgrade", "command"],
+    ["upgrade", "image"],
+  ];
+  for (const path of ofCommands)
+    if (valueAt(group, path) !== undefined) refuse(path, "no such key without command or image");
+  for (const { path, exec } of commands)
+    if (exec !== undefined && !isRequestCommand(exec))
+      refuse(path, "a request, such as { request: POST /leave }, since a node with run has no commands");
+}
+
+export function isRequestCommand(command: readonly unknown[] | undefined): boolean {
+  return command?.[0] === REQUEST_COMMAND && /^[A-Z]+$/.test(String(command[1]));
 }
 
 export function countSpares({ operator }: OperatorKeys): number {

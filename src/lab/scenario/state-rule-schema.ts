@@ -29,6 +29,7 @@ export type ValueRuleInput =
       readonly state: string;
       readonly of?: string | readonly string[];
       /** Only for `nodes-converge`. */ readonly within?: string;
+      /** Only for `nodes-converge`. */ readonly among?: Readonly<Record<string, StateValues>>;
     };
 
 /** Start of a rule's time limit: start or end of a fault, the end of `all` faults, or a state that a node enters. */
@@ -49,6 +50,7 @@ export interface WrittenStateRule {
   readonly lasting?: Micros;
   readonly per?: string;
   readonly survives?: "kill" | "crash";
+  readonly among?: { readonly key: string; readonly values: readonly string[] };
 }
 
 const BEGINNING =
@@ -177,24 +179,37 @@ export function stateRuleSchema(kind: StateRuleKind): z.ZodType<WrittenStateRule
 const A_NAME = "the name of a state, such as term, or { state: term, of: [n1, n2] }";
 const nameSchema = z.string({ error: A_NAME }).regex(/^[\w.-]+(>[\w.-]+)?$/, { error: A_NAME });
 
+const AMONG = "one state with its values, such as { role: [primary, backup] }";
+const amongSchema = z
+  .record(z.string(), stateValuesSchema, { error: AMONG })
+  .refine((states) => Object.keys(states).length === 1, { error: AMONG })
+  .describe(
+    "Compares only the nodes that are in this state. For `version>2`, `role` means `role>2` where a node has that.",
+  );
+
 function valueRuleSchema(kind: StateRuleKind): z.ZodType<WrittenStateRule, StateRuleInput> {
   const hasLimit = kind === "nodes-converge";
   const fields = { state: nameSchema.describe("The name of the state."), of: WORDS.of.optional() };
   const within = WORDS.within
     .optional()
     .describe(`Time limit for reaching one value; default ${formatDuration(CONVERGENCE)}.`);
-  const whole = z.strictObject(hasLimit ? { ...fields, within } : fields);
+  const whole = z.strictObject(hasLimit ? { ...fields, within, among: amongSchema.optional() } : fields);
   const schema = z
     .union([nameSchema, whole], { error: A_NAME })
     .transform((written): WrittenStateRule => {
-      const given: { state: string } & { of?: Written["of"] | undefined; within?: Micros | undefined } =
-        typeof written === "string" ? { state: written } : written;
+      const given: { state: string } & {
+        of?: Written["of"] | undefined;
+        within?: Micros | undefined;
+        among?: z.output<typeof amongSchema> | undefined;
+      } = typeof written === "string" ? { state: written } : written;
       const who = given.of === undefined ? {} : { who: { word: "of" as const, targets: [given.of].flat() } };
+      const [among] = Object.entries(given.among ?? {});
       const rule = {
         kind,
         wanted: { [given.state]: [] },
         ...who,
         ...(hasLimit && { within: given.within ?? CONVERGENCE }),
+        ...(among && { among: { key: among[0], values: [among[1]].flat() } }),
       };
       return { ...rule, name: nameOf(rule) };
     })
@@ -251,11 +266,13 @@ function nameOf({
   lasting,
   per,
   survives,
+  among,
 }: Omit<WrittenStateRule, "name">): string {
   const begins = after === undefined || !("key" in after) ? after : `${after.key}=${after.value}`;
   return [
     kind,
     ...Object.entries(wanted).map(([key, values]) => (isValueRule(kind) ? key : `${key}=${values.join("|")}`)),
+    among === undefined ? "" : `among=${among.key}:${among.values.join("|")}`,
     per === undefined ? "" : `per=${per}`,
     who === undefined ? "" : `${who.word}=${who.targets.join("|")}`,
     within === undefined ? "" : `within=${formatDuration(within)}`,
@@ -280,6 +297,8 @@ export function parseRuleText(
     const equals = part.indexOf("=");
     if (isValueRule(kind) && equals < 0) return ["state", part];
     const value = part.slice(equals + 1);
+    const [, among, values = ""] = /^among=([^:]+):(.*)$/.exec(part) ?? [];
+    if (isValueRule(kind) && among !== undefined) return ["among", { [among]: values.split("|") }];
     return equals < 1 ? [part, ""] : [part.slice(0, equals), value.includes("|") ? value.split("|") : value];
   });
   return { kind, input: Object.fromEntries(entries) as StateRuleInput };

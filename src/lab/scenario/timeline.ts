@@ -20,8 +20,8 @@ export const HEALING_MAX: Micros = WORKLOAD_DEFAULTS.healingMax;
 type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan" | "explore" | "script">;
 
 /** True if faults without an end, and the window of a plan, end with the workloads. */
-export function endsWithWorkloads({ isOpenEnded, finally: finals, workload }: Scenario): boolean {
-  return isOpenEnded || finals.length > 0 || workload.some(hasGenerator);
+export function endsWithWorkloads({ isOpenEnded, finally: finals, workload, promises }: Scenario): boolean {
+  return isOpenEnded || finals.length > 0 || promises !== undefined || workload.some(hasGenerator);
 }
 
 /** True if a generator chooses the operations of a workload's clients, and they end with final reads. */
@@ -54,6 +54,10 @@ function listsRuleOfLateEffects({ checks, catalog }: Scenario): boolean {
  */
 export function workloadUntil(scenario: Scenario, { until }: WorkloadSpec, endsItself = false): Micros {
   if (until !== undefined) return until;
+  const { duration, isOpenEnded, promises } = scenario;
+  // The final reads of an auditor need time without a load.
+  if (promises !== undefined && !isOpenEnded && scenario.finally.length === 0)
+    return duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
   if (endsWithWorkloads(scenario)) return endsItself ? scenario.duration : UNTIL;
   // Clients rest at the end, so that their writes can reach every node before the run is judged.
   const { rest, restingRunMin } = WORKLOAD_DEFAULTS;

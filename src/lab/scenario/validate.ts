@@ -3,7 +3,7 @@ import type { Observe } from "../../sim/node/loader/observe.ts";
 import { formatDuration } from "../../text/units.ts";
 import { checkEntries, checkSkipped, withBoundsInText, withUnknownChecks, type BoundKind } from "./check-entries.ts";
 import { checkProgramConfig } from "./check-program-config.ts";
-import { checkStates, isDoubt, type KnownStates, type StateSource } from "./check-states.ts";
+import { checkStates, isDoubt, type KnownStates } from "./check-states.ts";
 import { runSameProgram } from "../../topology/clusters.ts";
 import { resolveDefaultServers, type ListServers } from "./default-servers.ts";
 import { explainIssues } from "./explain.ts";
@@ -16,6 +16,7 @@ import {
   type PackKeys,
 } from "./model.ts";
 import { observedStates } from "./observe-schema.ts";
+import { stateSources } from "./state-sources.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { checkReferences, checkWorkloadTargets } from "./references.ts";
 import { checkUpgrades } from "./upgrades.ts";
@@ -319,30 +320,6 @@ function withFaultIds(raw: unknown): unknown {
     return { id, ...(fault as object) };
   });
   return { ...(raw as object), faults: named };
-}
-
-/** The states that each entry of a scenario is known to record. */
-export function stateSources(scenario: Scenario): StateSource[] {
-  const { programs, workloads, devices = [] } = scenario.catalog.names;
-  const list = scenario.nodeList;
-  return [
-    ...list.groups.map(({ spec: { program, run, command, observe = {} }, ids }) => {
-      if (run !== undefined || command !== undefined)
-        return { program, ids, states: observedStates(observe), isOpen: true };
-      const { states, isOpen = false } = programs.get(program) ?? {};
-      return { program, ids, states, isOpen };
-    }),
-    ...list.workloads.map(({ spec: { kind, run }, ids }) => ({
-      program: kind,
-      ids,
-      states: run === undefined ? workloads.get(kind)?.states : {},
-    })),
-    ...wantedDevices(scenario, devices).map(({ id, program }) => ({
-      program: program.name,
-      ids: [id],
-      states: program.states,
-    })),
-  ];
 }
 
 function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames): Problem[] {

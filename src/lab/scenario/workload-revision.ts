@@ -4,6 +4,7 @@
 //   1  up to release 0.6
 //   2  write-once keys, long holds of a lock, write probes after the final reads, and Maelstrom's values and final reads;
 //      steps in rounds read a key before they overwrite it after a failover
+//   3  from release 0.13: fewer than two clients for each node begin at different nodes
 import type { RunResult } from "../../results/result.ts";
 import type { WorkloadRevision } from "./client-schema.ts";
 import type { ScenarioInput } from "./model.ts";
@@ -15,7 +16,7 @@ export function findRevision(
   scenario: { readonly found?: unknown },
   entry: { readonly revision?: WorkloadRevision | undefined },
 ): WorkloadRevision {
-  return entry.revision ?? (scenario.found === undefined ? 2 : 1);
+  return entry.revision ?? (scenario.found === undefined ? 3 : 1);
 }
 
 /** The scenario's workloads, with the revision stated in each entry whose requests a generator chooses. */
@@ -25,16 +26,19 @@ export function pinRevisions(input: ScenarioInput): Entry[] {
   );
 }
 
-/** @returns the scenario that repeats a stored run, if that is so old that its generated clients have no revision in their settings. */
-export function withFirstRevision(
+/** @returns the scenario that repeats a stored run, if its generated clients had an earlier revision. The first has none in its settings. */
+export function withStoredRevision(
   input: ScenarioInput,
   { nodes }: Pick<RunResult, "nodes">,
 ): ScenarioInput | undefined {
   const { workload = [] } = input;
-  const hasRevision = nodes.some(({ role, config }) => role === "client" && "revision" in Object(config));
-  if (hasRevision || !workload.some((entry) => isGenerated(input, entry))) return undefined;
-  const pin = (entry: Entry): Entry => (isGenerated(input, entry) ? { ...entry, revision: 1 } : entry);
-  return { ...input, workload: workload.map(pin) };
+  const stored = nodes.flatMap(({ role, config }) =>
+    role === "client" ? ((config as Pick<Entry, "revision">).revision ?? []) : [],
+  );
+  const revision = Math.max(1, ...stored) as WorkloadRevision;
+  const isLater = (entry: Entry): boolean => isGenerated(input, entry) && findRevision(input, entry) > revision;
+  if (!workload.some(isLater)) return undefined;
+  return { ...input, workload: workload.map((entry) => (isLater(entry) ? { ...entry, revision } : entry)) };
 }
 
 function isGenerated({ nodes }: ScenarioInput, entry: Entry): boolean {

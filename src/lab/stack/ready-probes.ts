@@ -1,22 +1,21 @@
 // Repeats the request of `ready: { request }` until a node answers it with success. As in Kubernetes, the request comes from outside
 // the node, and a status from 200 to 399 is a success.
 import type { SimWorld } from "../../sim/world.ts";
-import { PROBE_NODE } from "../../trace/script-records.ts";
 import type { ReadyRequest } from "../scenario/ready-schema.ts";
-import type { ScriptAnswer, ScriptClient } from "../scenario/script-schema.ts";
+import type { ScriptAnswer } from "../scenario/script-schema.ts";
+import type { ProbeClient } from "./probe-client.ts";
 
 export class ReadyProbes {
   readonly #world: SimWorld;
-  /** By the number of the request. */
-  readonly #open = new Map<number, (answer: ScriptAnswer) => void>();
   /** By node: the incarnation that has answered with success. */
   readonly #passed = new Map<string, number>();
   /** By node: the result of the last attempt. */
   readonly #failures = new Map<string, string>();
-  #sent = 0;
-  #hasClient = false;
 
-  constructor(world: SimWorld) {
+  readonly #client: ProbeClient;
+
+  constructor(world: SimWorld, client: ProbeClient) {
+    this.#client = client;
     this.#world = world;
   }
 
@@ -25,8 +24,7 @@ export class ReadyProbes {
     const { check, port = check.port, onReady } = options;
     if (port === undefined || port !== (check.port ?? port)) return;
     const world = this.#world;
-    if (!this.#hasClient) world.start(PROBE_NODE);
-    this.#hasClient = true;
+    this.#client.start();
     const node = world.node(id);
     const { incarnation } = node;
     const isOpen = (): boolean =>
@@ -59,21 +57,7 @@ export class ReadyProbes {
   }
 
   #send(origin: string, { request: written, timeout }: ReadyRequest, onAnswer: (answer: ScriptAnswer) => void): void {
-    const probe = this.#world.node(PROBE_NODE);
-    const client = probe.running as ScriptClient | undefined;
-    if (client === undefined) return;
-    client.onAnswer ??= (step, answer) => {
-      this.#open.get(step)?.(answer);
-      this.#open.delete(step);
-    };
     const [method = "", path = ""] = written.split(" ");
-    const step = this.#sent++;
-    this.#open.set(step, onAnswer);
-    probe.control({
-      type: "request",
-      step,
-      isQuiet: true,
-      request: { method, url: origin + path, headers: [], follows: false, timeout },
-    });
+    this.#client.send({ method, url: origin + path, headers: [], follows: false, timeout }, onAnswer);
   }
 }

@@ -12,6 +12,8 @@ import { endsWithFinalReads, endsWithWorkloads, findTriggerWait, workloadsEnd } 
 import { FinalChecks, type FinalCheck } from "./final-checks.ts";
 import type { GroupPlan } from "./operator/group.ts";
 import { Operators } from "./operator/operators.ts";
+import { findServicePort } from "../scenario/check-operator.ts";
+import { createOperatorClient, ProbeClient } from "./probe-client.ts";
 import { ScriptPlayer } from "./script-player.ts";
 import { StartOrder, type Readiness, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPlan } from "./supervisor.ts";
@@ -67,7 +69,10 @@ export class Stack {
       onReady: (id: string) => this.#operators?.onReady(id),
     };
     const tellsReadiness = scenario.script !== undefined || scenario.faults.some(countsFromReady);
-    this.#order = new StartOrder(cluster, plan.starts, { output: this.#output, delegate, tellsReadiness });
+    const client = new ProbeClient(cluster);
+    const findPort = (node: string): string => findServicePort(scenario, node);
+    cluster.operatorClient = createOperatorClient(cluster, { client, nodeList: scenario.nodeList, findPort });
+    this.#order = new StartOrder(cluster, plan.starts, { output: this.#output, delegate, tellsReadiness, client });
     this.#operators = plan.operated.length === 0 ? undefined : this.#createOperators(plan);
     cluster.deployer = createDeployer(cluster, this.#order, scenario.nodeList);
     this.#supervisor = new Supervisor(cluster, plan, () => this.#faults);
@@ -148,7 +153,7 @@ export class Stack {
     const operators = new Operators({
       world: this.#cluster,
       groups: operated,
-      clients: clients.flatMap(({ id, hasFinalPhase }) => (hasFinalPhase === true ? id : [])),
+      clients: clients.flatMap(({ id, isScript }) => (isScript ? [] : id)),
       markReady: (id) => this.#order.markReady(id),
       describeUnready: (id) => this.#order.describeUnready(id),
       keepsDown: (id) => this.#faults.keepsDown(id),

@@ -17,6 +17,7 @@ import type { Hook } from "../scenario/image-schema.ts";
 import type { HealthCheck, ReadyRequest } from "../scenario/ready-schema.ts";
 import { HealthChecks } from "./health-checks.ts";
 import { PostStart } from "./post-start.ts";
+import { ProbeClient } from "./probe-client.ts";
 import { ReadyProbes } from "./ready-probes.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
 
@@ -95,12 +96,18 @@ export class StartOrder implements TraceListener, Readiness {
   constructor(
     cluster: SimWorld,
     rules: readonly StartRule[],
-    options: { output: LastLines; awaited?: readonly string[]; delegate?: Delegate; tellsReadiness?: boolean },
+    options: {
+      output: LastLines;
+      awaited?: readonly string[];
+      delegate?: Delegate;
+      tellsReadiness?: boolean;
+      client?: ProbeClient;
+    },
   ) {
     this.#cluster = cluster;
     this.#output = options.output;
     this.#health = new HealthChecks(cluster);
-    this.#probes = new ReadyProbes(cluster);
+    this.#probes = new ReadyProbes(cluster, options.client ?? new ProbeClient(cluster));
     const hooks = new Map(rules.flatMap(({ id, postStart }) => (postStart === undefined ? [] : [[id, postStart]])));
     this.#postStart = new PostStart(cluster, hooks);
     this.#waiting = new Set(rules.filter(({ isSpare }) => isSpare !== true));

@@ -258,9 +258,7 @@ function listNotes(result: RunResult, ofRules: readonly string[]): Part {
   lines.push(...ofRules);
   for (const fault of result.faults)
     if (fault.touched === 0 && !fault.optional)
-      lines.push(
-        `${pc.yellow("!")} fault "${fault.id}" (${fault.kind}) ${fault.startedAt < 0 ? "never started" : "had no effect"}; set optional: true if this is intended`,
-      );
+      lines.push(`${pc.yellow("!")} fault "${fault.id}" (${fault.kind}) ${describeInertFault(fault)}`);
   return { paragraph: "notes", rank: "warnings", linesMin: 1, ...keepFirst(lines) };
 }
 
@@ -345,4 +343,9 @@ function describeIdentity({ digest, live }: RunResult, verification: Verificatio
   if (live !== undefined) return `live   real processes at a load of ${live.loadAverage}; ${describeLag(live)}`;
   if (verification === undefined) return `digest ${digest}`;
   return `digest ${digest}, ${verification.holds ? "the same" : verification.secondDigest} in a second process`;
+}
+
+function describeInertFault({ startedAt, obstacle }: RunResult["faults"][number]): string {
+  if (obstacle !== undefined) return `never started, because ${obstacle}`;
+  return `${startedAt < 0 ? "never started" : "had no effect"}; set optional: true if this is intended`;
 }

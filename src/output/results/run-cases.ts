@@ -128,7 +128,10 @@ function faultCase(fault: FaultOutcome, path: readonly (string | number)[]): Cas
   if (fault.touched > 0) return { ...base, ...PASSED };
   const message = `Fault "${fault.id}" (${fault.kind}) had no effect.`;
   if (fault.optional) return { ...base, state: "skipped", kind: "optional", message, details: [] };
-  const when = fault.startedAt < 0 ? "It never started." : `It started at ${formatSeconds(fault.startedAt)}.`;
+  const when =
+    fault.startedAt < 0
+      ? `It never started${fault.obstacle === undefined ? "" : `, because ${fault.obstacle}`}.`
+      : `It started at ${formatSeconds(fault.startedAt)}.`;
   return { ...base, state: "failed", kind: "inert-fault", message, details: [when] };
 }
 

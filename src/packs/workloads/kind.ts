@@ -3,7 +3,7 @@ import type { z } from "zod";
 import type { ClientOperation } from "../../history/client-operation.ts";
 import type { Checker } from "../../lab/checkers/checker.ts";
 import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
-import type { Outcome } from "../../system/ports/observer.ts";
+import type { Observer, Outcome } from "../../system/ports/observer.ts";
 import type { Random } from "../../system/ports/random.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Fields } from "./fields.ts";
@@ -28,6 +28,8 @@ export interface Kind {
   readonly quietMs?: number;
   /** True if a write needs a later request of the same client, as a lock needs its release. Such a kind gets no probers. */
   readonly holdsGrants?: boolean;
+  /** True if every second client only makes the request of {@link Generator.subscribe}. */
+  readonly subscribes?: true;
   createGenerator(options: GeneratorOptions): Generator;
 }
 
@@ -63,6 +65,8 @@ export interface Generator {
   /** Runs after `setup` and before any load. @returns the reason why it must be repeated, if there is one. */
   prepare?(caller: Caller): Promise<string | undefined>;
   next(turn: Turn): Request;
+  /** The only request of a subscriber. @param observer  Of its machine, for what arrives later. */
+  subscribe?(client: number, observer: Observer): Request;
   /** True if the client lets this turn pass, because it still holds a lock. */
   isIdle?(turn: Turn): boolean;
   /** The last request of a client whose load has ended, if it needs one. */

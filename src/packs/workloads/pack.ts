@@ -32,6 +32,7 @@ import { echo } from "./kinds/echo.ts";
 import { listAppend, rwRegister } from "./kinds/list-append.ts";
 import { lock } from "./kinds/lock.ts";
 import { log } from "./kinds/log.ts";
+import { pubsub } from "./kinds/pubsub.ts";
 import { queue } from "./kinds/queue.ts";
 import { register } from "./kinds/register.ts";
 import { set } from "./kinds/set.ts";
@@ -42,7 +43,7 @@ import { defineMajorityServes } from "./rules/majority-serves.ts";
 import { defineReplicasAgree } from "./rules/replicas-agree.ts";
 import { WorkloadSummary } from "./summary.ts";
 
-const KINDS = [register, set, counter, bank, queue, lock, uniqueIds, listAppend, log];
+const KINDS = [register, set, counter, bank, queue, lock, uniqueIds, listAppend, log, pubsub];
 
 /** With those that have only a client for Maelstrom's programs. */
 const ALL_KINDS = [...KINDS, echo, rwRegister];

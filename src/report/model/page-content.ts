@@ -106,7 +106,7 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     stack:
       disclosure.isBare || ofCluster
         ? undefined
-        : maskTexts(readAccount(result)?.main?.violation?.crash?.stack, secrets.mask),
+        : maskTexts(readAccount(result)?.main.violation.crash?.stack, secrets.mask),
     hasCluster: hasCluster(result, whole),
     explanation: service && maskExplanation(service, secrets),
     comparison: comparison && maskTexts(comparison, secrets.mask),

@@ -45,7 +45,7 @@ function nameFailure({ outcome, what: [first = ""] }: Reason, result: RunResult 
   if (outcome === "non-deterministic") return "The run is not deterministic";
   if (outcome !== "violated") return `The run ended with the error ${first}`;
   if (first.startsWith(EXPECTATION)) return `Expectation failed: ${first.slice(EXPECTATION.length)}`;
-  return `Rule failed: ${(result && readAccount(result)?.main?.title) ?? first}`;
+  return `Rule failed: ${(result && readAccount(result)?.main.title) ?? first}`;
 }
 
 function listFaults({ faults, endTime }: RunResult, failedAt: Micros): ShownFault[] {

@@ -4,6 +4,7 @@ import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../text/units.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
 import { endsWithWorkloads, hasGenerator, judgesLateEffects, workloadUntil } from "../../lab/scenario/timeline.ts";
 import { recheck, withoutPlan } from "../plans/generate-plan.ts";
@@ -109,6 +110,24 @@ export function drawWorld(
   // The run must wait for the final reads.
   const { duration: _, ...openEnded } = input;
   return { ...(generated === undefined ? input : openEnded), ...network, ...(workload && { workload }) };
+}
+
+/** Has an auditor judge the plain steps of a cluster, as its table does. @param world  From {@link drawWorld}. */
+export function withPromises(
+  { scenario }: LoadedScenario,
+  cluster: ClusterSurvey,
+  world: ScenarioInput,
+): ScenarioInput {
+  const hasOwnTimes = !scenario.isOpenEnded && scenario.faults.length + scenario.expect.length > 0;
+  const isCluster = cluster.standing === "subject" && cluster.peers.length > 1;
+  if (!isCluster || hasOwnTimes || chooseAuditedLoad(scenario).type !== "audited") return world;
+  // The run must wait for the final reads, and its load keeps its length.
+  const { duration: _, promises = {}, workload = [], ...input } = world;
+  const withEnd = workload.map((entry, i) => {
+    const spec = scenario.workload[i] as WorkloadSpec;
+    return spec.run === undefined ? { until: formatDuration(workloadUntil(scenario, spec)), ...entry } : entry;
+  });
+  return { ...input, promises, workload: withEnd };
 }
 
 /** The keys that give the steps of a scenario's only workload the clients of a generator, if they fit one. */

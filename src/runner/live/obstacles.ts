@@ -126,6 +126,8 @@ function findFaultObstacle(scenario: Scenario, fault: Fault): string | undefined
   if (live !== true) return refuse(", because only the simulator can inject it");
   if (fault.kind === "disk-slow" && fault.opBy !== undefined)
     return refuse(" with opBy, because only syncs can be delayed");
+  if (fault.kind === "restart" && fault.newAddress === true)
+    return refuse(" with newAddress, because a real machine keeps its address");
   const step = findDiskStep(fault);
   if (step !== undefined && !step.startsWith("disk sync"))
     return refuse(` at the step "${step}", because the only steps of a real disk that Faultline sees are its syncs`);

@@ -107,8 +107,12 @@ export interface Sim<Node extends string = string> {
   /** The names of all nodes, without clients. */
   readonly nodes: readonly Or<Node>[];
 
-  /** The running node that claims to lead with the highest term, if any. @param cluster  Needed if several clusters have a leader. */
-  leader(cluster?: string): Or<Node> | undefined;
+  /**
+   * The running node that claims to lead with the highest term, if any.
+   *
+   * @param cluster  Its name, if several clusters have a leader. `{ of: "2" }` asks for the leader of a shard, by the state `role>2`.
+   */
+  leader(cluster?: string | { readonly of: string | number }): Or<Node> | undefined;
   /** The current value of a state, such as `role` or `fence`. A node that is down has only `process`. */
   state<Key extends StateKey>(node: Or<Node>, key: Key): StateValue<Key> | undefined;
   /** All current states of a node. */

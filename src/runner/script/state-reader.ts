@@ -1,7 +1,7 @@
 // The states of the nodes, as a script reads them and waits for them.
 import { declaredStateKeys } from "../../lab/run/checks.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
-import { resolveTargets } from "../../sim/faults/targets.ts";
+import { findLeader, LEADING_ROLES, resolveTargets } from "../../sim/faults/targets.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import { nearest } from "../../text/nearest.ts";
 import { familyOf, isLink } from "../../trace/state-table.ts";
@@ -57,13 +57,19 @@ export class StateReader {
     return [...this.#asked].reverse();
   }
 
-  leader(cluster: string | undefined): string | undefined {
+  leader(cluster: string | { readonly of: string | number } | undefined): string | undefined {
     const { clusterNames, memberIds } = this.#scenario.nodeList;
+    if (typeof cluster === "object") {
+      const key = `role>${cluster.of}`;
+      for (const node of memberIds) this.#note(node, key);
+      return findLeader(this.#world, memberIds, { key, leads: LEADING_ROLES });
+    }
     if (cluster !== undefined)
       requireKnown("sim.leader()", { what: "cluster", given: cluster, known: [...clusterNames.keys()] });
     for (const node of clusterNames.get(cluster ?? "") ?? memberIds) this.#note(node, "role");
     const role = cluster === undefined ? "leader" : `leader(${cluster})`;
-    return resolveTargets([[role]], this.#world, this.#world.rng.stream("script"))?.groups[0]?.[0];
+    // The written scenario has no such call, so its draw must move no stream of the run.
+    return resolveTargets([[role]], this.#world, this.#world.rng.open("script")).groups?.[0]?.[0];
   }
 
   /** @param findSite  Called only for a key that may be a typo. */

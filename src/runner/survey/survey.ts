@@ -59,6 +59,8 @@ export interface NodeSurvey {
   readonly hasFence?: boolean;
   /** True if it created a circuit breaker. */
   readonly hasBreaker?: boolean;
+  /** True if its program had a listener for SIGTERM. */
+  readonly handlesStop?: true;
   /** The longest time without an activity; absent for one that it never showed. */
   readonly gaps: Readonly<Partial<Record<Activity, Micros>>>;
 }
@@ -84,6 +86,10 @@ export interface ClusterSurvey {
   readonly operations: "history" | "requests" | "none";
   /** True if operations succeeded at every peer, and not only at a leader. */
   readonly doAllServe?: boolean;
+  /** True if the clients asked several peers and each of those acknowledged writes, or if they made none. */
+  readonly doAllWrite?: boolean;
+  /** True if the run went on after its load, and no peer was the hub of the messages then. A leader's heartbeats would make it one. */
+  readonly isEvenWhenIdle?: boolean;
   /** From the first success of a client to the end of the load that the nemesis gets by default. */
   readonly window: readonly [Micros, Micros];
   /** Absent for a cluster without a leader. */
@@ -151,6 +157,8 @@ export interface Survey {
   readonly sessions?: SessionSurvey;
   /** Present if it has a Node.js service. */
   readonly service?: ServiceSurvey;
+  /** In a suite, by the first node of a group: the sites of the calls that it makes only after SIGTERM, in their order. */
+  readonly farewells?: Readonly<Record<string, readonly string[]>>;
   /** True if a script under `workload` ended by itself. */
   readonly hasFiniteScript?: true;
   /** If incidents run on another form of the scenario: the survey of that form, or why it fails, as a clause. */
@@ -161,4 +169,19 @@ export interface Survey {
 export function isSession({ sessions }: Survey, { from, to }: Pick<Site, "from" | "to">): boolean {
   const { clients = [], servers = [] } = sessions ?? {};
   return (clients.includes(from) && servers.includes(to)) || (clients.includes(to) && servers.includes(from));
+}
+
+/**
+ * The evidence for one leader of the whole cluster. Under a load with few keys, the primary of their shard is a hub too. So messages
+ * count only if some member refuses writes, or if there is a hub without a load as well.
+ */
+export function findLeaderEvidence({ cluster }: Survey): LeaderEvidence | undefined {
+  const isOfLoad = cluster?.evidence === "messages" && cluster.doAllWrite === true && cluster.isEvenWhenIdle === true;
+  return isOfLoad ? undefined : cluster?.evidence;
+}
+
+/** True if every member of the cluster has taken writes, and nothing shows a leader. */
+export function isLeaderless(survey: Survey): boolean {
+  const hasRoles = survey.nodes.some(({ hasLed, wasPrimary }) => hasLed || wasPrimary);
+  return survey.cluster?.doAllWrite === true && !hasRoles && findLeaderEvidence(survey) === undefined;
 }

@@ -1,6 +1,7 @@
 import type { Step } from "../../trace/calls/step.ts";
 import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { requestLog } from "../../service/outages/requests.ts";
 import { ClusterSurveyor } from "./cluster-surveyor.ts";
 import { protectedWritesView } from "./protected-writes.ts";
 import { SessionSurveyor } from "./session-surveyor.ts";
@@ -66,6 +67,7 @@ export class Surveyor {
   /** The time of the exit of each. */
   readonly #oneOffs = new Map<string, Micros>();
   readonly #leaders = new Set<string>();
+  readonly #graceful = new Set<string>();
   readonly #primaries = new Set<string>();
   /** Clients that are in the setup of their workload. */
   readonly #preparing = new Set<string>();
@@ -83,7 +85,10 @@ export class Surveyor {
     this.#scenario = scenario;
     this.#readView = readView;
     this.#log = new StepLog(scenario);
-    this.#cluster = new ClusterSurveyor(scenario);
+    this.#cluster = new ClusterSurveyor(
+      scenario,
+      readView(requestLog).loads.map(({ facts }) => facts),
+    );
     this.#sessions = new SessionSurveyor(scenario);
     this.#services = new ServiceSurveyor(scenario);
     this.#members = new Set(memberIds);
@@ -91,6 +96,8 @@ export class Surveyor {
     this.#clients = new Map(workloads.flatMap(({ spec, ids }) => ids.map((id) => [id, spec.run !== undefined])));
     faults.observe((step) => {
       if (!isFounded()) this.#startedAt = cluster.kernel.now;
+      if (this.#members.has(step.from) && cluster.node(step.from).running?.handlesTermination?.() === true)
+        this.#graceful.add(step.from);
       this.#onStep(step, cluster.kernel.now);
     });
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
@@ -155,6 +162,7 @@ export class Surveyor {
     const cluster = this.#cluster.finish(
       timing.window,
       new Set([...this.#oneOffs.keys(), ...(sessions?.clients ?? [])]),
+      result.endTime,
     );
     const service = this.#services.finish(result, new Set(this.#oneOffs.keys()), this.#startUpRecords);
     return {
@@ -187,7 +195,7 @@ export class Surveyor {
     const { type, from, to, request } = step;
     // Most lines only report another step, which is a site itself.
     if (type === "print") return;
-    this.#cluster.onStep(step);
+    this.#cluster.onStep(step, time);
     this.#sessions.onStep(step);
     const { site, marks } = this.#log.note(step, time);
     this.#services.onStep(step, site);
@@ -279,6 +287,7 @@ export class Surveyor {
       id,
       isOneOff: this.#oneOffs.has(id),
       ...(isSetUp && { isSetUp }),
+      ...(this.#graceful.has(id) && ({ handlesStop: true } as const)),
       hasLed: this.#leaders.has(id),
       ...(this.#primaries.has(id) && ({ wasPrimary: true } as const)),
       ...this.#readView(protectedWritesView).describeNode(id),

@@ -116,7 +116,7 @@ export class StepLog {
   }
 
   end(operation: BegunOperation, attempt: Attempt): void {
-    const { begunAt, time, hasGivenUp = false } = attempt;
+    const { begunAt, time, hasGivenUp = false, waitsSince = begunAt } = attempt;
     const step = this.#findStep(attempt.step);
     this.#open.delete(operation);
     step.attempts++;
@@ -124,8 +124,8 @@ export class StepLog {
       this.#guesses.set(operation.name, step);
       if (operation.guess.backlog.drop(operation)) step.backlog.begin(operation);
     }
-    if (this.#hasFaults) addWait(step.waits, { from: begunAt, to: time, isOpen: false, hasGivenUp });
-    else if (begunAt >= this.#firstSuccessAt) step.waitMax = Math.max(step.waitMax, time - begunAt);
+    if (this.#hasFaults) addWait(step.waits, { from: waitsSince, to: time, isOpen: false, hasGivenUp });
+    else if (waitsSince >= this.#firstSuccessAt) step.waitMax = Math.max(step.waitMax, time - waitsSince);
 
     if (!isFailure(attempt)) return this.#noteAnswer(step, attempt);
     step.tally.addError(begunAt, attempt.text);

@@ -6,6 +6,8 @@ import type { Reply } from "../../lab/checkers/facts.ts";
 export interface Attempt extends CallEvent, Required<Omit<Reply, "isRead">> {
   readonly client: string;
   readonly begunAt: Micros;
+  /** Of a step with `until`: the start of its first attempt. Its client waits from then on. */
+  readonly waitsSince?: Micros;
   /** True if the client's own time limit has ended it. */
   readonly hasGivenUp?: boolean;
 }

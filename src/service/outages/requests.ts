@@ -76,7 +76,9 @@ export class RequestLog implements TraceListener {
     const { load } = client;
     const { grade, text, step = begun.name } = load.facts.readReply(outcome, value);
     const hasGivenUp = grade === "unanswered" && isTimeout(value);
-    client.last = { client: node, step, grade, text, begunAt: begun.begunAt, time, record: id, hasGivenUp };
+    const { waitedMs } = Object(value) as { readonly waitedMs?: number };
+    const wait = waitedMs !== undefined && { waitsSince: time - 1_000 * waitedMs };
+    client.last = { client: node, step, grade, text, begunAt: begun.begunAt, time, record: id, hasGivenUp, ...wait };
     if (!client.isLoading) return load.steps.drop(begun);
     this.counts.attempts++;
     if (outcome !== "ok") this.counts.failed++;

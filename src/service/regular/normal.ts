@@ -1,5 +1,6 @@
 // Whether a service is back to normal: its regular work goes on since the last fault, no write is multiplied, and no request fails.
 import { getOrAdd } from "../../data/maps.ts";
+import { hasAuditor } from "../../lab/checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RegularWork } from "./regular-work.ts";
 import type { SuccessLog, WorkKind } from "./success-log.ts";
@@ -105,6 +106,8 @@ export class Recovery {
     { log, now }: { readonly log: SuccessLog; readonly now: Micros },
   ): WorkState {
     if (state.type !== "normal" || !canMultiply(work)) return state;
+    // The members also pass on the requests of an auditor, which the usual rate does not include.
+    if (work.needsLoad && hasAuditor(log.run)) return state;
     const workers = listWorkers(work, log, now);
     if (work.type === "upkeep" && workers.size < 2) return state;
     const multiplied = { type: "multiplied", since: state.since } as const;

@@ -11,7 +11,11 @@ import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.t
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { runReliably, type ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
-import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import type { Audit } from "../../history/promises/audit.ts";
+import { learn, type Controls, type Lesson } from "../../history/promises/learn.ts";
+import { auditLog, type AuditLog } from "../../lab/checkers/history/audit-log.ts";
+import { createControlInputs } from "./promise-controls.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { ROUTINE } from "../regular/regular-work.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
@@ -30,8 +34,14 @@ import type { JudgedRun } from "./judged-run.ts";
 
 const FOLLOWED_TASKS = {};
 const RESULTS = {};
+const LESSONS = { sharedAs: "promises" };
 
 type ReadBaseline = <Fold extends TraceListener, Value>(reading: Reading<Fold, Value>) => BaselineReading<Value>;
+
+const withoutSubject: NonNullable<RunHooks["changeRule"]> = (rule) => ({
+  ...rule,
+  premises: () => "another run is being judged",
+});
 
 export function createOtherRuns(run: JudgedRun): OtherRuns {
   return new RelatedRuns(run);
@@ -66,6 +76,41 @@ export class RelatedRuns implements OtherRuns {
       if (this.#cache.peek(OWN_CALLS, name) === undefined) this.#cache.set(OWN_CALLS, name, read(OWN_CALLS));
       return read(reading);
     });
+  }
+
+  async learnPromises(): Promise<ProbeResult<Lesson>> {
+    const inputs = createControlInputs(this.#run.loaded);
+    if (inputs === undefined) return { problem: "no workload has plain steps that read" };
+    return this.#cache.get(LESSONS, JSON.stringify(inputs.calm), async () => {
+      const controls: Partial<Record<keyof Controls, Audit>> = {};
+      for (const [name, input] of Object.entries(inputs)) {
+        const audit = await this.#audit(input);
+        if (audit === undefined) return { problem: "a control run did not get to the end of its final reads" };
+        controls[name as keyof Controls] = audit;
+      }
+      return { value: learn(controls as Controls) };
+    });
+  }
+
+  async #audit(input: ScenarioInput): Promise<Audit | undefined> {
+    const { loaded, signal } = this.#run;
+    const control = loadBaseline(loaded, input);
+    if (control === undefined) return undefined;
+    let log: AuditLog | undefined;
+    const hooks: RunHooks = {
+      views: [auditLog],
+      changeRule: withoutSubject,
+      connect: ({ readView }) => (log = readView(auditLog)),
+    };
+    await runReliably(control, {
+      purpose: "control",
+      seed: BASELINE_SEED,
+      analysis: analyseService({ isBaseline: true }),
+      strict: false,
+      extensions: [() => hooks],
+      ...(signal && { signal }),
+    });
+    return log?.read();
   }
 
   probeLongRun<Value>(
@@ -190,7 +235,7 @@ export class RelatedRuns implements OtherRuns {
     let steering: Steering;
     const hooks: RunHooks = {
       views: [view, ROUTINE.view, USUAL.view, LEARNED_WORK.view, OWN_CALLS.view],
-      changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
+      changeRule: withoutSubject,
       connect: (own) => (steering = own),
     };
     const { signal } = this.#run;

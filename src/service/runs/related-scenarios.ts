@@ -26,6 +26,7 @@ const UNUSED_KEYS: readonly string[] = [
   "plan",
   "incidents",
   "margin",
+  "promises",
   "explore",
   "checks",
   "skipChecks",
@@ -50,7 +51,7 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     const { settling } = findWorkload(scenario, spec.kind);
     const until = scenario.explore?.baseline ?? spec.until;
     return {
-      ...omit(written, ["probes", "laterSteps", settling?.key ?? ""]),
+      ...omit(written, ["probes", "audit", "laterSteps", settling?.key ?? ""]),
       ...(until !== undefined && { until: roundUp(until) }),
     };
   });

@@ -31,6 +31,7 @@ export { kill } from "./process/kill.ts";
 export { leapSecond } from "./clock/leap-second.ts";
 export { loss } from "./network/loss.ts";
 export { lull } from "./service/lull.ts";
+export { readsOnly } from "./service/reads-only.ts";
 export { join, leave } from "./process/membership.ts";
 export { cutShort } from "./network/cut-short.ts";
 export { noAnswer } from "./network/no-answer.ts";

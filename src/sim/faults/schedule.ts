@@ -14,7 +14,7 @@ import {
   type FaultKind,
 } from "./fault.ts";
 import { ENGINE_FAULTS, withFaultIds, type FaultKinds, type FaultSpec } from "./registry.ts";
-import { resolveTargets, type NodeId, type ResolvedTargets, mayBeRole } from "./targets.ts";
+import { describeUnmatched, resolveTargets, type NodeId, type ResolvedTargets, mayBeRole } from "./targets.ts";
 import { isAtCall, isTriggered, type Trigger, type When } from "./trigger.ts";
 import { awaitState, StepTriggers, type CallOptions, type StepObserver } from "./triggers.ts";
 
@@ -175,6 +175,8 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   #origin: Micros = Infinity;
   #ends: Ends;
   #trigger: Trigger | undefined;
+  /** The role for which it waits. */
+  #unmatched: string | undefined;
 
   constructor(options: ActiveFaultOptions) {
     this.id = options.spec.id;
@@ -285,6 +287,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
       roles: this.#targets.roles,
       touched: this.#touched,
       optional: this.spec.optional,
+      ...(this.#unmatched !== undefined && { obstacle: describeUnmatched(this.#unmatched) }),
     };
   }
 
@@ -295,7 +298,8 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     const trigger = this.#trigger;
     const ends = trigger && { caller: trigger.node, callee: trigger.server ?? trigger.node };
     const targets = resolveTargets(this.#kind.groups(spec), cluster, this.random, ends);
-    if (targets === undefined) {
+    this.#unmatched = targets.groups === undefined ? targets.unmatched : undefined;
+    if (targets.groups === undefined) {
       cluster.at(now + RETRY, this.#tryToStart);
       return;
     }

@@ -17,6 +17,7 @@ export const PRIMARY = "primary";
 /** Values of the state `role`, for members that elect a leader and for those of a database. */
 const ELECTED = { leads: ["leader"], follows: ["follower"] };
 const REPLICATED = { leads: [PRIMARY], follows: ["secondary", "replica"] };
+export const LEADING_ROLES: readonly string[] = [...ELECTED.leads, ...REPLICATED.leads];
 const OF_CLUSTER = new RegExp(String.raw`^(${[...CLUSTER_ROLES, PRIMARY].join("|")})\((\w[\w.-]{0,255})\)$`);
 /** The two ends of the call at which a fault starts. */
 export const CALL_ROLES: readonly string[] = ["caller", "callee"];
@@ -24,19 +25,38 @@ const RANDOM = /^random\((\d+)\)$/;
 const HOLDER = /^holder\((.{1,256})\)$/;
 const PROGRAM = /^program\(([a-z][a-z0-9-]*)\)$/;
 
-export const targetSchema = z
+/** `state(role>2=primary)`, which a scenario writes as `{ "role>2": primary }`. */
+const STATE = /^state\(([\w.>-]{1,256})=(.{0,256})\)$/;
+const A_STATE = 'one state with its value, such as { "role>2": primary }';
+
+const namedTargetSchema = z
   .string({ error: "a node, or a role" })
   .regex(
     new RegExp(
-      String.raw`^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|\w[\w.-]{0,255})$|${OF_CLUSTER.source}|${HOLDER.source}`,
+      String.raw`^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|\w[\w.-]{0,255})$|${OF_CLUSTER.source}|${HOLDER.source}|${STATE.source}`,
     ),
     {
       error: "a node, such as n1, or a role, such as leader, leader(CLUSTER), random(2) or program(NAME)",
     },
-  )
-  .describe(
-    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), holder(KEY) (the node that holds this lock), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
   );
+
+const stateTargetSchema = z
+  .record(z.string(), z.union([z.string(), z.number(), z.boolean()], { error: A_STATE }))
+  .refine((state) => Object.keys(state).length === 1, { error: A_STATE });
+
+export const targetSchema = z
+  .codec(z.union([namedTargetSchema, stateTargetSchema], { error: "a node, or a role" }), namedTargetSchema, {
+    decode: (target) =>
+      typeof target === "string" ? target : formatStateTarget(...(Object.entries(target)[0] as [string, string])),
+    encode: (target) => target,
+  })
+  .describe(
+    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), holder(KEY) (the node that holds this lock), a state such as { "role>2": primary } (the running nodes in it), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
+  );
+
+export function formatStateTarget(key: string, value: string): Target {
+  return `state(${key}=${value})`;
+}
 
 /** Splits `leader(east)` into the role and the name of its cluster. Every other target is returned whole. */
 export function parseRole(target: Target): { readonly role: string; readonly cluster?: string } {
@@ -58,6 +78,7 @@ export function isRole(target: Target): boolean {
     CALL_ROLES.includes(target) ||
     RANDOM.test(target) ||
     HOLDER.test(target) ||
+    STATE.test(target) ||
     PROGRAM.test(target)
   );
 }
@@ -77,7 +98,10 @@ export interface TargetWorld {
   readonly clusters?: Pick<Clusters, "find" | "hasRoles">;
   readonly findHolder?: ((key: string) => string | undefined) | undefined;
   readonly findSoloWorker?: ((candidates: readonly string[]) => string | undefined) | undefined;
-  readonly board: { get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined };
+  readonly board: {
+    get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined;
+    of?(node: NodeId): ReadonlyMap<string, unknown>;
+  };
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program"> & Partial<Pick<SimNode, "standing">>;
 
@@ -93,7 +117,7 @@ export interface ResolvedTargets {
 // Fixed targets are resolved first, so that drawn ones are different; `rest` comes last.
 const ORDER = [
   CALL_ROLES,
-  ["leader", PRIMARY, "holder"],
+  ["leader", PRIMARY, "holder", "state"],
   ["program"],
   ["all"],
   ["followers"],
@@ -109,14 +133,14 @@ const ORDER = [
  * nodes that the fault names otherwise, if there are enough. `any-follower` and `random(k)` are drawn for each
  * occurrence; all other roles are constant. Roles never include clients.
  *
- * @returns `undefined` while a role cannot be resolved, because there is no leader, no holder or no node with a program.
+ * @returns the first role that matches no node, as while there is no leader, no holder or no node with a program.
  */
 export function resolveTargets(
   groups: readonly (readonly Target[])[],
   cluster: TargetWorld,
   random: RngStream,
   ends: CallEnds = {},
-): ResolvedTargets | undefined {
+): ResolvedTargets | { readonly unmatched: Target; readonly groups?: undefined } {
   const resolution = new Resolution(cluster, random, groups.flat());
   for (const [role, node] of Object.entries(ends)) if (groups.flat().includes(role)) resolution.fix(role, node);
   const meanings = groups.map((group) =>
@@ -128,7 +152,7 @@ export function resolveTargets(
         const { role } = parseRole(target);
         if (isName(cluster, target) || !roles.includes(role.replace(/\(.*/, ""))) continue;
         const meant = resolution.resolve(target);
-        if (meant === undefined) return undefined;
+        if (meant === undefined) return { unmatched: target };
         (meanings[g] as (readonly NodeId[])[])[t] = meant;
       }
     }
@@ -139,12 +163,27 @@ export function resolveTargets(
   };
 }
 
-/** The running member that claims to lead, with the highest term. */
-function findLeader(cluster: TargetWorld, members: readonly NodeId[], values: readonly string[]): NodeId | undefined {
+/** Why a role matches no node, as a clause. */
+export function describeUnmatched(target: Target): string {
+  const [, key, value] = STATE.exec(target) ?? [];
+  if (key !== undefined) return `no running node had the state ${key}=${value ?? ""}`;
+  const { role } = parseRole(target);
+  const needsLeader = ["leader", PRIMARY, "followers", "any-follower"].includes(role);
+  const advice =
+    ": no node recorded a role as leader, and none served or worked alone. Name a node, or read role with observe";
+  return `its target ${target} matched no node${needsLeader ? advice : ""}`;
+}
+
+/** The running member that claims to lead, with the highest term. @param claim  The state of such a claim, and its values. */
+export function findLeader(
+  cluster: TargetWorld,
+  members: readonly NodeId[],
+  { key = "role", leads: values }: { readonly key?: string; readonly leads: readonly string[] },
+): NodeId | undefined {
   let leader: NodeId | undefined;
   let highest = -1;
   for (const node of members.map((id) => cluster.node(id))) {
-    const role = cluster.board.get(node.id, "role");
+    const role = cluster.board.get(node.id, key);
     const term = Number(role?.fields["term"] ?? 0);
     if (node.state !== "up" || !values.includes(role?.value ?? "") || term <= highest) continue;
     leader = node.id;
@@ -165,6 +204,7 @@ class Resolution {
   readonly #members: readonly NodeId[];
   /** Nodes that something in this fault means already. */
   readonly #named: Set<string>;
+  #inferred: NodeId | undefined;
 
   constructor(cluster: TargetWorld, random: RngStream, targets: readonly Target[]) {
     this.#cluster = cluster;
@@ -206,11 +246,11 @@ class Resolution {
     const key = parseHolder(role);
     if (key !== undefined) return listOf(this.#cluster.findHolder?.(key));
     if (CALL_ROLES.includes(role)) return undefined;
+    const [, stateKey, value] = STATE.exec(role) ?? [];
+    if (stateKey !== undefined) return this.#listInState(stateKey, value);
     switch (role) {
       case "leader":
-        return listOf(
-          findLeader(this.#cluster, peers, words.leads) ?? (isOfDatabase ? undefined : this.#findSoloWorker(peers)),
-        );
+        return listOf(findLeader(this.#cluster, peers, words) ?? (isOfDatabase ? undefined : this.#inferLeader(peers)));
       case PRIMARY:
         return listOf(this.#findPrimary(cluster === undefined ? this.#members : peers, peers));
       case "followers":
@@ -241,6 +281,26 @@ class Resolution {
     return ids.length === 0 ? undefined : ids;
   }
 
+  #listInState(key: string, value: string | undefined): readonly NodeId[] | undefined {
+    const { board } = this.#cluster;
+    const ids = this.#members.filter(
+      (id) => this.#cluster.node(id).state !== "down" && board.get(id, key)?.value === value,
+    );
+    return ids.length === 0 ? undefined : ids;
+  }
+
+  /** For a cluster without the state `role`. All roles of one fault follow from the same leader. */
+  #inferLeader(peers: readonly NodeId[]): NodeId | undefined {
+    return (this.#inferred ??= this.#drawShardLeader(peers) ?? this.#findSoloWorker(peers));
+  }
+
+  #drawShardLeader(peers: readonly NodeId[]): NodeId | undefined {
+    const keys = peers.flatMap((id) => [...(this.#cluster.board.of?.(id).keys() ?? [])]);
+    const shards = [...new Set(keys)].filter((key) => key.startsWith("role>")).sort();
+    const leaders = shards.flatMap((key) => findLeader(this.#cluster, peers, { key, leads: LEADING_ROLES }) ?? []);
+    return leaders.length === 0 ? undefined : leaders[this.#random.integer(0, leaders.length - 1)];
+  }
+
   #findSoloWorker(peers: readonly NodeId[]): NodeId | undefined {
     const cluster = this.#cluster;
     const worker = cluster.clusters?.hasRoles === true ? undefined : cluster.findSoloWorker?.(peers);
@@ -258,14 +318,17 @@ class Resolution {
   /** Without a database among the candidates, the primary is the leader of the peers. */
   #findPrimary(candidates: readonly NodeId[], peers: readonly NodeId[]): NodeId | undefined {
     return this.#isReplicated(candidates)
-      ? findLeader(this.#cluster, candidates, REPLICATED.leads)
-      : findLeader(this.#cluster, peers, ELECTED.leads);
+      ? findLeader(this.#cluster, candidates, REPLICATED)
+      : (findLeader(this.#cluster, peers, ELECTED) ?? this.#inferLeader(peers));
   }
 
   /** Running followers, if there is a leader. */
-  #followers(peers: readonly NodeId[], { leads, follows }: typeof ELECTED): readonly NodeId[] | undefined {
-    if (findLeader(this.#cluster, peers, leads) === undefined) return undefined;
-    return peers.filter((id) => this.#cluster.node(id).state === "up" && this.#hasRole(id, follows));
+  #followers(peers: readonly NodeId[], words: typeof ELECTED): readonly NodeId[] | undefined {
+    const running = peers.filter((id) => this.#cluster.node(id).state === "up");
+    if (findLeader(this.#cluster, peers, words) !== undefined)
+      return running.filter((id) => this.#hasRole(id, words.follows));
+    const leader = words === ELECTED ? this.#inferLeader(peers) : undefined;
+    return leader === undefined ? undefined : running.filter((id) => id !== leader);
   }
 
   /** Picks `count` of the ids, in their order, and prefers those that the fault does not name otherwise. */

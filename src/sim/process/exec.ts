@@ -70,6 +70,15 @@ export function runOnNode(
     end(process === undefined ? "not-started" : "timeout");
     enterMachine(world, id, () => process?.signal(SIGKILL));
   });
+  if (world.operatorClient?.serves(id) === true) {
+    process = { signal: () => undefined, write: () => undefined };
+    const words = options.command.slice(1).filter((word) => typeof word === "string");
+    const onAnswer = (isSuccess: boolean, text: string): void => {
+      if (!hasEnded) output.add("stdout", text);
+      end("exited", isSuccess ? 0 : 1);
+    };
+    return world.operatorClient.send(id, words, { timeout, onEnd: onAnswer });
+  }
   enterMachine(world, id, (access) => {
     if (hasEnded) return;
     // The node may end within this call, when the command has begun already.

@@ -16,6 +16,8 @@ export interface Version {
   /** Path from the working directory. */
   readonly run?: string | undefined;
   readonly command?: readonly Word[] | undefined;
+  /** For `run`: arguments to add. */
+  readonly args?: readonly Word[] | undefined;
   readonly image?: string | undefined;
   readonly env?: Readonly<Record<string, Word>> | undefined;
 }

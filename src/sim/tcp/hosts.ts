@@ -7,6 +7,7 @@ export const LOCAL = new Map([["localhost", "127.0.0.1"]]);
 export class Hosts {
   readonly #addresses = new Map<string, string>(LOCAL);
   readonly #names = new Map<string, NodeId>();
+  readonly #retired = new Set<string>();
 
   private constructor(names: readonly NodeId[], fixed: ReadonlyMap<string, string>) {
     for (const [name, address] of fixed) {
@@ -37,6 +38,17 @@ export class Hosts {
   /** Address of a machine, or of `localhost`. */
   addressOf(name: string): string | undefined {
     return this.#addresses.get(name) ?? this.#addresses.get(name.toLowerCase());
+  }
+
+  /** Gives a machine an address that it has not had. Nobody answers at the old one. */
+  move(name: NodeId): void {
+    const old = this.#addresses.get(name) as string;
+    this.#retired.add(old);
+    let place = deriveAddress(name);
+    while (this.#names.has(dotted(place)) || this.#retired.has(dotted(place))) place = (place + 256) & 0xff_ffff;
+    this.#names.delete(old);
+    this.#addresses.set(name, dotted(place));
+    this.#names.set(dotted(place), name);
   }
 
   /** The machine with this address; `undefined` for loopback addresses. */

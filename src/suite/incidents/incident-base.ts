@@ -1,4 +1,5 @@
 // The form of a scenario on which its incidents build: without faults, and with a load that goes on.
+import type { PromiseName } from "../../history/promises/audit.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
@@ -12,6 +13,7 @@ import { maskSecrets } from "../../text/secrets/masks.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import { measureFailover } from "../../runner/faults/failover.ts";
 import { hasPassed, type SearchedScenario } from "../../runner/faults/variations.ts";
+import { withFarewells } from "./farewells.ts";
 import { withoutPeerServices } from "../../runner/survey/hidden-peers.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
@@ -27,6 +29,8 @@ export interface IncidentBase extends SearchedScenario {
   readonly loaded: LoadedScenario;
   /** Why its runs cannot last as long as an incident needs, as a clause. */
   readonly obstacle: string | undefined;
+  /** The promises of the accepted results, which count as declared. */
+  readonly acceptedPromises?: readonly PromiseName[] | undefined;
 }
 
 /** The keys of a workload that sends its steps slowly, again and again. */
@@ -50,9 +54,13 @@ export function findIncidentBase(loaded: LoadedScenario, survey: Survey): Incide
 export async function withIncidentSurvey(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
   const own = findOwnForm(loaded);
   const isWanted = loaded.input.incidents !== undefined || survey.service?.hasFailed === false;
-  if (own === undefined || !isWanted) return survey;
+  const complete = (template: LoadedScenario, usual: Survey): Promise<Survey> | Survey =>
+    loaded.input.incidents === undefined || usual.service?.hasFailed !== false ? usual : withFarewells(template, usual);
+  if (own === undefined) return complete(withoutWrittenFaults(loaded), survey);
+  if (!isWanted) return survey;
   const { survey: ownSurvey, result } = await surveyScenario(own);
-  if (hasPassed(result)) return { ...survey, ofIncidents: { survey: await measureFailover(own, ownSurvey) } };
+  if (hasPassed(result))
+    return { ...survey, ofIncidents: { survey: await complete(own, await measureFailover(own, ownSurvey)) } };
   const index = loaded.input.workload?.findIndex((entry) => isRepeated(entry, loaded)) ?? -1;
   const obstacle =
     index < 0

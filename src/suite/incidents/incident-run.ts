@@ -28,7 +28,10 @@ import { ChartRecorder } from "./outage-chart.ts";
 import { IncidentPlayer, type PlayerOptions } from "./player.ts";
 import { aimTiming, findPhase, type Aim } from "./timings.ts";
 import type { RunOptions } from "../../runner/run-options.ts";
-import { ProbeSpan, withProbes } from "./probe-span.ts";
+import { WatcherSpan, withProbes } from "./watcher-span.ts";
+import { isAudited, withAudit } from "./audited-table.ts";
+import type { Lesson } from "../../history/promises/learn.ts";
+import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { createFollower } from "../../service/runs/following.ts";
 import { failsOver } from "../../service/serving/fails-over.ts";
@@ -64,7 +67,7 @@ export async function playTiming(
     const { work } = await readUsual(base, options);
     const aim = aimTiming(incident, timing, { work, window: base.survey.window });
     const watch = timing === 1 ? incident.watch : undefined;
-    return playIncidents(base, [{ ...aim, watch }], options);
+    return playIncidents(base, [{ ...aim, timing, watch }], options);
   }
   // The scenario's own incidents do not need a load that goes on.
   const [from, to] = base.survey.window;
@@ -120,23 +123,26 @@ export async function playIncidents(
   const follower = incident.ways && createFollower({});
   const extend = (): RunHooks => {
     const end = new OpenEnd(template.scenario, open.scenario);
-    const probes = new ProbeSpan(open);
+    const probes = new WatcherSpan(open, "probes");
+    const audit = new WatcherSpan(open, "audit");
     return {
       addsFaults: true,
       allowsLongRun: true,
       views: IncidentPlayer.views,
-      changeMachines: (machines) => probes.changeMachines(end.changeMachines(machines)),
+      changeMachines: (machines) => audit.changeMachines(probes.changeMachines(end.changeMachines(machines))),
       connect(steering) {
         end.connect(steering);
         probes.connect(steering);
+        audit.connect(steering);
         player = new IncidentPlayer(steering, {
           ...settings,
           probes,
+          audit,
           follower,
           onEnd: () => end.end(),
         });
       },
-      rewrite: (endTime) => (sized = recheck(open, probes.write(end.write(open.input, endTime)))),
+      rewrite: (endTime) => (sized = recheck(open, audit.write(probes.write(end.write(open.input, endTime))))),
     };
   };
   const recorder = new ChartRecorder();
@@ -200,7 +206,11 @@ function prepare(base: IncidentBase, aims: readonly Aim[]): LoadedScenario {
     ...(hitsStartUp && group.restart === "and-report" && { restart: "on-failure" as const }),
     ...(aims.some(({ incident }) => incident.surgingGroup === index) && { surge: true }),
   }));
-  return withOpenEnd(recheck(template, { ...input, nodes }), base.template.scenario);
+  // A run that breaks single calls would break those of the auditor too.
+  const { promises: _, ...unaudited } = input;
+  if (aims.some(({ incident }) => incident.ways !== undefined))
+    return withOpenEnd(recheck(template, { ...unaudited, nodes }), base.template.scenario);
+  return withAudit(withOpenEnd(recheck(template, { ...input, nodes }), base.template.scenario), base);
 }
 
 /** Adds what is known of an incident before its run: its limits, and those faults that have their own start. */
@@ -252,23 +262,28 @@ function startAt(fault: FaultDraft, start: Micros): object {
   return { ...fault, at: isAtCall(at) ? { ...(at as object), since: shift(at.since ?? "0s") } : shift(at), ...end };
 }
 
-/** The work that the rules would wait for. They read the same two runs afterwards, from the cache. */
+/** The further runs that the rules of every timing read afterwards, from the cache. */
+function openSharedRuns(loaded: LoadedScenario, base: IncidentBase, { seed, signal }: TrialOptions): OtherRuns {
+  const files = base.survey.service?.files;
+  return createOtherRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
+}
+
+/** @returns `undefined` if the timings have no auditor. */
+export async function learnPromises(
+  base: IncidentBase,
+  options: TrialOptions,
+): Promise<ProbeResult<Lesson> | undefined> {
+  if (base.obstacle !== undefined || !isAudited(base)) return undefined;
+  return openSharedRuns(prepare(base, []), base, options).learnPromises();
+}
+
+/** The work that the rules would wait for. */
 export async function readUsual(
   base: IncidentBase,
-  { seed, signal }: TrialOptions,
+  options: TrialOptions,
 ): Promise<Pick<PlayerOptions, "work" | "baseline">> {
   const loaded = prepare(base, []);
-  const files = base.survey.service?.files;
-  const runs = createOtherRuns({
-    loaded,
-    seed,
-    signal,
-    files,
-    digest: "",
-    endTime: 0,
-    recordCount: 0,
-    isLive: false,
-  });
+  const runs = openSharedRuns(loaded, base, options);
   // The rules about locks, fences and breakers need a baseline that follows the tasks. If they ask first, that one run serves all readers.
   if (base.survey.nodes.some(({ hasLock, hasFence, hasBreaker }) => hasLock ?? hasFence ?? hasBreaker))
     for (const pack of loaded.scenario.catalog.packs) await pack.readLockBaseline?.(runs);

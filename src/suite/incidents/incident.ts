@@ -68,11 +68,13 @@ export interface Incident {
   };
   /** True if its faults leave the leader a majority, so that it should stay in office. */
   readonly sparesLeader?: boolean | undefined;
+  /** True if its timings take its nodes in turn as their victims. Each begins just before a call of its victim, if it has sites. */
+  readonly takesTurns?: boolean | undefined;
   /** True if it tells most before a write, and not after one. */
   readonly strikesBefore?: boolean;
   readonly length: Micros;
   /** @param length  As a scenario writes it. */
-  readonly draftFaults: (victim: string, length: string) => readonly FaultDraft[];
+  readonly draftFaults: (victim: string, length: string, timing?: number) => readonly FaultDraft[];
   /** @param timing  From 1. */
   readonly draftPrelude?: (timing: number, length: string) => Prelude | undefined;
   /** Its faults act on one call, after the effect of that call. They hit up to so many calls in a row. */

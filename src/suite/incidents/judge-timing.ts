@@ -20,6 +20,8 @@ import type { Incident } from "./incident.ts";
 import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
 import { hasTwoLeaders, NO_SPLIT_BRAIN } from "../../results/damage.ts";
+import { isPromiseRule } from "../../results/promises.ts";
+import { isLeaderless } from "../../runner/survey/survey.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
@@ -61,7 +63,8 @@ export function judgeTiming(
       : Object.entries(whole).filter(([, own]) => own?.measuredBy);
   const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
   const hidden = Object.entries(own ?? {}).filter(([metric]) => metric in INCIDENT_COUNTS);
-  const felt = keepFeltWork({ ...Object.fromEntries(hidden), ...all });
+  const isOfPeers = subject !== undefined && isLeaderless(subject.base.survey) && !hasTwoLeaders(result);
+  const felt = keepFeltWork({ ...Object.fromEntries(hidden), ...(isOfPeers ? dropLeaderMetrics(all) : all) });
   const metrics = subject?.incident.ways === undefined ? dropMissedOverlap(felt, result) : keepCounts(felt);
   const { workCounts } = result;
   // Breaks of single calls follow each other, so their backlog may take any time to drain.
@@ -78,6 +81,11 @@ export function judgeTiming(
     ...(chart && { chart }),
   };
   return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
+}
+
+/** Where every member takes writes, two that do so at once are no finding. */
+function dropLeaderMetrics({ overlap: _, failover: __, ...others }: Metrics): Metrics {
+  return others;
 }
 
 /** The cost in time of single breaks depends on their number, their order and luck. */
@@ -101,7 +109,7 @@ function withTwoLeaders(judged: Judged, result: RunResult): Judged {
   if (findMainVerdict(result)?.checker === NO_SPLIT_BRAIN && overlap !== undefined)
     return { verdict, reason: describeOverlap(overlap) };
   if (overlap !== undefined && hasTwoLeaders(result)) return withDoubt(judged, describeOverlap(overlap));
-  const hasOldEpoch = findMainVerdict(result)?.violation?.facts?.["otherEpoch"] !== undefined;
+  const hasOldEpoch = findMainVerdict(result)?.violation.facts?.["otherEpoch"] !== undefined;
   if (fences === undefined || fences.value === 0 || !hasOldEpoch) return judged;
   return { verdict, reason: `${reason}, for ${formatMeasurement(fences)}` };
 }
@@ -116,7 +124,9 @@ function withDoubt({ verdict, reason }: Judged, text: string): Judged {
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */
 function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judged {
   const { message, headline = message, what } = findReason(result);
-  if (showsBug(result)) return { verdict: "failed", reason: maskSecrets(headline) };
+  // The headline of a broken promise does not name the write.
+  if (showsBug(result))
+    return { verdict: "failed", reason: maskSecrets(isPromiseRule(what[0] ?? "") ? message : headline) };
   // In a strict run, a warning alone gives such an exit code.
   if (result.exitCode !== 0 && what[0]?.startsWith("warning ") !== true)
     return { verdict: "inconclusive", reason: maskSecrets(message) };
@@ -132,6 +142,8 @@ export async function blameLoad(
   base: IncidentBase,
   { seed, signal }: TrialOptions,
 ): Promise<Judged | undefined> {
+  // A declared promise holds under any load, and a learned one has held in its controls.
+  if (findReason(result).what.every(isPromiseRule)) return undefined;
   const reference = showsBug(result) && signal?.aborted !== true ? createReference(written(), base) : undefined;
   if (reference === undefined) return undefined;
   const { result: calm } = await runWritten(reference, {

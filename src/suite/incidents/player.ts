@@ -36,6 +36,8 @@ const POLL: Micros = 500_000;
 const LEAD: Micros = 7_500_000;
 /** The time for which probes show who serves, before an incident begins. */
 const PROBE_LEAD: Micros = 1_000_000;
+/** The time for which an auditor writes before an incident begins. */
+const AUDIT_LEAD: Micros = 2_500_000;
 /** The calls that one incident hits lie within this time. */
 const SERIES_MAX: Micros = 5_000_000;
 
@@ -104,6 +106,7 @@ export class IncidentPlayer {
       if (course.next().done !== true) return run.cluster.at(this.#now + POLL, poll);
       this.endedAt = this.#now;
       options.probes.endAt(this.#now);
+      options.audit.endAt(this.#now);
       options.onEnd();
     };
     run.cluster.at(POLL, poll);
@@ -118,8 +121,9 @@ export class IncidentPlayer {
   }
 
   *#playAll(): Course {
-    const { aims, listedIds, listedAt, probes } = this.#options;
+    const { aims, listedIds, listedAt, probes, audit } = this.#options;
     if (listedIds.length > 0) probes.beginAt(Math.max(this.#now, listedAt - PROBE_LEAD));
+    if (listedIds.length > 0) audit.beginAt(Math.max(this.#now, listedAt - AUDIT_LEAD));
     if (listedIds.length === 0 && !(yield* this.#awaitStart())) return;
     for (const aim of aims) {
       if (listedIds.length > 0) this.#notePlayed(aim, listedIds);
@@ -141,7 +145,9 @@ export class IncidentPlayer {
     const isReady = (): boolean => this.#isSetUp() && [...this.#clients].every(isWorking);
     if (!(yield* this.#watch.waitUntil(this.#now + TIMES.outage, isReady))) return false;
     const wholeTurnAt = this.#now + PROOF_MIN / 2 + findGapMax(work);
-    yield* this.#watch.waitUntil(Math.min(wholeTurnAt, this.#now + LEAD));
+    const leadEnd = Math.min(wholeTurnAt, this.#now + LEAD);
+    this.#options.audit.beginAt(Math.max(this.#now, leadEnd + this.#options.aims[0].delay - AUDIT_LEAD));
+    yield* this.#watch.waitUntil(leadEnd);
     // If a slow job met its first fault before its first success, its missed turn would not count as downtime.
     const hasBegun = (kind: RegularWork): boolean => findLastSuccess(kind, this.#run.readView(successLog)) > -Infinity;
     yield* this.#watch.waitUntil(wholeTurnAt, () => work.every(hasBegun));
@@ -154,7 +160,7 @@ export class IncidentPlayer {
     const { probes } = this.#options;
     let startAt = this.#now + delay;
     probes.beginAt(startAt);
-    if (probes.hasProbers) startAt += PROBE_LEAD;
+    if (probes.hasWatchers) startAt += PROBE_LEAD;
     yield* this.#watch.waitUntil(startAt - POLL);
     if (aim.prelude !== undefined) startAt = yield* this.#playPrelude(aim, aim.prelude, startAt);
     if (site !== undefined) {
@@ -174,7 +180,8 @@ export class IncidentPlayer {
     }
     if (incident.leader !== undefined)
       yield* this.#watch.waitUntil(this.#now + TIMES.patience, () => this.#findLeader(incident) !== undefined);
-    const begin = (): void => this.#begin(aim, this.#chooseVictim(incident), this.#writer.findNextMoment().at);
+    const begin = (): void =>
+      this.#begin(aim, aim.victim ?? this.#chooseVictim(incident), this.#writer.findNextMoment().at);
     this.#aimed = { aim, sites: [], startAt };
     this.#run.cluster.at(Math.max(startAt, this.#now), begin);
     yield* this.#watch.waitUntil(Infinity, () => this.#aimed === undefined);
@@ -255,10 +262,15 @@ export class IncidentPlayer {
     if (this.#now < startAt || !sites.some(({ name }) => name === site)) return;
     const { nodes, isAtHolder = false, namesVictim = false } = aim.incident;
     const victim = findVictim(aim.incident, step);
-    if (victim === undefined || (isAtHolder && !this.#isHolder(victim))) return;
+    if (victim === undefined || victim !== (aim.victim ?? victim) || (isAtHolder && !this.#isHolder(victim))) return;
     const nth = this.#steps.findNth(site, step);
     // By its part in the call, the victim stays the right one if a fix or the shrinker changes who leads.
-    const target = nodes.length === 1 || namesVictim ? victim : victim === step.from ? "caller" : "callee";
+    const target =
+      nodes.length === 1 || namesVictim || aim.victim !== undefined
+        ? victim
+        : victim === step.from
+          ? "caller"
+          : "callee";
     if (nth !== undefined) this.#begin(aim, target, { [aim.phase]: site, ...(nth > 1 && { nth }) });
   }
 
@@ -306,7 +318,7 @@ export class IncidentPlayer {
   }
 
   #strike(aim: Aim, victim: string, at: Moment["at"]): void {
-    const drafts = aim.incident.draftFaults(victim, formatDuration(aim.incident.length));
+    const drafts = aim.incident.draftFaults(victim, formatDuration(aim.incident.length), aim.timing);
     this.#notePlayed(aim, this.#add(drafts, at));
   }
 

@@ -17,7 +17,7 @@ import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import { outageMeter } from "../../service/outages/meter.ts";
 import { requestLog } from "../../service/outages/requests.ts";
 import type { Aim } from "./timings.ts";
-import type { ProbeSpan } from "./probe-span.ts";
+import type { WatcherSpan } from "./watcher-span.ts";
 import type { CallSweep } from "./call-sweep.ts";
 import type { HiddenCounts } from "./hidden-counts.ts";
 import type { Follower } from "../../service/runs/following.ts";
@@ -26,6 +26,8 @@ import type { Follower } from "../../service/runs/following.ts";
 export const AIM_MAX: Micros = 300_000_000;
 /** Probes go on for this long after the faults, since a node that returns may disturb the others. */
 const PROBE_TAIL: Micros = 3_000_000;
+/** An auditor stops writing so soon after the faults, since later writes would cover a loss. */
+const AUDIT_TAIL: Micros = 1_500_000;
 /** The least time between the end of one break of a call and the next. Work that comes at least this often must succeed in between. */
 const BREAK_GAP: Micros = 5_000_000;
 
@@ -46,7 +48,8 @@ export type Course<Result = void> = Generator<void, Result>;
 
 export interface WatchOptions {
   readonly scenario: Scenario;
-  readonly probes: ProbeSpan;
+  readonly probes: WatcherSpan;
+  readonly audit: WatcherSpan;
   readonly work: readonly RegularWork[];
   readonly lease: Micros;
   /** In a run that breaks single calls: what follows its code. */
@@ -94,13 +97,15 @@ export class RoundWatch {
   /** @returns true if the service is back to normal. */
   *awaitRecovery(round: Round, { isLast }: { readonly isLast: boolean }): Course<boolean> {
     const { work, lease, scenario } = this.#options;
-    const healedAt = (yield* this.awaitFaults(round)) + (round.watch ?? 0);
+    const endedAt = yield* this.awaitFaults(round);
+    if (isLast) this.#options.audit.endAt(Math.max(this.#now, endedAt + AUDIT_TAIL));
+    const healedAt = endedAt + (round.watch ?? 0);
     if (round.watch !== undefined) yield* this.waitUntil(healedAt, () => this.#run.listViolated().length > 0);
     const recovery = new Recovery(work);
     recovery.after = healedAt;
     const isServing = (): boolean =>
       this.#run.readView(outageMeter).readServing(this.#now, round.begunAt)?.writeOutages.at(-1)?.isOpen !== true;
-    if (this.#options.probes.hasProbers && isLast) {
+    if (this.#options.probes.hasWatchers && isLast) {
       yield* this.waitUntil(healedAt + TIMES.patience, () => this.#now >= healedAt + PROBE_TAIL && isServing());
       this.#options.probes.endAt(this.#now);
     }

@@ -21,6 +21,10 @@ export interface Aim {
   readonly incident: Incident;
   readonly delay: Micros;
   readonly prelude?: Prelude | undefined;
+  /** From 1; absent in a run that combines incidents. */
+  readonly timing?: number;
+  /** Absent if the run decides. */
+  readonly victim?: string | undefined;
   /** The call for which it then waits. If that does not come, it begins at another site of the incident, or else at any time. */
   readonly site: Site | undefined;
   readonly phase: "before" | "after";
@@ -79,6 +83,12 @@ function findDelay(timing: number, { work, window: [from, to] }: Rhythm): Micros
 export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm): Aim {
   const delay = findDelay(timing, rhythm);
   const prelude = incident.draftPrelude?.(timing, formatDuration(incident.length));
+  if (incident.takesTurns === true) {
+    const { nodes, sites } = incident;
+    // The first member is often a seed and the last one the newest, so those two come first.
+    const victim = nodes.at(-(timing - 1) % nodes.length);
+    return { incident, delay, prelude, victim, site: sites[(timing - 1) % sites.length], phase: "before" };
+  }
   if (incident.hitCalls !== undefined) {
     const { sites } = incident;
     // The first call after an outage is the probe of a breaker, whatever its site.

@@ -1,7 +1,7 @@
 // Saved findings and stored runs keep the requests with which they were made.
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { withFirstRevision } from "../../../src/lab/scenario/workload-revision.ts";
+import { withStoredRevision } from "../../../src/lab/scenario/workload-revision.ts";
 import { asFound } from "../../../src/search/findings/shrunk-file.ts";
 import { runStore } from "./run.ts";
 
@@ -24,7 +24,7 @@ describe("a new finding", () => {
   const listRevisions = (input: ScenarioInput) => asFound(input, "found", FOUND).workload?.map((one) => one.revision);
 
   it("states the current revision of each generated workload", () => {
-    expect(listRevisions(INPUT)).toEqual([2, undefined]);
+    expect(listRevisions(INPUT)).toEqual([3, undefined]);
   });
 
   it("keeps the revision of the finding that it was shrunk from", () => {
@@ -34,7 +34,7 @@ describe("a new finding", () => {
 
 it("repeats a stored run with the first revision only if its clients had none", async () => {
   const { result } = await runStore("register", { count: 1, keys: "clients: 1, until: 100ms" });
-  expect(withFirstRevision(INPUT, result)).toBeUndefined();
+  expect(withStoredRevision(INPUT, result)).toBeUndefined();
   const nodes = result.nodes.map((node) => ({ ...node, config: {} }));
-  expect(withFirstRevision(INPUT, { nodes })?.workload?.[0]?.revision).toBe(1);
+  expect(withStoredRevision(INPUT, { nodes })?.workload?.[0]?.revision).toBe(1);
 });

@@ -106,6 +106,7 @@ const ALL: FaultText[] = [
   { kind: "slow", node: "leader", factor: 100, handling: "20us", at: "1s" },
   { kind: "restart-loop", nodes: ["n1"], how: "crash", up: { min: "1ms", max: "1s" }, down: "1s", at: "1s" },
   { kind: "blackhole", links: [["n1", "n2"]], at: "1s", for: "1s" },
+  { kind: "reads-only", node: "n1", at: "1s", for: "1s" },
   { kind: "hold", nodes: ["n1"], at: "1s", for: "1s" },
   { kind: "reset", at: { after: "n1 -> n2 GET /", nth: 2 } },
   { kind: "idle-drop", after: "5s", when: { role: "leader" } },

@@ -12,7 +12,8 @@ async function led(): Promise<TestWorld> {
 
 async function resolve(groups: Target[][], seed = "1", world?: TestWorld): Promise<ResolvedTargets | undefined> {
   const { cluster } = world ?? (await led());
-  return resolveTargets(groups, cluster, new Rng(seed).stream("faults/f"));
+  const targets = resolveTargets(groups, cluster, new Rng(seed).stream("faults/f"));
+  return targets.groups === undefined ? undefined : targets;
 }
 
 const SEEDS = Array.from({ length: 30 }, (_, i) => String(i));

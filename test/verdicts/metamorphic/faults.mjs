@@ -35,6 +35,7 @@ export const FAULTS = {
   "cut-short": { unused: "it waits for a write, so its end depends on the program" },
   "no-answer": { unused: "it leaves a call open for good, which only a client with a timeout survives" },
   surge: { unused: "it needs a group with an extra replica" },
+  "reads-only": { unused: "it acts on the clients of the pair, whatever node is named" },
   lull: { unused: "it acts on the clients of the pair, whatever node is named" },
 
   skew: { fields: { offset: "800ms" } },

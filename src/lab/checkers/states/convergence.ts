@@ -26,13 +26,15 @@ export class NodesConverge implements CheckerFold {
   readonly #state: string;
   readonly #named: readonly string[] | undefined;
   readonly #within: Micros;
+  readonly #among: StateRule["among"];
   readonly #faults: FaultLog;
   readonly #neighbourhoods: Neighbourhoods;
   readonly #retransmissions: Retransmissions;
   /** The records of the state, and those of processes. */
   readonly #records: StateRecord[] = [];
 
-  constructor(context: CheckerContext, { wanted, who, within = 0 }: StateRule) {
+  constructor(context: CheckerContext, { wanted, who, within = 0, among }: StateRule) {
+    this.#among = among;
     this.#context = context;
     this.#state = Object.keys(wanted).join();
     this.#named = who?.nodes;
@@ -44,19 +46,23 @@ export class NodesConverge implements CheckerFold {
 
   on(record: TraceRecord): void {
     if (record.kind !== "state" || this.#named?.includes(record.node) === false) return;
-    if (isProcessRecord(record) || record.key === this.#state || familyOf(record.key) === this.#state)
+    const family = familyOf(record.key);
+    if (isProcessRecord(record) || record.key === this.#state || family === this.#state || family === this.#among?.key)
       this.#records.push(record);
   }
 
   end(endTime: Micros): void {
     const context = this.#context;
-    const written = this.#records.filter(({ key }) => key !== "process");
+    const written = this.#records.filter(({ key }) => key !== "process" && familyOf(key) !== this.#among?.key);
     if (written.length === 0) return context.notApplicable(`no node recorded "${this.#state}"`);
+    const among = this.#among;
+    if (among && !this.#records.some(({ key, value }) => familyOf(key) === among.key && among.values.includes(value)))
+      return context.notApplicable(`no node recorded ${among.key}=${among.values.join(" or ")}`);
     const compared = this.#listCompared(written);
     const outages = this.#retransmissions.listOutages(
       this.#faults.effective.filter((fault) => compared.some((node) => this.#neighbourhoods.isNear(node, fault))),
     );
-    const differences = new Differences(compared, this.#records);
+    const differences = new Differences(compared, this.#records, among);
     const findDeadline = (): Micros => findCalmEnd(outages, differences.quietSince, this.#within);
     for (const record of this.#records) {
       if (record.time > differences.quietSince + this.#within && record.time > findDeadline()) break;
@@ -69,14 +75,15 @@ export class NodesConverge implements CheckerFold {
     context.judged();
     if (difference === undefined) return;
     const deadline = findDeadline();
-    if (deadline <= endTime) return context.violated(this.#describe(difference, { nodes, deadline }));
+    if (deadline <= endTime)
+      return context.violated(this.#describe(difference, { nodes: difference.holders, deadline }));
     const limit = formatDuration(this.#within);
     const advice =
       deadline > quietSince + this.#within
         ? `End the faults earlier, or raise duration: TCP and DNS must send again what they dropped, and then the nodes have ${limit}`
         : `A value changed at ${formatSeconds(quietSince)}. End the writes at least ${limit} before the run does`;
     context.inconclusive(
-      `the run ended at ${formatSeconds(endTime)}, while ${describeValues(difference, nodes)}. ${advice}`,
+      `the run ended at ${formatSeconds(endTime)}, while ${describeValues(difference, difference.holders)}. ${advice}`,
     );
   }
 

@@ -1,6 +1,8 @@
 import { getOrAdd } from "../../../data/maps.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord } from "../../../trace/record.ts";
+import { familyOf } from "../../../trace/state-table.ts";
+import type { StateRule } from "./state-rule.ts";
 
 /** A node that is one message behind equals the others while the next one is on its way, for about a latency. */
 const COINCIDENCE_MAX: Micros = 100_000;
@@ -16,6 +18,8 @@ export interface Difference {
   /** The record after which they were equal only by coincidence. */
   readonly lagsSince: StateRecord;
   readonly values: Values;
+  /** The nodes that should have one value. */
+  readonly holders: readonly string[];
 }
 
 interface Key {
@@ -30,13 +34,17 @@ export class Differences {
   readonly #running: Set<string>;
   readonly #unstarted = new Set<string>();
   readonly #keys = new Map<string, Key>();
+  readonly #among: StateRule["among"];
+  /** By node: its states of the family that {@link #among} names. */
+  readonly #roles = new Map<string, Map<string, string>>();
   /** The oldest first. */
   readonly #differing = new Map<string, Difference>();
   /** The last new value, or first start of a node. */
   #changedAt: Micros = 0;
 
   /** @param records  All that it will get, to know the nodes that start later. */
-  constructor(nodes: readonly string[], records: readonly StateRecord[]) {
+  constructor(nodes: readonly string[], records: readonly StateRecord[], among?: StateRule["among"]) {
+    this.#among = among;
     this.#nodes = new Set(nodes);
     for (const record of records.toReversed())
       if (isProcessRecord(record) && record.value === "up") this.#unstarted.add(record.node);
@@ -62,6 +70,7 @@ export class Differences {
     const { node, key: name, value, time } = record;
     if (!this.#nodes.has(node)) return;
     if (name === "process") return this.#onProcess(record);
+    if (familyOf(name) === this.#among?.key) return this.#onRole(record);
     const key = getOrAdd(this.#keys, name, (): Key => ({ values: new Map(), seen: new Set() }));
     if (!key.seen.has(value)) this.#changedAt = time;
     key.seen.add(value);
@@ -69,11 +78,29 @@ export class Differences {
     this.#compare(name, key, record);
   }
 
+  /** A new holder gets time to catch up. */
+  #onRole(record: StateRecord): void {
+    getOrAdd(this.#roles, record.node, () => new Map<string, string>()).set(record.key, record.value);
+    this.#changedAt = record.time;
+    for (const [name, key] of this.#keys) this.#compare(name, key, record);
+  }
+
+  #listHolders(name: string): string[] {
+    const among = this.#among;
+    if (among === undefined) return this.running;
+    const own = among.key + name.slice(familyOf(name).length);
+    return this.running.filter((node) => {
+      const roles = this.#roles.get(node);
+      return among.values.includes(roles?.get(own) ?? roles?.get(among.key) ?? "");
+    });
+  }
+
   #onProcess(record: StateRecord): void {
     const { node, value, time } = record;
     if (this.#unstarted.delete(node)) this.#changedAt = time;
     if (value === "down") this.#running.delete(node);
     else this.#running.add(node);
+    if (value === "down") this.#roles.delete(node);
     for (const [name, key] of this.#keys) {
       if (value === "down") key.values.delete(node);
       this.#compare(name, key, record);
@@ -82,14 +109,14 @@ export class Differences {
 
   #compare(name: string, key: Key, record: StateRecord): void {
     const { values, former } = key;
-    const [first] = values.values();
-    const isEqual =
-      values.size >= this.#running.size && [...values.values()].every(({ value }) => value === first?.value);
+    const holders = this.#listHolders(name);
+    const isEqual = new Set(holders.map((node) => values.get(node)?.value)).size <= 1;
     const known = this.#differing.get(name);
     if (isEqual || values.size === 0) {
       if (known !== undefined) key.former = { ...known, until: record.time };
       this.#differing.delete(name);
-    } else if (known === undefined) {
+    } else if (known !== undefined) this.#differing.set(name, { ...known, holders });
+    else {
       const wasCoincidence =
         former !== undefined &&
         record.time - former.until < Math.min(COINCIDENCE_MAX, former.until - former.since.time);
@@ -98,6 +125,7 @@ export class Differences {
         since: record,
         lagsSince: wasCoincidence ? former.lagsSince : record,
         values,
+        holders,
       });
     }
   }

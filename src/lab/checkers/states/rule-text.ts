@@ -25,7 +25,7 @@ export function sentenceOf(rule: StateRule): string {
     case "nodes-agree":
       return `${who === undefined ? "All nodes" : nodes} agree on each ${Object.keys(wanted).join()}.`;
     case "nodes-converge":
-      return `${who === undefined ? "All nodes" : nodes} have the same ${Object.keys(wanted).join()} within ${formatDuration(within)} after the faults and the writes.`;
+      return `${who === undefined ? "All nodes" : nodes}${rule.among === undefined ? "" : ` with ${rule.among.key}=${rule.among.values.join(" or ")}`} have the same ${Object.keys(wanted).join()} within ${formatDuration(within)} after the faults and the writes.`;
     case "at-most-one":
       return `At most one ${who === undefined ? "node" : `of ${nodes}`} is ${state} ${rule.per === undefined ? "at any time" : `for each ${rule.per}`}.`;
     case "always":

@@ -36,6 +36,7 @@ export function stateChecker(rule: StateRule): Checker {
     ...Condition.triggersOf(rule.wanted),
     ...(rule.after !== undefined && "key" in rule.after ? [`state:${rule.after.key}`] : []),
     ...(rule.per === undefined ? [] : [`state:${rule.per}`, `state:${rule.per}>*`]),
+    ...(rule.among === undefined ? [] : [`state:${rule.among.key}`, `state:${rule.among.key}>*`]),
     ...(rule.fresh === undefined ? [] : ["point:stdout", "point:stderr"]),
     ...(judge.triggers ?? []),
   ];

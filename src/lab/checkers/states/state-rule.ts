@@ -39,6 +39,8 @@ export interface StateRule {
   readonly lasting?: Micros;
   /** For `at-most-one`: the other state, for each value of which at most one node may be in the wanted ones. */
   readonly per?: string;
+  /** For `nodes-converge`: the state in which a node holds a copy. */
+  readonly among?: { readonly key: string; readonly values: readonly string[] };
   /** Time limit. */
   readonly within?: Micros;
   readonly after?: Beginning;

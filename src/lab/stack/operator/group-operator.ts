@@ -36,7 +36,7 @@ export class GroupOperator {
     this.changes = new MemberChanges(this.group, { ...host, isFounded: () => this.isFounded });
     const recover = plan.operator?.recover;
     this.#recovery = recover && new Recovery(this.group, recover, () => this.#releaseDue());
-    for (const id of plan.ids) host.world.node(id).holdsProgram = true;
+    for (const id of plan.ids) host.world.node(id).holdsProgram = plan.isHeld;
     this.changes.markSpares();
   }
 
@@ -48,7 +48,8 @@ export class GroupOperator {
   onProcess(record: StateRecord): void {
     const { group } = this;
     const { node: id } = record;
-    if (isStart(record)) {
+    if (isStart(record) && !group.plan.isHeld) group.release(id);
+    else if (isStart(record)) {
       group.setPhase(id, "preparing");
       group.after(0, () => this.#prepare(id, Number(record.fields["incarnation"])));
     } else if (record.value === "down") {

@@ -21,6 +21,8 @@ export interface GroupPlan extends OperatorKeys {
   readonly ids: readonly string[];
   readonly firstIds: readonly string[];
   readonly ready: StartRule["ready"];
+  /** False for nodes with `run`, whose program starts with its machine. */
+  readonly isHeld: boolean;
 }
 
 /** `preparing` while `init` runs, `held` until the operator releases the program, and `starting` until that is ready. */
@@ -70,7 +72,7 @@ export class Group {
     const { incarnation } = world.node(id);
     this.setPhase(id, "starting");
     const members = plan.ids.filter((one) => one === id || this.members.includes(one));
-    enterMachine(world, id, (access) => access.release({ command, args, env, members }));
+    if (plan.isHeld) enterMachine(world, id, (access) => access.release({ command, args, env, members }));
     if (typeof plan.ready === "object" && "after" in plan.ready)
       this.after(plan.ready.after, () => {
         if (world.node(id).incarnation === incarnation) this.#host.onReady(id);

@@ -144,6 +144,7 @@ export class MemberChanges {
       world.crash(node);
       world.node(node).disk.wipe();
     }
+    if (!group.plan.isHeld && !this.hasJoined(node)) world.node(node).upgrade({ args: join?.args, env: join?.env });
     this.#joined.add(node);
     this.#setStanding(node, "joining");
     let isStarted = false;

@@ -6,6 +6,8 @@ import type { Timer } from "../../../system/ports/timers.ts";
 import { toCanonicalText } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { requireMachine } from "../wire.ts";
+import { Auditor } from "../audit/auditor.ts";
+import { recordWrites } from "../audit/exchanges.ts";
 import { RegisterAdvice } from "./register-advice.ts";
 import { findRegisterProblem } from "./register-steps.ts";
 import { RoundGuard } from "./round-guard.ts";
@@ -47,12 +49,10 @@ function isDeclined(step: Step, end: StepEnd): boolean {
   return end.type === "unusable" || (end.type === "failed" && !isUnavailable(step, end.exchange.result));
 }
 
-/** It takes the orders `workload.resume`, `workload.rest`, `workload.lull` and `workload.abandon`. */
+/** It takes the orders `workload.resume`, `workload.rest`, `workload.lull`, `workload.members`, `workload.reads-only` and `workload.abandon`. */
 export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProgram {
-  if (config.probe !== undefined) {
-    startStepProber(env, config);
-    return {};
-  }
+  if (config.audit !== undefined) return new Auditor(env, config, config.audit);
+  if (config.probe !== undefined) return startStepProber(env, config);
   const { client, keys, target, fields } = config;
   const setup = fields.setup?.map(toStep);
   const steps = fields.steps.map(toStep);
@@ -60,6 +60,7 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProg
   const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
   runner.clients = config.clients;
   runner.seeksLeader = config.isProbed === true;
+  if (config.isAudited === true) recordWrites(env, runner, steps);
   const name = crc32(toCanonicalText([target, fields as unknown as Plain])).toString(16);
   const createVerdicts = (steps: readonly Step[], suffix = ""): StepVerdicts =>
     new StepVerdicts(env, {
@@ -101,6 +102,8 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProg
       if (order.type === "workload.resume") rounds?.resume();
       if (order.type === "workload.rest") rounds?.rest();
       if (order.type === "workload.abandon") runner.abandoner.send(steps);
+      if (order.type === "workload.members") runner.follow(order);
+      if (order.type === "workload.reads-only") runner.avoid(order["node"] as string | undefined);
       if (order.type === "workload.lull") isResting = order["isResting"] === true;
       if (isResting) team.hadLull = true;
     },

@@ -21,7 +21,7 @@ export class RegisterAdvice {
     const ofKeys = steps.some(({ as }) => as !== undefined) ? [] : steps.filter((step) => uses(step, "key"));
     const [write, ...otherWrites] = ofKeys.filter(({ request }) => !isReadRequest(request));
     this.#env = env;
-    this.#write = write !== undefined && otherWrites.length === 0 && uses(write, UNIQUE_NAME) ? write : undefined;
+    this.#write = write !== undefined && otherWrites.length === 0 && sendsBareNumber(write) ? write : undefined;
     this.#read = this.#write && ofKeys.find(({ request }) => isReadRequest(request));
   }
 
@@ -38,6 +38,11 @@ export class RegisterAdvice {
   to ${step.request}  as: { read: "{key}", value: ${path} }`;
     this.#env.machine?.noteAside?.({ type: "advice", text });
   }
+}
+
+/** A value such as `v{n}` never comes back as the number, so a field that equals the number would be another one. */
+function sendsBareNumber({ json, body, form }: Step): boolean {
+  return JSON.stringify([json, body, form]).includes(`"{${UNIQUE_NAME}}"`);
 }
 
 function findPath(json: Plain | undefined, value: string, path: string): string | undefined {

@@ -2,6 +2,7 @@
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
 import { toCanonicalText } from "../../../data/exact-json.ts";
+import type { Message } from "../../../system/ports/transport.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { parseDuration } from "../../../text/units.ts";
 import type { Content } from "../content.ts";
@@ -156,6 +157,14 @@ export class Requester {
 
   stayAt(node: string): void {
     this.#agent.stayAt(node);
+  }
+
+  avoid(node: string | undefined): void {
+    this.#agent.avoid(node);
+  }
+
+  follow(order: Message, client: number): void {
+    this.#agent.follow(order, client);
   }
 
   returnAfterRestart(): void {

@@ -1,8 +1,9 @@
 // The prober of the workload `http`. A probe is a round up to its last write, since the earlier steps may keep values for that one.
 import type { Plain } from "../../../data/plain.ts";
 import type { ClientConfig, ProberConfig } from "../../../lab/pack/workload.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
 import { Prober, type ProbeConnection } from "../../workloads/client/prober.ts";
+import { recordWrites } from "../audit/exchanges.ts";
 import { isReadRequest } from "./operations.ts";
 import { formatKey, Prepared, type KeptNames } from "./session.ts";
 import { toStep } from "./sql-step.ts";
@@ -21,11 +22,14 @@ interface ProberSettings extends Omit<ClientConfig, "fields"> {
   readonly fields: Omit<WorkloadFields, "steps"> & { readonly steps: readonly WrittenStep[] };
 }
 
-export function startStepProber(env: NodeEnv, config: ProberSettings): void {
+export function startStepProber(env: NodeEnv, config: ProberSettings): RunningProgram {
   const { client, keys, target, fields } = config;
   const { node, index, count } = config.probe as ProberConfig;
   const { setup: prepared = new Prepared() } = findTeam(env, config.firstClient ?? env.id);
-  if (prepared === "failed") return env.observer.state("workload", "done");
+  if (prepared === "failed") {
+    env.observer.state("workload", "done");
+    return {};
+  }
 
   const steps = fields.steps.map((step): Step => ({ ...toStep(step), retries: 0, timeout: TIMEOUT }));
   const isWrite = ({ as, request, sql }: Step): boolean =>
@@ -37,10 +41,12 @@ export function startStepProber(env: NodeEnv, config: ProberSettings): void {
   const key = formatKey(hasOwnKey && (fields.writeOnceKeys ?? keys > 1) ? keys + index : index % keys);
   const users = prepared.users.copy();
   let sent = 0;
+  let isSpared = false;
 
   const connect = (): ProbeConnection<KeptNames> => {
     const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
     runner.stayAt(node);
+    if (config.isAudited === true) recordWrites(env, runner, steps);
     const send = async (some: readonly Step[], names: KeptNames): Promise<boolean> => {
       for (const step of some) {
         const end = await new Promise<string>((resolve) =>
@@ -52,6 +58,7 @@ export function startStepProber(env: NodeEnv, config: ProberSettings): void {
     };
     return {
       async write() {
+        if (isSpared) return undefined;
         const number = FIRST_NUMBER + sent++ * count + index;
         const names = new Map<string, Plain>([["client", client + 1], ["n", number], ...prepared.listNames(key)]);
         return (await send(round, names)) ? names : undefined;
@@ -61,4 +68,9 @@ export function startStepProber(env: NodeEnv, config: ProberSettings): void {
     };
   };
   new Prober(env, config, connect).start();
+  return {
+    control(order) {
+      if (order.type === "workload.reads-only") isSpared = order["node"] === node;
+    },
+  };
 }

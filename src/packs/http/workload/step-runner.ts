@@ -1,6 +1,7 @@
 // Runs one step: builds its request, sends it, records each attempt as an operation, and keeps values of the answer.
 // The caller chooses the steps and their order, and decides what a failure means.
 import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { Message } from "../../../system/ports/transport.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { isPath, type Content } from "../content.ts";
 import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../values.ts";
@@ -18,6 +19,8 @@ export interface Exchange {
   readonly request: FilledRequest;
   readonly result: Result;
   readonly attempts: number;
+  /** Time since its first attempt. */
+  readonly tookMs: number;
   /** Time since its first attempt, or since the earlier use of its connection. */
   readonly exposedMs: number;
 }
@@ -49,6 +52,10 @@ export class StepRunner {
   clients = 1;
   /** True lets it choose its next node after any failure, as the clients of a history do. Otherwise all may end up at standbys. */
   seeksLeader = false;
+  /** False for an auditor, whose requests are no part of the load. */
+  recordsOperations = true;
+  /** Receives each request after its last attempt. */
+  onExchange: ((step: Step, names: KeptNames, exchange: Exchange) => void) | undefined;
   readonly abandoner: Abandoner;
   readonly #env: NodeEnv;
   readonly #client: number;
@@ -90,7 +97,7 @@ export class StepRunner {
       { spec: step, request, cookies },
       {
         onStart: (attempt) => {
-          operation = observer.invoke(attempt === 1 ? call : markAsRetry(call));
+          if (this.recordsOperations) operation = observer.invoke(attempt === 1 ? call : markAsRetry(call));
         },
         onResult: (result, attempts, isLast) => {
           const { outcome, value } = judge.judge(result);
@@ -102,20 +109,23 @@ export class StepRunner {
             latencyMs: result.latencyMs,
             ...end,
             ...asked,
+            ...(step.until !== undefined && attempts > 1 && { waitedMs: clock.monotonic() - startedAtMs }),
             ...(context.followsFailure && { followsFailure: true }),
           };
           if ((asked !== false || (this.seeksLeader && result.node !== undefined)) && outcome !== "ok")
             this.#requester.followOrStay(request.url, { client: this.#client, clients: this.clients });
-          observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });
+          if (this.recordsOperations)
+            observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });
           idleMs = Math.max(idleMs, result.idleMs);
           this.hasConnected ||= answer !== undefined || result.error !== "ECONNREFUSED";
           const waitedMs = clock.monotonic() - startedAtMs;
-          const exchange = { request, result, attempts, exposedMs: waitedMs + idleMs };
+          const exchange = { request, result, attempts, tookMs: waitedMs, exposedMs: waitedMs + idleMs };
           if (!isLast) {
             if (step.until !== undefined && waitedMs >= parseMilliseconds(step.within, WITHIN_MS))
               onOverdue?.(step, exchange);
             return;
           }
+          this.onExchange?.(step, names, exchange);
           if (answer === undefined || !isSuccess(step, answer))
             return onEnd({ type: "failed", exchange, reason: `the last request got ${describeResult(result)}` });
           this.abandoner.note(step, { request, cookies, latencyMs: result.latencyMs });
@@ -130,6 +140,15 @@ export class StepRunner {
   /** Sends all later requests for a host with several nodes to this one. */
   stayAt(node: string): void {
     this.#requester.stayAt(node);
+  }
+
+  /** Sends no request for a host with several nodes to this one. `undefined` ends that. */
+  avoid(node: string | undefined): void {
+    this.#requester.avoid(node);
+  }
+
+  follow(order: Message): void {
+    this.#requester.follow(order, this.#client);
   }
 
   returnAfterRestart(): void {

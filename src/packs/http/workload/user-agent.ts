@@ -7,6 +7,8 @@ import { ClientConnection, CLOSED, type NoAnswer } from "../client-connection.ts
 import { Content } from "../content.ts";
 import { getHeader, type ResponseHead } from "../parser.ts";
 import { encodeUtf8, formatHead, openTcp, requireMachine, type HeaderList } from "../wire.ts";
+import type { Message } from "../../../system/ports/transport.ts";
+import { listMembers } from "../../workloads/client/members.ts";
 import type { CookieJar } from "./cookie-jar.ts";
 import { isLimitInjected, TOO_MANY_REQUESTS } from "./rate-limit.ts";
 
@@ -74,6 +76,11 @@ export class UserAgent {
   /** The turn to which it returns for each new connection, once it stays at its node. */
   #home: number | undefined;
   #only: NodeId | undefined;
+  #avoided: NodeId | undefined;
+  /** The latest order `workload.members`. */
+  #members: Message | undefined;
+  /** Its number among the clients, until it has moved after that order. */
+  #movingClient: number | undefined;
   /** By the origin of a host with several nodes: the first node that it used, and the process of that node which it has last reached. */
   readonly #firstNodes = new Map<
     string,
@@ -134,6 +141,19 @@ export class UserAgent {
     this.#only = node;
   }
 
+  /** Takes the order `workload.members`. The first client moves to the newest member, the second to the one before it, and so on. */
+  follow(order: Message, client: number): void {
+    this.#members = order;
+    this.#movingClient = client;
+  }
+
+  /** Sends no request for a host with several nodes to this one. With `undefined`, it goes back to its first node. */
+  avoid(node: NodeId | undefined): void {
+    const left = this.#avoided;
+    this.#avoided = node;
+    for (const first of this.#firstNodes.values()) first.isWanted ||= first.node === left;
+  }
+
   close(): void {
     for (const connection of [...this.#kept.values(), ...this.#draining]) connection.close();
   }
@@ -141,8 +161,10 @@ export class UserAgent {
   /** @param tries  Connections that failed before the request reached a server. */
   #send(fetch: Fetch, request: OutgoingRequest, tries: number): void {
     const { method, url } = request;
+    if (this.#movingClient !== undefined) this.#spread(url, this.#movingClient);
     const kept = this.#kept.get(url.origin);
-    const isReused = kept?.isReusable === true;
+    const mustMove = kept !== undefined && this.#mustLeave(url, kept);
+    const isReused = kept?.isReusable === true && !mustMove;
     if (isReused) fetch.idleMs = Math.max(fetch.idleMs, this.#env.clock.monotonic() - kept.usedAtMs);
     else kept?.close();
     if (!isReused && this.#home !== undefined) this.#turn = this.#home + tries;
@@ -192,6 +214,21 @@ export class UserAgent {
     });
   }
 
+  #spread(url: URL, client: number): void {
+    const count = this.#resolve(url).length;
+    if (count < 2) return;
+    this.#movingClient = undefined;
+    this.#turn = count - 1 - (client % count);
+    this.#firstNodes.delete(url.origin);
+    this.#kept.get(url.origin)?.close();
+  }
+
+  #mustLeave({ origin }: URL, connection: ClientConnection): boolean {
+    const peer = this.#peers.get(connection);
+    const first = this.#firstNodes.get(origin);
+    return peer !== undefined && (peer === this.#avoided || (first?.isWanted === true && peer !== first.node));
+  }
+
   #storeCookies(jar: CookieJar, url: URL, { headers }: ResponseHead): void {
     const name = jar.store(url, headers, this.#env.clock.wall());
     if (name === undefined || this.#hasWithheldCookie) return;
@@ -210,8 +247,14 @@ export class UserAgent {
   }
 
   #resolve({ hostname }: URL): NodeId[] {
-    const all = requireMachine(this.#env).resolveAll(hostname);
-    return this.#only !== undefined && all.includes(this.#only) ? [this.#only] : all.toSorted(byCodeUnit);
+    const named = requireMachine(this.#env).resolveAll(hostname);
+    // The name of a group stands for its present members, as that of a load balancer would.
+    const all =
+      this.#members === undefined || named.length < 2
+        ? named
+        : (listMembers(this.#members, named) as readonly NodeId[]);
+    if (this.#only !== undefined && all.includes(this.#only)) return [this.#only];
+    return all.filter((node) => all.length < 2 || node !== this.#avoided).sort(byCodeUnit);
   }
 
   #connect(url: URL): ClientConnection | string {

@@ -82,12 +82,14 @@ class Client {
     this.#env = env;
     this.#config = config;
     this.#kind = kind;
-    this.#revision = config.revision ?? 2;
+    this.#revision = config.revision ?? 3;
     this.#team = findTeam(env, config.firstClient ?? kind.name);
     this.#waits = new Waits(env.timers);
     this.#nodes = config.nodes.includes(target) ? [target] : [...config.nodes];
     this.#follows = target === "leader" || (target !== "all" && client % 2 === 0);
-    this.#place = target === "all" ? client : Math.floor(client / 2);
+    // A follower and a client that stays share each node, unless that would leave a node without a client.
+    const areFew = this.#revision > 2 && config.clients < 2 * this.#nodes.length;
+    this.#place = target === "all" || (areFew && kind.subscribes !== true) ? client : Math.floor(client / 2);
     const timeoutMs = toMilliseconds(fields.timeout, TIMEOUT_MS);
     const context = { nodes: this.#nodes, client: client + 1 };
     this.#session = new Session(env, { kind, module, waits: this.#waits, timeoutMs, context });
@@ -110,8 +112,9 @@ class Client {
         () => observer.state("workload", "running"),
       );
     }
+    const subscribes = this.#kind.subscribes === true && this.#config.client % 2 === 1;
     this.#enqueue(
-      () => this.#makeLoad(),
+      () => (subscribes ? this.#subscribe() : this.#makeLoad()),
       () => observer.state("workload", "done"),
     );
   }
@@ -296,6 +299,23 @@ class Client {
       if ((await this.#session.open(this.#node)) === undefined) await this.#perform(generator, request);
     }
     await this.#session.close();
+  }
+
+  /** The client then stays open. To restore a subscription after a fault is the task of its module. */
+  async #subscribe(): Promise<void> {
+    const { clock, observer } = this.#env;
+    const endMs = clock.monotonic() + START_MS;
+    const request = this.#team.generator?.subscribe?.(this.#config.client, observer) as Request;
+    if (this.#config.module.callRemote !== undefined) throw new ClientError("subscribe(deliver) cannot run live");
+    while (clock.monotonic() < endMs) {
+      const isOpen = (await this.#session.open(this.#node)) === undefined;
+      if (isOpen && (await this.#recorder.perform(request)).outcome === "ok") return;
+      await this.#session.close();
+      await this.#waits.sleep(REOPEN_PAUSE_MS);
+    }
+    throw new ClientError(
+      `subscribe never succeeded at ${this.#node}: ${this.#recorder.lastError ?? "it could not be opened"}`,
+    );
   }
 
   #createTurn(last: Turn["last"]): Turn {

@@ -6,6 +6,14 @@ interface MembersOrder {
   readonly groups: readonly { readonly ids: readonly string[]; readonly members: readonly string[] }[];
 }
 
+/** The nodes to ask after the order `workload.members`. */
+export function listMembers(order: Message, nodes: readonly string[]): readonly string[] {
+  return (order as Message & MembersOrder).groups.reduce((asked, { ids, members }) => {
+    const isAsked = members.length > 0 && asked.some((node) => ids.includes(node));
+    return isAsked ? [...asked.filter((node) => !ids.includes(node)), ...members] : asked;
+  }, nodes);
+}
+
 /**
  * Takes the order `workload.members`.
  *
@@ -13,12 +21,10 @@ interface MembersOrder {
  * @param team  Its final reads no longer wait for a node that has left.
  */
 export function followMembers(order: Message, nodes: string[], team: Team): void {
-  for (const { ids, members } of (order as Message & MembersOrder).groups) {
-    if (members.length === 0 || !nodes.some((node) => ids.includes(node))) continue;
-    nodes.splice(0, nodes.length, ...nodes.filter((node) => !ids.includes(node)), ...members);
-    for (const id of ids.filter((node) => !members.includes(node))) {
-      team.servers.delete(id);
-      team.responders.delete(id);
-    }
+  const members = listMembers(order, nodes);
+  for (const id of nodes.filter((node) => !members.includes(node))) {
+    team.servers.delete(id);
+    team.responders.delete(id);
   }
+  nodes.splice(0, nodes.length, ...members);
 }

@@ -28,6 +28,7 @@ import { TACTIC_ROWS } from "./tactics.ts";
 import {
   canProlong,
   drawWorld,
+  withPromises,
   withFaults,
   withFaultsAndMoreLoad,
   withMoreLoad,
@@ -129,7 +130,11 @@ export class ClusterSearch implements SearchStrategy {
     const rng = new Rng(options.seed);
     const isOpening = turn < NEMESIS_SHARES.subject.opening;
     const own = withStaggeredBoots(await this.#drawBase(options.seed), options.seed);
-    const world = drawWorld(own, this.#cluster, isOpening ? undefined : rng.open("nemesis/world"));
+    const world = withPromises(
+      own,
+      this.#cluster,
+      drawWorld(own, this.#cluster, isOpening ? undefined : rng.open("nemesis/world")),
+    );
     const drawn = isVaried ? recheck(own, world) : own;
     const { first, episodes } = this.#drawEpisodes(drawn, { turn, isOpening, random: rng.open("nemesis/episodes") });
     const base = first?.isAtBootstrap === true ? withoutWriteBack(drawn) : drawn;

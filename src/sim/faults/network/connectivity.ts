@@ -33,7 +33,7 @@ export function describeConnectivity(
   const shape = kinds.of(fault).cuts?.(fault);
   if (shape === undefined) return undefined;
   const targets = resolveTargets(shape.groups, exampleWorld(nodes), new Rng("example").stream("faults"));
-  if (targets === undefined) return undefined;
+  if (targets.groups === undefined) return undefined;
   const ids = nodes.map(({ id }) => id);
   const matrix = connectivityMatrix({ ...shape, groups: targets.groups }, ids);
   return { matrix: formatConnectivity(matrix, ids), roles: targets.roles };

@@ -32,3 +32,6 @@ export function toWord(word: WrittenWord): Word {
 export function toVariables(written: Readonly<Record<string, WrittenWord>> = {}): Record<string, Word> {
   return Object.fromEntries(Object.entries(written).map(([key, word]) => [key, toWord(word)]));
 }
+
+/** The first word of the one command that a node with `run` has: `[request, POST, /leave]`. A further word is a body of JSON. */
+export const REQUEST_COMMAND = "request";

@@ -9,7 +9,7 @@ export const exec = defineFault({
   live: true,
   family: "processes",
   about:
-    "Runs a command on nodes with `command` or `image`, such as a transfer of leadership, a compaction or a backup. Its output and its exit code are in the timeline. The fault ends with the command.",
+    "Runs a command on nodes with `command` or `image`, such as a transfer of leadership, a compaction or a backup. Its output and its exit code are in the timeline. The fault ends with the command. A node with `run` has only the command `[request, METHOD, URL]`, which may end with a body of JSON.",
   touches:
     "A node on which the command started. The codes 126 and 127, for a program that cannot be run, do not count.",
   examples: ["{ kind: exec, node: n1, command: [etcdctl, defrag], at: 10s }"],

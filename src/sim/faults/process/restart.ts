@@ -27,6 +27,12 @@ export const restart = defineFault({
       .optional()
       .describe("Time for which the nodes stay down, counted from the end of the last process. Not with `how: start`."),
     grace: graceSchema,
+    newAddress: z
+      .boolean()
+      .optional()
+      .describe(
+        "The nodes return with another IP address, as pods do. Their names follow, and nobody answers at the old address.",
+      ),
     ...upgradeFields,
   },
   toRecord: withoutFolder,
@@ -65,7 +71,9 @@ export const restart = defineFault({
       return startAgain ?? [];
     });
     onDown();
-    return endAll(starts);
+    return spec.newAddress === true
+      ? [() => nodes.forEach((id) => cluster.moveAddress(id)), endAll(starts)]
+      : endAll(starts);
   },
   begins: ({ does, spec }) => `${does("is", "are")} ${isUpgrade(spec) ? "upgraded" : "restarted"}.`,
   ends: () => "",

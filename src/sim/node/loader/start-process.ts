@@ -38,8 +38,10 @@ export interface ProcessOptions {
   readonly files?: GivenFiles | undefined;
   /** The nodes of its group, in order. */
   readonly group?: readonly string[];
+  /** Those of them that are members now, if an operator changes that. */
+  readonly members?: readonly string[] | undefined;
   /** Arguments after the file in `process.argv`; with the placeholders of `env`. */
-  readonly args?: readonly string[];
+  readonly args?: readonly EnvValue[];
   /** The working directory. Default: the folder of the file's package. */
   readonly cwd?: string;
   /** For a file that only exports: starts what it exports. */
@@ -58,7 +60,8 @@ export function createProcess(env: NodeEnv, options: ProcessOptions): { runtime:
   sandbox.applyOnce(saveGlobalSettings);
   const shims = findShims(file);
   const node = shims.process;
-  const fill = (value: EnvValue): string => fillPlaceholders(value, env, options.group);
+  const fill = (value: EnvValue): string =>
+    fillPlaceholders(value, env, { group: options.group, members: options.members });
   Object.assign(node.variables, { HOME: USER.homedir }, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
   if (options.localhost !== undefined) Network.of(node).tcp.forwarded = parseForwards(options.localhost);
@@ -102,6 +105,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
       own.terminate();
     },
     terminate: () => own.terminate(),
+    handlesTermination: () => own.object.listenerCount("SIGTERM") > 0,
     evaluate: (source) => runtime.evaluate(source),
     caught: (error, isRejection) => Subprocess.takeError(error, isRejection) || runtime.caught(error, isRejection),
   };
@@ -153,11 +157,12 @@ export interface HostedProgramOptions extends ProcessOptions {
 export function hostedProgram(options: HostedProgramOptions): VersionedProgram {
   return {
     name: options.name,
-    start: (env) => startProcess(env, options),
-    withVersion: ({ run, env = {} }) =>
+    start: (env, _, boot) => startProcess(env, { ...options, members: boot?.members }),
+    withVersion: ({ run, args = [], env = {} }) =>
       hostedProgram({
         ...options,
         ...(run === undefined ? {} : { file: findEntryFile(run) ?? resolve(run) }),
+        args: [...(options.args ?? []), ...args],
         env: { ...options.env, ...env },
       }),
   };

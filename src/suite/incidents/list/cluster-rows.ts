@@ -1,5 +1,6 @@
 // What happens to a cluster, mostly to its leader. Clients still reach every node.
 import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
+import { ROLLING_RESTART } from "./member-rows.ts";
 import type { Row } from "./row.ts";
 import type { Cluster } from "./subjects.ts";
 
@@ -156,22 +157,7 @@ const ROWS: readonly ClusterRow[] = [
     sparesLeader: true,
     fits: ({ nodes }) => nodes.length > 2,
   },
-  {
-    // The leader goes last, as in an operator's upgrade, and each node has time to catch up.
-    kind: "rolling-restart",
-    name: "{target} has a rolling restart",
-    title: "{target} has a rolling restart",
-    families: ["deployments"],
-    faults: (parts, cluster) => [
-      {
-        kind: "rolling-restart",
-        nodes: [...listOthers(parts, cluster), parts.victim],
-        how: "stop",
-        down: parts.scale(0.25),
-        gap: parts.scale(0.5),
-      },
-    ],
-  },
+  ROLLING_RESTART,
 ];
 
 export const CLUSTER_ROWS: readonly Row<Cluster>[] = ROWS.map((row) => ({

@@ -2,6 +2,7 @@
 import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
 import type { Draft } from "../../../lab/pack/incident.ts";
 import { offBeat } from "./lengths.ts";
+import { ROLLING_RESTART } from "./member-rows.ts";
 import { REPEATED, type Row } from "./row.ts";
 import type { Dependency } from "./subjects.ts";
 
@@ -76,6 +77,26 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     fits: ({ mayBeKilled }) => mayBeKilled,
     isEarly: true,
     remedies: LOST_CONNECTION,
+  },
+  {
+    // The client of a cluster runs other code when it has lost every server.
+    kind: "full-outage",
+    name: "all of {target} is down",
+    title: "all of {target} is down for {length}",
+    families: ["kills"],
+    length: "silence",
+    faults: ({ length }, { nodes }) => [{ kind: "kill", nodes, for: length }],
+    fits: ({ nodes, mayBeKilled }) => nodes.length > 1 && mayBeKilled,
+    remedies: LOST_CONNECTION,
+    timingsMax: 4,
+  },
+  {
+    ...ROLLING_RESTART,
+    length: "restart",
+    fits: ({ nodes, isOutside }) => nodes.length > 1 && !isOutside,
+    namesVictim: true,
+    remedies: LOST_CONNECTION,
+    timingsMax: 4,
   },
   {
     kind: "outage",
@@ -168,7 +189,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     ...UNANSWERED,
     kind: "hanging-probe",
     name: "{target} never answers after an outage",
-    title: "{victim} is down for {length}, and then never answers some calls",
+    title: "{target} is down for {length}, and then never answers some calls",
     prelude: refuseFirst,
     timingsMax: 4,
   },
@@ -195,3 +216,16 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     },
   },
 ];
+
+/** A controller talks to its members in their own protocol, in which no call shows what waits for it. */
+export const CONTROLLER_ROW: Row<Dependency> = {
+  kind: "controller-outage",
+  name: "the controller {target} is down",
+  title: "the controller {target} is down for {length}",
+  families: ["kills"],
+  length: "silence",
+  faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
+  aim: "any-time",
+  takesTurns: true,
+  timingsMax: 4,
+};

@@ -11,7 +11,8 @@ import { ActionLimits } from "../../../runner/faults/action-limits.ts";
 import type { SearchedScenario } from "../../../runner/faults/variations.ts";
 import { formatLength, type Incident } from "../incident.ts";
 import { CLUSTER_ROWS } from "./cluster-rows.ts";
-import { DEPENDENCY_ROWS } from "./dependency-rows.ts";
+import { CONTROLLER_ROW, DEPENDENCY_ROWS } from "./dependency-rows.ts";
+import { listMemberRows, MEMBER_NAMES } from "./member-rows.ts";
 import type { Row } from "./row.ts";
 import { CLIENTS_ROW, listServiceRows, SERVICE_NAMES } from "./service-rows.ts";
 import { listSplitRows, SPLIT_NAMES } from "./split-rows.ts";
@@ -35,16 +36,21 @@ const NEEDS: Partial<Record<FaultAction["family"], SearchAction["needs"]>> = {
   clocks: "mayEnd",
 };
 
-/** Empty for a scenario without a service and without a cluster that has a leader. */
+/** Empty for a scenario without a service and without a cluster. */
 export function listIncidents(searched: SearchedScenario): Incident[] {
   const { scenario } = searched.template;
   const limits = new ActionLimits(scenario, searched.survey);
-  const { dependencies, unconnected, services, clusters, contenders, abandoned } = new Subjects(searched, limits);
+  const { dependencies, unconnected, services, clusters, groups, controllers, contenders, abandoned } = new Subjects(
+    searched,
+    limits,
+  );
   const list = new IncidentList(limits, scenario.catalog.packs);
-  return [
+  const incidents = [
     ...clusters.flatMap((cluster) =>
       list.create(CLUSTER_ROWS, cluster).map((incident) => ({ ...incident, leader: cluster })),
     ),
+    ...groups.flatMap((group) => list.create(listMemberRows(group), group)),
+    ...controllers.flatMap((controller) => list.create([CONTROLLER_ROW], controller)),
     ...dependencies.flatMap((dependency) => list.ofDependency(dependency)),
     ...unconnected.flatMap((dependency) =>
       list
@@ -61,14 +67,17 @@ export function listIncidents(searched: SearchedScenario): Incident[] {
     // Clients wait for the start-up, and their set-up may not fail.
     ...(scenario.workload.length > 0 ? [] : list.ofStartUp(services, searched.survey.sites)),
   ];
+  // A dependency may be a cluster too, and both have a rolling restart.
+  return incidents.filter(({ name }, i) => incidents.findIndex((other) => other.name === name) === i);
 }
 
 /** The names that a built-in incident may have, in which `{target}` stands for the name of any nodes. */
 export function listIncidentNames(packs: readonly Pack[]): string[] {
   const ofPacks = packs.flatMap(({ incidents = [] }) => incidents);
-  const rows = [...CLUSTER_ROWS, ...DEPENDENCY_ROWS, ...ofPacks, CLIENTS_ROW];
+  const rows = [...CLUSTER_ROWS, ...DEPENDENCY_ROWS, CONTROLLER_ROW, ...ofPacks, CLIENTS_ROW];
   return [
     ...rows.map(({ name }) => name),
+    ...MEMBER_NAMES,
     ...SERVICE_NAMES,
     ...SPLIT_NAMES,
     ...Object.values(NAMES),
@@ -191,8 +200,8 @@ class IncidentList {
     const { position, reconnectResets, isEarly, restartsUsers, timingsMax, hitCalls, namesVictim, surgingGroup } = row;
     const { target } = subject;
     const fill = (text: string): string => text.replaceAll("{target}", target).replaceAll("{victim}", subject.victim);
-    const draftFaults: Incident["draftFaults"] = (victim, written) =>
-      row.faults(createParts(victim, written, users), subject);
+    const draftFaults: Incident["draftFaults"] = (victim, written, timing = 1) =>
+      row.faults(createParts(victim, written, users), subject, timing);
     const kinds = draftFaults("", "1s").map((fault) => fault.kind);
     const permits = (node: string, needs = NEEDS): boolean =>
       row.families.every((family) =>
@@ -222,6 +231,7 @@ class IncidentList {
       namesVictim,
       surgingGroup,
       sparesLeader: row.sparesLeader,
+      takesTurns: row.takesTurns,
       position,
       reconnectResets,
       isEarly,

@@ -22,9 +22,10 @@ export interface Row<Subject>
       | "namesVictim"
       | "surgingGroup"
       | "sparesLeader"
+      | "takesTurns"
     > {
   readonly length: IncidentLength | ((subject: Subject) => Micros);
-  readonly faults: (parts: IncidentParts, subject: Subject) => readonly Draft[];
+  readonly faults: (parts: IncidentParts, subject: Subject, timing: number) => readonly Draft[];
   readonly prelude?: (parts: IncidentParts, subject: Subject, timing: number) => Prelude | undefined;
   /** The calls at which it may begin. Default: all calls of the subject. */
   readonly sites?: (subject: Subject) => readonly Site[];

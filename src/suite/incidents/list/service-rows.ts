@@ -78,6 +78,22 @@ const PROCESS_ROWS: readonly Row<Service>[] = [
 
 const SURROUNDING_ROWS: readonly Row<Service>[] = [
   {
+    // Its peers hear the first part of a goodbye, and never the rest. The timings take the later calls in turn.
+    kind: "cut-shutdown",
+    name: "{target} is killed while it shuts down",
+    title: "{victim} is killed while it shuts down",
+    families: ["deployments", "kills"],
+    length: "restart",
+    faults: ({ victim, length }, { farewells: [, ...later] }, timing) => [
+      { kind: "stop", node: victim, for: length },
+      { kind: "kill", node: victim, at: { before: later[(timing - 1) % later.length] ?? "" }, for: length },
+    ],
+    fits: ({ farewells }) => farewells.length > 1,
+    aim: "any-time",
+    timingsMax: 3,
+    remedies: { stuck: "Let a state that a shutdown announces expire, or let the next start reset it." },
+  },
+  {
     kind: "flap",
     name: "the link of {target} flaps",
     title: "the link of {victim} flaps for {length}",

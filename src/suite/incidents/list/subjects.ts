@@ -1,10 +1,17 @@
-// Finds the subjects of incidents in the survey of a scenario: its services, the nodes that those call, and its clusters with a leader.
+// Finds the subjects of incidents in the survey of a scenario: its services, the nodes that those call, and its clusters.
 import { findDefinition, findWorkload } from "../../../lab/catalog/lookups.ts";
 import type { ProgramDefinition } from "../../../lab/pack/program.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../../lab/scenario/nodes.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
-import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../runner/survey/survey.ts";
+import { isAudited } from "../audited-table.ts";
+import {
+  findLeaderEvidence,
+  type NodeSurvey,
+  type ServiceGroup,
+  type Site,
+  type Survey,
+} from "../../../runner/survey/survey.ts";
 import { GRACE } from "../../../sim/faults/process/outage.ts";
 import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { Micros } from "../../../trace/record.ts";
@@ -51,6 +58,8 @@ export interface Service extends SurveyedSubject {
   readonly deployment: Deployment;
   /** True if it has connections, and all clients of the scenario can rest. */
   readonly hasRestingLoad: boolean;
+  /** See {@link Survey.farewells}. */
+  readonly farewells: readonly string[];
   /** Of a service: what it did at its start. */
   readonly starts: readonly ServiceGroup[];
 }
@@ -62,11 +71,29 @@ export interface Cluster extends SurveyedSubject {
   readonly readsClock: boolean;
 }
 
+/** Nodes that talk to each other, with or without a leader. */
+export interface MemberGroup extends SurveyedSubject, Pick<Cluster, "pastFailover" | "readsClock"> {
+  readonly hasLeader: boolean;
+  /** True if it also has the rows of a service. */
+  readonly isService: boolean;
+  /** True if an auditor judges its data. */
+  readonly isAudited: boolean;
+  readonly hasDisk: boolean;
+  /** The sites at which its members sync a file. */
+  readonly syncs: readonly Site[];
+  /** The other nodes of the cluster with which its members talk. */
+  readonly controllers: readonly Replicas[];
+}
+
 /** Nodes that call others. */
 interface Caller extends Replicas, Pick<Service, "starts" | "dependencies"> {}
 
 export class Subjects {
+  /** Those with a leader. */
   readonly clusters: readonly Cluster[];
+  readonly groups: readonly MemberGroup[];
+  /** Those of the groups' controllers that are no dependency of a service. */
+  readonly controllers: readonly Dependency[];
   /** Those with a leader or a lock come first. */
   readonly services: readonly Service[];
   /** The services whose work another process could take over, including those that are clusters. */
@@ -91,7 +118,8 @@ export class Subjects {
     this.#replicas = listReplicas(this.#scenario, this.#survey);
     // A search has tactics of its own for clusters and for programs on ports, so their tables must be asked for.
     const isAskedFor = this.#scenario.incidents !== undefined;
-    this.clusters = isAskedFor ? this.#listClusters() : [];
+    const talking = isAskedFor ? this.#listTalking() : [];
+    this.clusters = this.#listClusters(talking);
     const callers = [...this.#listNodeServices(isAskedFor), ...(isAskedFor ? this.#listCallersOnPorts() : [])];
     const services = callers.map((caller) => ({ caller, service: this.#describeService(caller) }));
     services.sort((a, b) => Number(b.service.hasRole) - Number(a.service.hasRole));
@@ -104,16 +132,50 @@ export class Subjects {
     const all = this.#replicas.map((replicas) => this.#describeDependency(replicas));
     this.dependencies = all.filter(({ users }) => users.length > 0);
     this.unconnected = callers.length === 0 ? [] : all.filter((dependency) => this.#isUnconnected(dependency));
+
+    this.groups = talking.map((nodes) => this.#describeGroup(nodes));
+    const isOnlyController = ({ target, users }: Dependency): boolean =>
+      users.length === 0 && this.groups.some(({ controllers }) => controllers.some(({ name }) => name === target));
+    this.controllers = all.filter(isOnlyController);
   }
 
-  #listClusters(): Cluster[] {
+  /** The members of each cluster that has messages between them. */
+  #listTalking(): string[][] {
     const { cluster, sites } = this.#survey;
-    const talking = [...this.#scenario.nodeList.clusters.values()]
+    return [...this.#scenario.nodeList.clusters.values()]
       .map((ids) => this.#replicas.flatMap(({ nodes }) => nodes).filter((id) => ids.includes(id)))
       .map((ids) => ids.filter((id) => cluster?.peers.includes(id)))
       .filter((ids) => sites.some(({ from, to }) => from !== to && ids.includes(from) && ids.includes(to)));
+  }
+
+  #describeGroup(nodes: readonly string[]): MemberGroup {
+    const { cluster, sites } = this.#survey;
+    const isLinked = (others: readonly string[]): boolean =>
+      sites.some(
+        ({ from, to }) =>
+          (nodes.includes(from) && others.includes(to)) || (nodes.includes(to) && others.includes(from)),
+      );
+    const isController = ({ nodes: others }: Replicas): boolean =>
+      others.every((node) => !nodes.includes(node) && cluster?.peers.includes(node)) && isLinked(others);
+    const onDisk = sites.filter(({ type, from }) => type === "disk" && nodes.includes(from));
+    const isThis = ({ nodes: own }: Subject): boolean => own.every((node) => nodes.includes(node));
+    return {
+      ...this.#describe({ name: nameNodes(this.#scenario, nodes), nodes }, []),
+      pastFailover: outlastFailover(this.#survey),
+      readsClock: this.#readsClock(nodes),
+      hasLeader: this.clusters.some(isThis),
+      isService: this.services.some(isThis),
+      isAudited: isAudited(this.#searched),
+      hasDisk: onDisk.length > 0,
+      syncs: onDisk.filter(({ name, count }) => count > 1 && / disk sync\b/.test(name)),
+      controllers: this.#replicas.filter(isController),
+    };
+  }
+
+  #listClusters(talking: readonly string[][]): Cluster[] {
+    const { cluster } = this.#survey;
     const withRoles = talking.filter((ids) => this.#listSurveys(ids).some((node) => node.hasLed || node.wasPrimary));
-    const evidence = withRoles.length > 0 ? "role" : cluster?.evidence;
+    const evidence = withRoles.length > 0 ? "role" : findLeaderEvidence(this.#survey);
     if (evidence === undefined) return [];
     return (withRoles.length > 0 ? withRoles : talking).map((nodes) => {
       const target = nameNodes(this.#scenario, nodes);
@@ -167,7 +229,10 @@ export class Subjects {
     const sites = own.length > 0 ? own : this.#listSites(({ to }) => nodes.includes(to));
     const hasLed = this.#listSurveys(nodes).some((node) => node.hasLed);
     const hasLock = this.#listSurveys(nodes).some((node) => node.hasLock);
-    const isSolo = sites.some(({ isOfOneNode, contested }) => isOfOneNode === true && contested === "write");
+    // A replica that nobody asks is no standby.
+    const areAllAtWork = this.#listSurveys(nodes).every(({ gaps }) => "traffic" in gaps);
+    const isSolo =
+      areAllAtWork && sites.some(({ isOfOneNode, contested }) => isOfOneNode === true && contested === "write");
     const role = hasLock && !hasLed ? "the lock holder" : hasLed || isSolo ? "the leader" : undefined;
     return {
       ...this.#describe(replicas, sites),
@@ -182,6 +247,7 @@ export class Subjects {
       briefPause: findBriefPause(this.#searched, nodes),
       deployment: planDeployment(this.#searched, nodes),
       hasRestingLoad: starts.length > 0 && this.#canLoadRest(),
+      farewells: this.#survey.farewells?.[nodes[0] ?? ""] ?? [],
       starts,
     };
   }

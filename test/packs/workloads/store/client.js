@@ -1,8 +1,8 @@
 // The client of server.js for the workload that KIND names. With IS_TORN, a transaction is one request for each step.
-// With IS_MINIMAL it lacks all optional functions, and only with RENEWS its lock has renew.
+// With IS_MINIMAL it lacks all optional functions, and only with RENEWS its lock has renew. With SKIPS, a subscriber drops messages.
 import { send } from "./connection.js";
 
-const { KIND, IS_TORN, IS_SILENT, HAS_NO_TOKENS, IS_MINIMAL, RENEWS } = process.env;
+const { KIND, IS_TORN, IS_SILENT, HAS_NO_TOKENS, IS_MINIMAL, RENEWS, SKIPS } = process.env;
 const OPTIONAL = ["cas", "remove", "renew", "commit"];
 
 export function open(node) {
@@ -24,7 +24,18 @@ export function open(node) {
     return grant && { grant };
   };
   const renew = RENEWS && ((grant) => call("renew")(grant.grant ?? grant));
+  const subscribe = async (deliver) => {
+    let next = 0;
+    const take = (entries) => {
+      for (const [offset, message] of entries) {
+        if (!SKIPS || offset % 3 !== 0) deliver(message);
+        next = Math.max(next, offset + 1);
+      }
+    };
+    setInterval(() => call("poll")("news", next).then(take, () => {}), 200);
+  };
   const functions = {
+    pubsub: { publish: (message) => call("publish")("news", message), subscribe },
     register: { read: call("get"), write: call("put"), cas: call("cas"), remove: call("del") },
     set: { add: call("add"), remove: call("remove"), read: call("elements") },
     counter: { add: (amount) => call("increment")(amount), read: call("count") },

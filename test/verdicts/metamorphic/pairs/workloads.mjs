@@ -42,6 +42,11 @@ export const workloadPairs = [
   { rule: "counter-adds-up", scenario: store("counter", (s) => ({ ...forgets(s), keys: 1 })) },
   { rule: "ids-unique", scenario: store("unique-ids", forgets) },
   { rule: "log-keeps-records", scenario: store("log", forgets) },
+  {
+    rule: "subscribers-receive",
+    // A message is due only a second after the subscription.
+    scenario: store("pubsub", (s) => ({ flaw: { SKIPS: 1 }, from: s.at(0), until: s.at(4_000) })),
+  },
   { rule: "isolation", scenario: store("list-append", forgets) },
   { rule: "bank-balances", scenario: store("bank", () => ({ bug: "keeps-money" })) },
   {

@@ -1,0 +1,103 @@
+// Judges the audit of a run by the promises of its cluster.
+import { groupBy } from "../../data/maps.ts";
+import { listDifferences, type Difference } from "./agreement.ts";
+import {
+  isAnswered,
+  listLastAnswers,
+  listLastReads,
+  listWrites,
+  type Audit,
+  type Exchange,
+  type PromiseName,
+  type Write,
+} from "./audit.ts";
+import { isTooHigh, listMiscounts, listStaleCounts, type Count } from "./counters.ts";
+import type { Reading } from "./learn.ts";
+import { chooseOrder, listStaleReads, Registers, type Evidence, type Miss } from "./registers.ts";
+
+export type Breach = { readonly promise: PromiseName } & (
+  | { readonly type: "miss"; readonly miss: Miss }
+  | { readonly type: "count"; readonly count: Count }
+  /** With `miss`, one of the members lacks a write that it must have. */
+  | { readonly type: "difference"; readonly difference: Difference; readonly miss: Miss | undefined }
+  /** A member no longer serves a step. */
+  | { readonly type: "silence"; readonly exchange: Exchange }
+);
+
+/** @param promises  Those to judge. They also decide what is excused. */
+export function listBreaches(audit: Audit, reading: Reading, promises: readonly PromiseName[]): Breach[] {
+  const { restartedAt = -Infinity } = audit;
+  const precedesRestart = ({ begunAt }: Write): boolean => begunAt < restartedAt;
+  const mayBeForgotten = (write: Write): boolean => !promises.includes("durable") && precedesRestart(write);
+  const all = listWrites(audit, reading.acknowledgements);
+  const writes = all.map((write) => (mayBeForgotten(write) ? { ...write, isAcknowledged: false } : write));
+  const run = { audit, writes };
+  const order = chooseOrder(audit, promises.includes("fresh"));
+  const models = [...groupBy(reading.registers, ({ step }) => step)];
+  const views = new Map(models.map(([step, own]) => [step, new Registers(own, writes, order)]));
+  const isUnexplained = ({ shown }: Miss): boolean => shown !== undefined || !reading.expires;
+  const nameLoss = (write: Write | undefined): PromiseName => (write && precedesRestart(write) ? "durable" : "kept");
+
+  const losses = [...views]
+    .flatMap(([step, view]) => listLastAnswers(audit, step).flatMap((answers) => view.listLosses(answers)))
+    .filter(isUnexplained)
+    .map((miss): Breach => ({ promise: nameLoss(miss.write), type: "miss", miss }));
+  const counts = reading.counters
+    .flatMap((model) => listMiscounts(model, run))
+    .filter((count) => isTooHigh(count) || !reading.expires)
+    .map((count): Breach => {
+      const promise = isTooHigh(count) ? "counted" : nameLoss(count.additions[0]);
+      return { promise, type: "count", count };
+    });
+  const differences = listDifferences(listLastReads(audit), {
+    ...reading,
+    writes: all,
+    volatile: new Set(reading.volatile),
+  }).map((difference): Breach => {
+    const misses = difference.answers.flatMap((read) => views.get(read.step)?.listMisses(read) ?? []);
+    return { promise: "agree", type: "difference", difference, miss: misses.find(isUnexplained) };
+  });
+  const stale = promises.includes("fresh")
+    ? listStale(run, reading).filter((own) => own.type !== "miss" || isUnexplained(own.miss))
+    : [];
+  const isJudged = ({ promise }: Breach): boolean => promises.includes(promise);
+  return [...losses, ...counts, ...differences, ...listSilences(audit, reading), ...stale].filter(isJudged);
+}
+
+function listStale(run: Evidence, { registers, counters }: Reading): Breach[] {
+  const misses = registers.flatMap((model) => listStaleReads(model, run));
+  const counts = counters.flatMap((model) => listStaleCounts(model, run)).filter((count) => !isTooHigh(count));
+  return [
+    ...misses.map((miss): Breach => ({ promise: "fresh", type: "miss", miss })),
+    ...counts.map((count): Breach => ({ promise: "fresh", type: "count", count })),
+  ];
+}
+
+/** Which member serves may change in a cluster with a leader, so there one member is enough. */
+function listSilences(audit: Audit, { served, servedByAll }: Reading): Breach[] {
+  const lastRound = audit.exchanges.filter(({ phase, step }) => phase === "again" && audit.steps[step]?.isWrite);
+  const lastWrites = [...groupBy(lastRound, ({ step }) => step).values()].map((own) => [
+    ...new Map(own.map((write) => [write.node, write])).values(),
+  ]);
+  const hasFailed = (one: Exchange): boolean => one.status === 0 || one.status >= 500;
+  return [...listLastReads(audit), ...lastWrites].flatMap((attempts): Breach[] => {
+    const exchange = attempts.find(hasFailed);
+    if (exchange === undefined || !served.includes(exchange.step)) return [];
+    const isExcused = !servedByAll.includes(exchange.step) && attempts.some(isAnswered);
+    return isExcused ? [] : [{ promise: "agree", type: "silence", exchange }];
+  });
+}
+
+/** The reads that a breach rests on. */
+export function listReadsOf(breach: Breach): readonly Exchange[] {
+  switch (breach.type) {
+    case "miss":
+      return [breach.miss.read];
+    case "count":
+      return [breach.count.read];
+    case "difference":
+      return breach.difference.answers;
+    case "silence":
+      return [breach.exchange];
+  }
+}

@@ -1,0 +1,208 @@
+// What the control runs teach about a cluster: the meaning of its steps, and the promises that it keeps.
+import { groupBy } from "../../data/maps.ts";
+import { listDifferences, listPassingParts, namePart, readParts, type Difference, type Meanings } from "./agreement.ts";
+import {
+  isAnswered,
+  isSuccess,
+  listLastReads,
+  listWrites,
+  PROMISES,
+  type Acknowledgement,
+  type Audit,
+  type Exchange,
+  type PromiseName,
+} from "./audit.ts";
+import { fitCounters, listMiscounts, listStaleCounts } from "./counters.ts";
+import { fitRegisters } from "./register-fit.ts";
+import { countLosses, listStaleReads, type Evidence } from "./registers.ts";
+
+export interface Controls {
+  /** No fault. Its auditor reads everything again some minutes later. */
+  readonly calm: Audit;
+  /** Slow links between the members. With fast links, a store that is only eventually consistent looks fresh. */
+  readonly slow: Audit;
+  /** No message of one member arrives for some seconds. A store that waits for its copies only briefly looks fresh without that. */
+  readonly stalled: Audit;
+  /** A clean restart of all members, after the last write. */
+  readonly restart: Audit;
+}
+
+/** How to read an audit. Plain data. */
+export interface Reading extends Meanings {
+  /** By the index of a step. */
+  readonly acknowledgements: readonly (Acknowledgement | undefined)[];
+  /** The parts of answers that are no data, such as a time. */
+  readonly volatile: readonly string[];
+  /** The steps that every member has served. Standbys serve none. */
+  readonly servedByAll: readonly number[];
+  /** The steps that some member has served. */
+  readonly served: readonly number[];
+  /** True if values vanish without a fault, as those with a TTL do. */
+  readonly expires: boolean;
+}
+
+/** Plain data. */
+export interface Lesson extends Reading {
+  readonly steps: Audit["steps"];
+  /** Those that held in the controls. */
+  readonly promises: readonly PromiseName[];
+  /** Those for which the steps give evidence, whether or not they held. */
+  readonly judgeable: readonly PromiseName[];
+}
+
+export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
+  const audits = [calm, slow];
+  const acknowledgements = findAcknowledgements(audits);
+  const toEvidence = (audit: Audit): Evidence => ({ audit, writes: listWrites(audit, acknowledgements) });
+  const runs = audits.map(toEvidence);
+  const meanings = fitMeanings(runs);
+  const { registers, counters } = meanings;
+  const losesData = (run: Evidence, phase?: "later"): boolean =>
+    registers.some((model) => countLosses(model, run, phase) > 0) ||
+    counters.some((model) => listMiscounts(model, run, phase).length > 0);
+  const isStale = (run: Evidence): boolean =>
+    registers.some((model) => listStaleReads(model, run).length > 0) ||
+    counters.some((model) => listStaleCounts(model, run).length > 0);
+
+  const compare = ({ audit, writes }: Evidence): Difference[] =>
+    listDifferences(listLastReads(audit), { ...meanings, writes, volatile: new Set(), expires: false });
+  const differences = runs.flatMap(compare);
+  const isData = ({ kind, path, answers }: Difference): boolean =>
+    kind === "data" ||
+    path === "status" ||
+    (kind === "field" && holdsMarks(audits, (answers[0] as Exchange).step, path));
+  const isKept = !runs.some((run) => losesData(run));
+  const expires = isKept && losesData(toEvidence(calm), "later");
+  const isDurable = isKept && !expires && !losesData(toEvidence(restart));
+  const volatile = [
+    ...differences.flatMap((own) => (isData(own) ? [] : namePart((own.answers[0] as Exchange).step, own.path ?? ""))),
+    ...listChangedParts(calm),
+    ...listRestartedParts(calm, restart),
+  ];
+
+  const hasData = registers.length + counters.length > 0;
+  const hasEvidence: Record<PromiseName, boolean> = {
+    agree: listLastReads(calm).some((reads) => reads.filter(isAnswered).length > 1),
+    kept: hasData,
+    counted: counters.length > 0,
+    durable: hasData,
+    fresh: hasData,
+  };
+  const hasHeld: Record<PromiseName, boolean> = {
+    agree: !differences.some(isData),
+    kept: isKept,
+    counted: true,
+    durable: isDurable,
+    fresh: ![...runs, toEvidence(stalled)].some(isStale),
+  };
+  const judgeable = PROMISES.filter((name) => hasEvidence[name]);
+  return {
+    ...meanings,
+    ...findServedSteps(calm),
+    steps: calm.steps,
+    acknowledgements,
+    volatile: [...new Set(volatile)],
+    expires,
+    judgeable,
+    promises: judgeable.filter((name) => hasHeld[name]),
+  };
+}
+
+/** The best reading that a run gives of itself. Its auditor has no other, and must know whether to wait for the members. */
+export function guessReading(audit: Audit): Reading {
+  const acknowledgements = findAcknowledgements([audit]);
+  const meanings = fitMeanings([{ audit, writes: listWrites(audit, acknowledgements) }]);
+  return {
+    ...meanings,
+    ...findServedSteps(audit),
+    acknowledgements,
+    volatile: listPassingParts(audit),
+    expires: false,
+  };
+}
+
+/** A read that no meaning explains, such as one page of a list, is used only if there is no other. */
+function fitMeanings(runs: readonly Evidence[]): Meanings {
+  const { steps } = (runs[0] as Evidence).audit;
+  const reads = [...steps.keys()].filter((step) => steps[step]?.isWrite === false);
+  const all = reads.flatMap((step) => fitRegisters(step, runs));
+  const exact = all.filter((model) => runs.every((run) => countLosses(model, run) === 0));
+  // A key that only comes to exist is no value.
+  const hasValue = (step: number): boolean =>
+    runs.some(({ writes }) =>
+      writes.some((write) => write.step === step && write.marks.some((mark) => mark !== write.key)),
+    );
+  const setters = [...steps.keys()].filter(
+    (step) => hasValue(step) && all.some(({ effects }) => effects[step] === "sets"),
+  );
+  const counters = reads.flatMap((step) => fitCounters(step, runs, setters));
+  return { registers: exact.length + counters.length > 0 ? exact : all, counters };
+}
+
+function findAcknowledgements(audits: readonly Audit[]): (Acknowledgement | undefined)[] {
+  const { steps, members } = audits[0] as Audit;
+  return steps.map(({ isWrite }, step) => {
+    const all = audits.flatMap(({ exchanges }) => exchanges.filter((write) => write.step === step && isSuccess(write)));
+    const [first] = all;
+    if (!isWrite || first === undefined) return undefined;
+    // The name of a leader is constant only until a failover.
+    const isWord = (value: unknown): boolean =>
+      typeof value === "boolean" || (typeof value === "string" && !members.some((member) => value.includes(member)));
+    const constant = Object.entries(first.leaves).filter(
+      ([path, value]) => isWord(value) && all.every(({ leaves }) => leaves[path] === value),
+    );
+    return { statuses: [...new Set(all.map(({ status }) => status))], leaves: Object.fromEntries(constant) };
+  });
+}
+
+function findServedSteps({ steps, members, exchanges }: Audit): Pick<Reading, "served" | "servedByAll"> {
+  const servers = steps.map(({ isWrite }, step) => {
+    const own = exchanges.filter((one) => one.step === step && (isWrite ? isSuccess(one) : isAnswered(one)));
+    return new Set(own.map(({ node }) => node));
+  });
+  return {
+    served: [...steps.keys()].filter((step) => (servers[step]?.size ?? 0) > 0),
+    servedByAll: [...steps.keys()].filter((step) => members.every((member) => servers[step]?.has(member))),
+  };
+}
+
+/** A mistake that shows in a control must not make its field look like a time. */
+function holdsMarks(audits: readonly Audit[], step: number, path = ""): boolean {
+  return audits.some(({ exchanges }) =>
+    exchanges.some(
+      (read) =>
+        read.step === step && read.marks.some((mark) => mark !== read.key && String(read.leaves[path]).includes(mark)),
+    ),
+  );
+}
+
+/** The parts that change while nobody writes, even if all members happen to agree on them. */
+function listChangedParts(calm: Audit): string[] {
+  const reads = [...listLastReads(calm), ...listLastReads(calm, "later")].flat().filter(isSuccess);
+  const pairs = groupBy(reads, ({ request, node }) => `${request} ${node}`).values();
+  return [...pairs].flatMap(([before, after]) => {
+    if (before === undefined || after === undefined || before.marks.join() !== after.marks.join()) return [];
+    const paths = Object.keys({ ...before.leaves, ...after.leaves });
+    return paths.flatMap((path) => (before.leaves[path] === after.leaves[path] ? [] : namePart(before.step, path)));
+  });
+}
+
+/** The parts that have one value in all answers, and another one after a restart, such as `startedAt`. */
+function listRestartedParts(calm: Audit, restart: Audit): string[] {
+  const listConstants = (audit: Audit): Map<string, unknown> => {
+    const leaves = listLastReads(audit)
+      .flat()
+      .filter(isSuccess)
+      .flatMap((read) =>
+        Object.entries(readParts(read)).map(([path, value]) => ({ part: namePart(read.step, path), value })),
+      );
+    const constants = [...groupBy(leaves, ({ part }) => part)].filter(
+      ([, own]) => new Set(own.map(({ value }) => value)).size === 1,
+    );
+    return new Map(constants.map(([part, own]) => [part, own[0]?.value]));
+  };
+  const after = listConstants(restart);
+  return [...listConstants(calm)].flatMap(([part, value]) =>
+    after.has(part) && after.get(part) !== value ? part : [],
+  );
+}

@@ -1,0 +1,63 @@
+// Reads the audit of a run from its records. `history/promises/audit.ts` says what that is.
+import type { Audit, Exchange } from "../../../history/promises/audit.ts";
+import type { TraceListener } from "../../../trace/listeners.ts";
+import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
+import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import { defineView } from "../views/views.ts";
+
+/** Its field `exchange` has {@link ExchangeFields} as JSON. */
+export const EXCHANGE_POINT = "audit.exchange";
+/** Its field `audit` has an {@link AuditEnd} as JSON. */
+export const AUDIT_END_POINT = "audit.end";
+
+export interface ExchangeFields extends Omit<Exchange, "begunAt" | "time" | "record"> {
+  readonly tookMs: number;
+}
+
+export interface AuditEnd extends Pick<Audit, "steps" | "members"> {
+  /** False if the run's `duration` has ended the final reads while something was still wrong. */
+  readonly isSettled: boolean;
+}
+
+/** A client's clock shows whole milliseconds, so the request may have begun up to one earlier. */
+export function toExchange(
+  { tookMs, ...fields }: ExchangeFields,
+  { time, id }: Pick<TraceRecord, "time" | "id">,
+): Exchange {
+  return { ...fields, begunAt: time - 1_000 * (tookMs + 1), time, record: id };
+}
+
+export class AuditLog implements TraceListener {
+  readonly triggers = [`point:${EXCHANGE_POINT}`, `point:${AUDIT_END_POINT}`, "state:process"];
+  readonly #nodes: ReadonlySet<string>;
+  readonly #started = new Set<string>();
+  readonly #exchanges: Exchange[] = [];
+  #end: AuditEnd | undefined;
+  #restartedAt: Micros | undefined;
+
+  constructor(nodes: readonly string[]) {
+    this.#nodes = new Set(nodes);
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "point" && record.name === AUDIT_END_POINT)
+      this.#end = JSON.parse(record.fields["audit"] as string) as AuditEnd;
+    else if (record.kind === "point")
+      this.#exchanges.push(toExchange(JSON.parse(record.fields["exchange"] as string) as ExchangeFields, record));
+    else if (isProcessRecord(record) && isStart(record) && this.#nodes.has(record.node) && this.#end === undefined) {
+      if (this.#started.has(record.node)) this.#restartedAt = record.time;
+      this.#started.add(record.node);
+    }
+  }
+
+  /** @returns `undefined` unless the auditor has finished its final reads. */
+  read(): Audit | undefined {
+    if (this.#end?.isSettled !== true) return undefined;
+    const { steps, members } = this.#end;
+    return { steps, members, exchanges: this.#exchanges, restartedAt: this.#restartedAt };
+  }
+}
+
+export const auditLog = defineView(
+  ({ run }) => new AuditLog(run.nodes.flatMap(({ id, role }) => (role === "node" ? id : []))),
+);

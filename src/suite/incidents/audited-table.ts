@@ -1,0 +1,100 @@
+// The promises in a table of incidents: which tables judge data, what their runs get for that, and the lines that say so.
+import { PROMISES, type PromiseName } from "../../history/promises/audit.ts";
+import type { Lesson } from "../../history/promises/learn.ts";
+import type { ProbeResult } from "../../lab/checkers/other-runs.ts";
+import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { declarePromises, listHeldPromises } from "../../lab/scenario/promises-schema.ts";
+import { PROMISE_WORDS } from "../../results/promises.ts";
+import type { SearchedScenario } from "../../runner/faults/variations.ts";
+import { recheck } from "../../runner/plans/generate-plan.ts";
+import { listWords } from "../../text/words.ts";
+import type { IncidentBase } from "./incident-base.ts";
+import { OPEN_SPAN } from "./watcher-span.ts";
+
+/** True for the table of a cluster, and for any scenario with the key `promises`. */
+function wantsAudit({ template: { scenario }, survey: { cluster } }: SearchedScenario): boolean {
+  const isCluster = cluster?.standing === "subject" && cluster.peers.length > 1;
+  return scenario.promises !== undefined || (isCluster && scenario.incidents !== undefined);
+}
+
+export function isAudited(base: SearchedScenario): boolean {
+  return wantsAudit(base) && chooseAuditedLoad(base.template.scenario).type === "audited";
+}
+
+/** @param open  The scenario of a timing. Its run must wait for the final reads, so it loses its `duration`. */
+export function withAudit(open: LoadedScenario, base: IncidentBase): LoadedScenario {
+  const choice = chooseAuditedLoad(open.scenario);
+  if (!wantsAudit(base) || choice.type !== "audited") return open;
+  const { duration: _, promises = {}, workload = [], ...input } = open.input;
+  return recheck(open, {
+    ...input,
+    promises: declarePromises(promises, base.acceptedPromises ?? []),
+    workload: workload.map((entry, index) => (index === choice.index ? { ...entry, audit: OPEN_SPAN } : entry)),
+  });
+}
+
+/** What a table says about its data. Plain data. */
+export interface DataReport {
+  /** Those that an update stores; absent if the table has no auditor. */
+  readonly promises?: readonly PromiseName[];
+  readonly isUnjudged: boolean;
+  readonly notes: readonly string[];
+}
+
+/** @param taught  Absent if the table has no auditor. */
+export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | undefined): DataReport {
+  const { scenario } = base.template;
+  const choice = chooseAuditedLoad(scenario);
+  // A history has rules of its own, and the user's own checks may judge data too.
+  if (!wantsAudit(base) || choice.type === "history") return { isUnjudged: false, notes: [] };
+  const hasOwnChecks =
+    scenario.finally.length > 0 || [scenario.checks].flat().some((check) => typeof check === "object");
+  const unjudged = (advice: string): DataReport =>
+    hasOwnChecks ? { isUnjudged: false, notes: [] } : { isUnjudged: true, notes: [`No data was judged. ${advice}`] };
+  if (choice.type === "unjudged") return unjudged(choice.advice);
+  const { value: lesson, problem = "an incident needs a load that goes on" } = taught ?? {};
+  if (lesson === undefined) return unjudged(`The promises are unknown, because ${problem}.`);
+
+  const stated = scenario.promises ?? {};
+  const promises = listHeldPromises(stated, lesson.promises);
+  const held = listHeldPromises(stated, [...lesson.promises, ...(base.acceptedPromises ?? [])]);
+  const lacking = PROMISES.filter((name) => !held.includes(name) && lesson.judgeable.includes(name)).map((name) => {
+    const { claim, refutation } = PROMISE_WORDS[name];
+    const isDenied = stated[name] === false || lesson.promises.includes(name);
+    return `${claim} (${isDenied ? "denied" : refutation})`;
+  });
+  const lines = [
+    `Promises: ${held.map((name) => PROMISE_WORDS[name].claim).join("; ") || "none"}.`,
+    ...(lacking.length === 0 ? [] : [`Not promised: ${lacking.join("; ")}.`]),
+  ];
+  const advice = adviseOnUnreadSteps(lesson);
+  const hasData = lesson.judgeable.includes("kept");
+  if (hasData)
+    return {
+      promises,
+      isUnjudged: false,
+      notes: [lines.join(" "), ...(advice === undefined ? [] : [`Not judged: ${advice}`])],
+    };
+  const { isUnjudged, notes } = unjudged(
+    advice ?? "No step writes. Add one, and a step that reads what it has written.",
+  );
+  return { promises, isUnjudged, notes: [lines.join(" "), ...notes] };
+}
+
+function adviseOnUnreadSteps({ steps, registers, counters, acknowledgements }: Lesson): string | undefined {
+  const isRead = (index: number): boolean =>
+    registers.some(({ effects }) => effects[index] !== "none") ||
+    counters.some(({ addends }) => addends.some(({ step }) => step === index));
+  const unread = [...steps.entries()].filter(([index, { isWrite }]) => isWrite && !isRead(index));
+  const [first] = unread;
+  if (first === undefined) return undefined;
+  const [index, { name, readBack: read }] = first;
+  if (acknowledgements[index] === undefined)
+    return `${name} never succeeded for the auditor, whose {key} is k100 or higher and whose {n} has seven digits.`;
+  const names = listWords(unread.map(([, step]) => step.name));
+  const advice = steps.some((step) => step.name === read)
+    ? `Put "{n}" or "{uuid}" into its body, so that a read can tell the writes apart.`
+    : `Add a step that reads it back, such as { request: "${read}" }.`;
+  return `No read shows the effect of ${names}. ${advice}`;
+}

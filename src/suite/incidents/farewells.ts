@@ -1,0 +1,47 @@
+// The calls that a service makes only while it shuts down. The run without faults never shows them, so one more run sends SIGTERM.
+import type { Steering } from "../../lab/run/extension.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { recheck, withoutPlan } from "../../runner/plans/generate-plan.ts";
+import { runWritten } from "../../runner/run-scenario.ts";
+import { StepLog } from "../../runner/survey/step-log.ts";
+import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
+import { GRACE } from "../../sim/faults/process/outage.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import { formatDuration } from "../../text/units.ts";
+
+/** SIGTERM comes after this much of the load. */
+const SETTLING = 5_000_000;
+
+/** Adds {@link Survey.farewells}, if a program handles SIGTERM. */
+export async function withFarewells(template: LoadedScenario, survey: Survey): Promise<Survey> {
+  const { groups } = template.scenario.nodeList;
+  const stopped = groups.filter(({ ids }) => survey.nodes.some(({ id, handlesStop }) => id === ids[0] && handlesStop));
+  const [from, to] = survey.window;
+  const farewells = new Map<string, string[]>();
+  // One at a time, since a service may say its goodbye to another one.
+  for (const {
+    ids: [node = ""],
+    spec,
+  } of stopped) {
+    const time = 1_000 * Math.floor(Math.min(from + SETTLING, (from + to) / 2) / 1_000);
+    const quiet = withoutPlan(template);
+    const stop = { kind: "stop", node, at: formatDuration(time), optional: true } as const;
+    const loaded = recheck(quiet, { ...quiet.input, faults: [...(quiet.input.faults ?? []), stop] });
+    const connect = ({ cluster, faults }: Steering): void => {
+      const log = new StepLog(loaded.scenario);
+      const usual = new Set(survey.sites.map(({ name }) => name));
+      faults.observe((step) => {
+        if (step.type === "print") return;
+        const site = log.count(step);
+        const isFarewell = cluster.kernel.now >= time && step.from === node && step.to !== node && !usual.has(site);
+        usual.add(site);
+        if (isFarewell && step.request?.isHandshake !== true) getOrAdd(farewells, node, () => []).push(site);
+      });
+      cluster.at(time, () => cluster.node(node).awaitEnd(() => cluster.kernel.stop()));
+      cluster.at(time + (spec.stopGrace ?? GRACE), () => cluster.kernel.stop());
+    };
+    const options = { seed: SURVEY_SEED, strict: false, createOtherRuns: undefined, extensions: [() => ({ connect })] };
+    await runWritten(loaded, { ...options, purpose: "discovery" });
+  }
+  return farewells.size === 0 ? survey : { ...survey, farewells: Object.fromEntries(farewells) };
+}

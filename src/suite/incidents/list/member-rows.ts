@@ -1,0 +1,217 @@
+// What happens to the members of any cluster, whether or not one of them leads. Clients still reach every node.
+//
+// The timings of a row take their victims in turn. A cluster with a leader has most plain faults in `cluster-rows.ts`, aimed at that
+// leader, and a group that is also a service has them in `service-rows.ts`.
+import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
+import type { Draft } from "../../../lab/pack/incident.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { offBeat } from "./lengths.ts";
+import type { Row } from "./row.ts";
+import type { MemberGroup } from "./subjects.ts";
+
+type MemberRow = Omit<Row<MemberGroup>, "length"> & Partial<Pick<Row<MemberGroup>, "length">>;
+
+/** The failure detectors of membership libraries give up on a member after 5 to 10 s. */
+const PAST_DETECTION: Micros = 10_000_000;
+/** Long enough for a retry, and too short for a failover. */
+const HOLD = { length: "900ms", starts: ["1300ms", "2600ms"] } as const;
+
+/** The other members, from the one after the victim. */
+function listOthers({ victim }: IncidentParts, { nodes }: MemberGroup): string[] {
+  const place = nodes.indexOf(victim);
+  return [...nodes.slice(place + 1), ...nodes.slice(0, Math.max(0, place))];
+}
+
+const isolate = ({ victim, length }: IncidentParts): Draft => ({
+  kind: "partition",
+  shape: "isolate",
+  node: victim,
+  for: length,
+});
+const lacksPlainRows = ({ hasLeader, isService }: MemberGroup): boolean => !hasLeader && !isService;
+
+export const ROLLING_RESTART: Omit<Row<{ readonly nodes: readonly string[] }>, "length"> = {
+  // The victim goes last, as a leader does in an operator's upgrade, and each node has time to catch up.
+  kind: "rolling-restart",
+  name: "{target} has a rolling restart",
+  title: "{target} has a rolling restart",
+  families: ["deployments"],
+  faults: ({ victim, scale }, { nodes }) => [
+    {
+      kind: "rolling-restart",
+      nodes: [...nodes.filter((node) => node !== victim), victim],
+      how: "stop",
+      down: scale(0.25),
+      gap: scale(0.5),
+    },
+  ],
+};
+
+const PLAIN_ROWS: readonly MemberRow[] = [
+  {
+    kind: "member-isolated",
+    name: "a member of {target} is isolated",
+    families: ["partitions"],
+    faults: (parts) => [isolate(parts)],
+    fits: ({ hasLeader }) => !hasLeader,
+  },
+  {
+    // Some cuts are shorter than a failure detector's timeout, and some are longer.
+    kind: "member-flap",
+    name: "the link of a member of {target} flaps",
+    families: ["partitions"],
+    faults: ({ victim, length, scale }) => [
+      {
+        kind: "flap",
+        shape: { shape: "isolate", node: victim },
+        down: { min: scale(0.04), max: scale(0.3) },
+        up: { min: scale(0.02), max: scale(0.1) },
+        for: length,
+      },
+    ],
+    fits: lacksPlainRows,
+  },
+  {
+    kind: "halves",
+    name: "{target} is split",
+    families: ["partitions"],
+    faults: (parts, group) => {
+      const others = listOthers(parts, group);
+      const companions = others.splice(0, Math.floor(group.nodes.length / 2) - 1);
+      return [
+        { kind: "partition", shape: "split", groups: [[parts.victim, ...companions], others], for: parts.length },
+      ];
+    },
+    // In a smaller cluster, one side is an isolated member.
+    fits: ({ hasLeader, nodes }) => !hasLeader && nodes.length > 3,
+  },
+  {
+    kind: "member-paused",
+    name: "a member of {target} is paused",
+    families: ["pauses"],
+    faults: ({ victim, length }) => [{ kind: "pause", node: victim, for: length }],
+    fits: lacksPlainRows,
+  },
+  { ...ROLLING_RESTART, fits: lacksPlainRows, timingsMax: 4 },
+];
+
+const DATA_ROWS: readonly MemberRow[] = [
+  {
+    kind: "member-killed",
+    name: "a member of {target} is killed",
+    families: ["kills"],
+    length: ({ pastFailover }) => Math.max(pastFailover, offBeat(PAST_DETECTION)),
+    faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
+  },
+  {
+    // A failed write tells a member that it is alone. Without one, it may go on answering reads.
+    kind: "member-only-read",
+    name: "a member of {target} is isolated and only read",
+    title: "a member of {target} is isolated for {length}, and only read",
+    families: ["partitions"],
+    faults: (parts) => [{ kind: "reads-only", node: parts.victim, for: parts.length }, isolate(parts)],
+    fits: ({ isAudited }) => isAudited,
+  },
+  {
+    // The second failure shows whether the cluster has taken the first member back.
+    kind: "members-in-turn",
+    name: "two members of {target} fail in turn",
+    title: "two members of {target} fail in turn, each for {length}",
+    families: ["partitions", "kills"],
+    faults: (parts, group) => [
+      isolate(parts),
+      { kind: "kill", node: listOthers(parts, group)[0] ?? "", startsAfter: parts.scale(1.2), for: parts.length },
+    ],
+  },
+  {
+    // Messages wait and then cross, so that writes are concurrent and calls are repeated.
+    kind: "member-held",
+    name: "messages of a member of {target} are held",
+    title: "messages of a member of {target} are held for 0.9 s, three times",
+    families: ["delays"],
+    length: "none",
+    faults: (parts, group) => {
+      const links = listOthers(parts, group).map((other) => [parts.victim, other]);
+      const hold = { kind: "hold", links, both: true, for: HOLD.length };
+      return [hold, ...HOLD.starts.map((startsAfter) => ({ ...hold, startsAfter }))];
+    },
+  },
+  {
+    kind: "member-clock",
+    name: "the clock of a member of {target} jumps",
+    title: "the clock of a member of {target} jumps by 1 h and back for {length}",
+    families: ["clocks"],
+    faults: ({ victim, length }) => [{ kind: "strobe", node: victim, offset: "+1h", every: "900ms", for: length }],
+    fits: ({ readsClock }) => readsClock,
+    unless: "its clocks never jump that far",
+  },
+  {
+    // The first loss tears a write. The second start reads what was appended behind the torn record.
+    kind: "power-loss",
+    name: "all of {target} loses power twice",
+    title: "all of {target} loses power twice",
+    families: ["power-loss"],
+    faults: ({ scale }, { nodes }) => [
+      { kind: "disk-torn-write", nodes, for: scale(1.5) },
+      { kind: "crash", nodes, for: "300ms" },
+      { kind: "crash", nodes, startsAfter: scale(1), for: "300ms" },
+    ],
+    sites: ({ syncs }) => syncs,
+    aim: "before-write",
+    // Without a disk, nothing can be expected to survive.
+    fits: ({ hasDisk }) => hasDisk,
+  },
+];
+
+/** The faults of two control runs. They give the evidence if a change loses fresh reads or durability. */
+const CONTROL_ROWS: readonly MemberRow[] = [
+  {
+    kind: "slow-links",
+    name: "the links within {target} are slow",
+    title: "the links within {target} take 100 ms longer for {length}",
+    families: ["delays"],
+    faults: ({ length }, { nodes }) => [
+      {
+        kind: "delay",
+        links: nodes.flatMap((a) => nodes.flatMap((b) => (a === b ? [] : [[a, b]]))),
+        by: "100ms",
+        for: length,
+      },
+    ],
+    fits: ({ isAudited }) => isAudited,
+    timingsMax: 2,
+  },
+  {
+    kind: "full-restart",
+    name: "all of {target} restarts",
+    title: "all of {target} restarts",
+    families: ["deployments"],
+    length: () => offBeat(1_000_000),
+    faults: ({ length }, { nodes }) => [{ kind: "stop", nodes, for: length }],
+    fits: ({ isAudited, hasDisk }) => isAudited && hasDisk,
+    timingsMax: 2,
+  },
+];
+
+/** The second `{target}` of a name is a controller. */
+export const MEMBER_NAMES: readonly string[] = [
+  ...[...PLAIN_ROWS, ...DATA_ROWS, ...CONTROL_ROWS].map(({ name }) => name),
+  "a member of {target} is cut from {target}",
+];
+
+export function listMemberRows({ controllers }: MemberGroup): Row<MemberGroup>[] {
+  const ofControllers = controllers.map(({ name, nodes }): MemberRow => ({
+    // The member still reaches its peers, and acts on what the controller last told it.
+    kind: `member-cut-from-${name}`,
+    name: `a member of {target} is cut from ${name}`,
+    families: ["partitions"],
+    faults: ({ victim, length }) => [{ kind: "partition", shape: "split", groups: [[victim], nodes], for: length }],
+  }));
+  return [...PLAIN_ROWS, ...DATA_ROWS, ...ofControllers, ...CONTROL_ROWS].map((row) => ({
+    title: `${row.name} for {length}`,
+    length: ({ pastFailover }) => pastFailover,
+    aim: "any-time",
+    takesTurns: true,
+    ...row,
+  }));
+}

@@ -1,0 +1,130 @@
+// Audits that are written by hand, one for each trap of judging plain requests.
+import { describe, expect, it } from "vitest";
+import { PROMISES, type Audit, type Exchange } from "../../../src/history/promises/audit.ts";
+import { listBreaches } from "../../../src/history/promises/breaches.ts";
+import { learn } from "../../../src/history/promises/learn.ts";
+
+const members = ["n1", "n2"];
+const steps = [
+  { name: "PUT /kv/{key}", isWrite: true, scope: "round", hasId: false },
+  { name: "GET /kv/{key}", isWrite: false, scope: "key", hasId: false },
+] as const;
+
+type Part = Partial<Exchange>;
+
+const put = (key: string, mark: string, more: Part = {}): Part => ({
+  step: 0,
+  key,
+  round: Number(mark),
+  marks: [mark],
+  leaves: { "json.ok": true },
+  ...more,
+});
+const get = (key: string, mark: string | undefined, more: Part = {}): Part => ({
+  step: 1,
+  key,
+  ...(mark === undefined ? { status: 404 } : { marks: [mark], leaves: { "json.value": mark } }),
+  ...more,
+});
+/** The final reads, one for each member. */
+const ends = (key: string, ...marks: (string | undefined)[]): Part[] =>
+  members.map((node, i) => get(key, marks[marks.length > 1 ? i : 0], { node, phase: "final" }));
+
+/** Each exchange begins after the one before it has ended. */
+function audit(parts: Part[], restartedAt?: number): Audit {
+  const usual = {
+    request: "",
+    node: "n1",
+    round: 0,
+    status: 200,
+    attempts: 1,
+    marks: [],
+    leaves: {},
+    amounts: {},
+    phase: "load",
+  };
+  const exchanges = parts.map(
+    (part, i) => ({ ...usual, begunAt: 10 * i, time: 10 * i + 1, record: i, ...part }) as Exchange,
+  );
+  return { steps, members, exchanges, restartedAt };
+}
+
+const WRITES = [put("a", "1"), put("a", "2"), put("b", "3", { node: "n2" })];
+const calm = audit([...WRITES, ...ends("a", "2"), ...ends("b", "3")]);
+const lagging = audit([...WRITES, get("b", undefined), ...ends("a", "2"), ...ends("b", "3")]);
+const emptied = audit([...WRITES, ...ends("a", undefined), ...ends("b", undefined)]);
+const CONTROLS = { calm, slow: calm, stalled: calm, restart: calm };
+
+function judge(run: Audit, controls: Partial<typeof CONTROLS> = {}): string[] {
+  const lesson = learn({ ...CONTROLS, ...controls });
+  return [...new Set(listBreaches(run, lesson, lesson.promises).map(({ promise }) => promise))];
+}
+
+describe("the controls", () => {
+  it.each([
+    [{}, "counted"],
+    [{ slow: lagging }, "counted fresh"],
+    [{ stalled: lagging }, "counted fresh"],
+    [{ restart: emptied }, "counted durable"],
+  ])("teach only what has held in all of them (%#)", (controls, lacking) => {
+    const { promises } = learn({ ...CONTROLS, ...controls });
+    expect(PROMISES.filter((name) => !promises.includes(name)).join(" ")).toBe(lacking);
+  });
+});
+
+describe("an audit", () => {
+  it.each<[string, Part[], string[]]>([
+    ["a lost write", [put("a", "1"), ...ends("a", undefined)], ["kept"]],
+    ["an older value", [put("a", "1"), put("a", "2"), ...ends("a", "1")], ["kept"]],
+    ["members that differ", [put("a", "1"), ...ends("a", "1", undefined)], ["agree"]],
+    ["a stale read", [put("a", "1"), get("a", undefined), ...ends("a", "1")], ["fresh"]],
+    [
+      "a member without an answer",
+      [put("a", "1"), get("a", "1", { phase: "final" }), get("a", "1", { node: "n2", phase: "final", status: 0 })],
+      ["agree"],
+    ],
+    ["a 200 that refuses in its body", [put("a", "1", { leaves: { "json.ok": false } }), ...ends("a", undefined)], []],
+    [
+      "a write without an answer that takes effect late",
+      [put("a", "1", { status: 0 }), put("a", "2"), ...ends("a", "1")],
+      [],
+    ],
+    [
+      "an earlier attempt that takes effect late",
+      [put("a", "1", { attempts: 2 }), put("a", "2"), ...ends("a", "1")],
+      [],
+    ],
+  ])("is judged rightly with %s", (_, parts, expected) => {
+    expect(judge(audit(parts))).toEqual(expected);
+  });
+
+  it("orders the writes at two members only if reads are fresh", () => {
+    const run = audit([put("a", "1"), put("a", "2", { node: "n2" }), ...ends("a", "1")]);
+    expect(judge(run)).toEqual(["kept"]);
+    expect(judge(run, { slow: lagging })).toEqual([]);
+  });
+
+  it("may lose the writes before a restart only if the data is not durable", () => {
+    const parts = [put("a", "1"), ...ends("a", undefined)];
+    expect(judge(audit(parts, 5))).toEqual(["durable"]);
+    expect(judge(audit(parts, 5), { restart: emptied })).toEqual([]);
+    expect(judge(audit(parts, -5), { restart: emptied })).toEqual(["kept"]);
+  });
+
+  it("ignores a field that differs without faults, and no other", () => {
+    const withField = (path: string) =>
+      audit([
+        ...WRITES,
+        ...ends("b", "3"),
+        ...members.map((node) =>
+          get("a", "2", {
+            node,
+            phase: "final",
+            leaves: { "json.value": "2", [path]: node === "n1" ? "east" : "west" },
+          }),
+        ),
+      ]);
+    expect(judge(withField("json.via"), { calm: withField("json.via") })).toEqual([]);
+    expect(judge(withField("json.title"), { calm: withField("json.via") })).toEqual(["agree"]);
+  });
+});

@@ -1,0 +1,58 @@
+// Rows and operations that end a whole group, cut a shutdown short, or ask a Node.js server for its status.
+import { expect, it } from "vitest";
+import { createFolder } from "../../suite/folder.ts";
+
+it("kills a service between the calls of its shutdown", () => {
+  const folder = createFolder({
+    "registry.cjs": `let isDraining = false;
+require("node:http").createServer(({ url }, response) => {
+  if (url !== "/work") isDraining = url === "/draining" || (url === "/hello" && isDraining && !process.env.FIXED);
+  response.writeHead(url === "/work" && isDraining ? 503 : 200).end();
+}).listen(80);`,
+    "worker.cjs": `const tell = (word) => fetch("http://registry/" + word, { method: "POST" }).catch(() => {});
+require("node:http").createServer().listen(80, () => tell("hello"));
+setInterval(() => tell("work"), 1000);
+process.on("SIGTERM", () => tell("draining").then(() => setTimeout(() => tell("gone").then(() => process.exit()), 500)));`,
+    "s.yaml": `nodes: [{ name: registry, run: ./registry.cjs, env: {} }, { name: worker, run: ./worker.cjs, after: registry }]
+duration: 10s
+incidents: { timings: 1, only: [worker is killed while it shuts down] }`,
+  });
+  expect(folder.run("run s.yaml --no-report")).toMatchObject({ code: 1, text: expect.stringContaining("shuts down") });
+  folder.edit("s.yaml", "env: {}", "env: { FIXED: 1 }");
+  expect(folder.run("run s.yaml --no-report")).toMatchObject({ code: 0, text: expect.stringContaining("1 survived") });
+});
+
+it("takes all nodes of a dependency down, and restarts them in turn", () => {
+  const folder = createFolder({
+    "server.cjs": `require("node:http").createServer((_, response) => response.end()).listen(80);`,
+    "user.cjs": `const timer = setInterval(() => Promise.any([1, 2].map((i) => fetch("http://db" + i, { method: "POST" }))).catch(() => clearInterval(timer)), 1000);
+setInterval(() => {}, 60000);`,
+    "s.yaml": `nodes: [{ name: db, count: 2, run: ./server.cjs }, { name: user, run: ./user.cjs, after: db }]
+duration: 10s
+incidents: { timings: 1, only: [db is down, all of db is down, db has a rolling restart] }`,
+  });
+  const { text } = folder.run("run s.yaml --no-report");
+  expect(text).toMatch(/✗ all of db is down[^]*1 failed, 2 survived/);
+});
+
+it("shows the status of Node.js members, and upgrades them in a search", () => {
+  const server = (version: number) => `require("node:http").createServer(({ url }, response) => {
+  if (url === "/status") return response.end(JSON.stringify({ name: process.env.ID, role: "peer" }));
+  response.writeHead(${version === 1 ? 200 : 404}).end();
+}).listen(8000);
+setInterval(() => process.env.PEERS.split(",").forEach((peer) => fetch("http://" + peer + ":8000/status").then((answer) => answer.text(), () => {})), 1000);`;
+  const folder = createFolder({
+    "app/v1.cjs": server(1),
+    "app/v2.cjs": server(2),
+    "app/s.yaml": `nodes:
+  - { name: n, count: 3, run: ./v1.cjs, env: { ID: "{id}", PEERS: "{peers}" }, upgrade: { run: ./v2.cjs }, status: { request: GET /status } }
+workload: [{ kind: http, target: "http://n:8000", clients: 3, rate: 3/s, until: 10s, steps: [{ request: POST /work, expect: 200 }] }]`,
+    "app/upgrade.yaml": `extends: ./s.yaml
+faults: [{ kind: restart, node: n2, how: stop, down: 100ms, run: ./v2.cjs, at: 2s }]`,
+  });
+  expect(folder.run("run app/upgrade.yaml").text).toMatch(/n1 +json\.name: "n1"[^]*n3 +json\.name: "n3"/);
+  expect(folder.run("explore app/s.yaml --runs 12 --bail --shrink-for 1s --no-report")).toMatchObject({
+    code: 1,
+    text: expect.stringContaining("upgrade"),
+  });
+});
