@@ -34,6 +34,7 @@ export function findObstacles(stall: Stall, connections = new ConnectionChanges(
     // A client that nobody uses any more has no reason to connect.
     connections.findUnanswered() ??
       connections.findLostStream() ??
+      connections.findUnfinished() ??
       (isStillAsked ? connections.findGivenUp() : undefined),
     ...findKeptLock(stall),
     ...findLostLead(stall),

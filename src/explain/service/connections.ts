@@ -73,6 +73,28 @@ export class ConnectionChanges {
     return changes.sort((a, b) => a.record - b.record)[0];
   }
 
+  /** A call whose answer has begun, and whose rest cannot come. Long polls and watches send their headers at once. */
+  findUnfinished(): Change | undefined {
+    const { work: all, nodes, until, activity } = this.#stall;
+    for (const work of all)
+      for (const attempt of work.attempts) {
+        const { step, node, time } = attempt;
+        if (step?.call.request.hasOpenAnswer !== true || step.node !== node || !nodes.includes(node)) continue;
+        const connection = this.#find(step.call, step.record);
+        const loss = this.#findLoss(connection);
+        if (loss === undefined || connection?.closed || !livesOn(attempt, this.#stall)) continue;
+        const { to } = step.call;
+        return {
+          ...placeAt(step),
+          text: `${node} sends ${work.label} to ${to}${formatPlace(step)}, and still waits for the rest of the answer ${formatLength(until - time)} later, on a connection that ${to} lost at ${formatSeconds(loss.time)}.`,
+          label: `${work.label}, no end`,
+          obstacle: "endless-wait",
+          effects: [loss.id, ...listCausingFaults([loss], activity.trace)],
+        };
+      }
+    return undefined;
+  }
+
   /** What became of the connection on which messages used to arrive. */
   findLostStream(): Change | undefined {
     const { stopped, activity, until } = this.#stall;

@@ -37,6 +37,7 @@ class HttpRequest implements CallRequest {
   readonly operation: string;
   readonly offset: number;
   isPartial = true;
+  hasOpenAnswer = false;
   body = "";
   readonly #head: RequestHead;
   #kind: string | undefined;
@@ -155,6 +156,7 @@ export class HttpCallReader implements CallReader {
   readonly #responses = new ResponseParser();
   readonly #unanswered: HttpRequest[] = [];
   #latest: HttpRequest | undefined;
+  #answered: HttpRequest | undefined;
   /** The details of the latest answer, whose body follows it; and the bytes of that body. */
   #details = { head: "", body: "" };
   #body = "";
@@ -193,6 +195,7 @@ export class HttpCallReader implements CallReader {
     for (let part = parser.next(); part !== undefined; part = parser.next()) {
       if (part.type === "body" && this.#body.length < BODY_MAX)
         this.#details.body = decodeUtf8((this.#body += part.data));
+      if (part.type === "end" && this.#answered !== undefined) this.#answered.hasOpenAnswer = false;
       if (part.type !== "head" || (part.head.status < 200 && part.head.status !== 101)) continue;
       const { status, reason } = part.head;
       const details = (this.#details = { head: part.head.raw, body: "" });
@@ -202,6 +205,8 @@ export class HttpCallReader implements CallReader {
       const text = `${status} ${reason}`.trimEnd();
       found.push({ request, text, kind: text, ...describeStatus(status), details });
       this.#isUpgraded = status === 101 || (status < 300 && request.operation.startsWith("CONNECT "));
+      request.hasOpenAnswer = !this.#isUpgraded;
+      this.#answered = request;
       if (status === 101) {
         const protocol = getHeader(part.head, "upgrade")?.toLowerCase() ?? "";
         const headers = Object.fromEntries(part.head.headers.map(([name]) => [name, getHeader(part.head, name) ?? ""]));

@@ -24,6 +24,8 @@ export interface CallRequest {
   readonly offset?: number;
   /** True while a part of it, such as a body, has not been read. */
   readonly isPartial?: boolean;
+  /** @internal True while its answer has begun and not ended, as that of a long poll with early headers. */
+  readonly hasOpenAnswer?: boolean;
   /** True if the server may wait for an event before it answers, as for `BLPOP`. */
   readonly mayWait?: boolean;
   /** True if it only prepares the connection or a later call, as a log-in does. A driver makes it, not the program. */
