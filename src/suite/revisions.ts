@@ -45,7 +45,7 @@ export const REVISIONS: readonly Revision[] = [
     ],
   },
   {
-    metrics: [],
+    metrics: ["unserved", "wait"],
     rows: ["each call to * fails once"],
     incidents: [
       "*a member of *",

@@ -121,14 +121,15 @@ export class OutageMeter implements TraceListener {
     const from = Math.min(...faults.map((fault) => fault.from));
     const loads = this.#requests.loads.filter(({ lastAttemptAt }) => lastAttemptAt >= 0);
     const usual = this.#readUsualReplies();
-    const losses = loads.length > 0 ? listUnserved(loads, usual, { from, to: now }) : undefined;
+    const serving = this.readServing(now, since);
+    const served = new Map(this.#requests.loads.map((load, i) => [load, serving?.outages[i]]));
+    const losses = loads.length > 0 ? listUnserved(loads, usual, { from, to: now, served }) : undefined;
     const unserved = losses && { unserved: measureUnserved(losses, loads) };
     const own = { requests: readRequestHistory(this.#requests, now), work: this.#log?.readHistory(now) };
     const lulls = this.#faults.flatMap(({ facts, from, to }) =>
       facts?.disturbs?.stopsLoad === true ? { from, to } : [],
     );
     const { overlap } = this.readReplicas(now, since) ?? {};
-    const serving = this.readServing(now, since);
     const finalRest = { from: this.#log?.load?.to ?? now, to: now };
 
     return (annotations) => {

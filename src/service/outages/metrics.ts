@@ -31,11 +31,21 @@ function sumCounts(periods: readonly UnservedPeriod[]): number {
   return periods.reduce((sum, { count }) => sum + count, 0);
 }
 
-/** The losses that are usual without faults are taken evenly from those with the same reply. */
-export function listUnserved(loads: readonly Load[], usual: UsualReplies, { from, to }: Span): LostRequests[] {
+/**
+ * The losses that are usual without faults are taken evenly from those with the same reply. In a cluster, the number of usual refusals
+ * depends on which member leads, so they count only while no member serves their step.
+ */
+export function listUnserved(
+  loads: readonly Load[],
+  usual: UsualReplies,
+  { from, to, served }: Span & { readonly served: ReadonlyMap<Load, ReadonlyMap<string, readonly Span[]> | undefined> },
+): LostRequests[] {
+  /** By reply: the time in which its losses are counted, if that is not the whole span. */
+  const lengths = new Map<string, Micros>();
   const lost = new Map<string, LostRequests[]>();
   let loadEnd = from;
-  for (const { demand, steps: stepLog, lastAttemptAt } of loads) {
+  for (const load of loads) {
+    const { demand, steps: stepLog, lastAttemptAt } = load;
     loadEnd = Math.max(loadEnd, lastAttemptAt);
     const allSteps = stepLog.listNames();
     for (const { attempt, requests, servedSteps, skipped, begunAt } of demand.listLosses(to)) {
@@ -43,6 +53,11 @@ export function listUnserved(loads: readonly Load[], usual: UsualReplies, { from
       // "Sold out" is a good answer, however often it comes.
       const isGood = attempt.grade === "refused" && usual.lossRates.has(name);
       if (attempt.time < from || isGood) continue;
+      const outages = usual.lossRates.has(name) ? served.get(load)?.get(attempt.step) : undefined;
+      if (outages !== undefined) {
+        if (!outages.some((outage) => outage.from <= attempt.time && begunAt <= outage.to)) continue;
+        lengths.set(name, sumLengths(outages, lastAttemptAt));
+      }
       const count = requests + skipped;
       const end = begunAt + Math.round((count / requests) * demand.period);
       const steps = allSteps.filter((step) => step === attempt.step || (requests > 1 && !servedSteps.includes(step)));
@@ -50,9 +65,13 @@ export function listUnserved(loads: readonly Load[], usual: UsualReplies, { from
     }
   }
   return [...lost].flatMap(([name, periods]) => {
-    const share = 1 - ((usual.lossRates.get(name) ?? 0) * (loadEnd - from)) / sumCounts(periods);
+    const share = 1 - ((usual.lossRates.get(name) ?? 0) * (lengths.get(name) ?? loadEnd - from)) / sumCounts(periods);
     return periods.map((period) => ({ ...period, count: share > 0 ? period.count * share : 0 }));
   });
+}
+
+function sumLengths(spans: readonly Span[], end: Micros): Micros {
+  return spans.reduce((sum, { from, to }) => sum + Math.max(0, Math.min(to, end) - from), 0);
 }
 
 /** Where the values of {@link measureUnserved} and {@link measureTimes} lie. */
