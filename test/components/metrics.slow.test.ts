@@ -102,9 +102,9 @@ describe("a fence without leases", () => {
 
     const damage = `${read("lost-writes")} acknowledged writes were lost, and two nodes could write for 2.`;
     expect(consoleReport({ result, trace }).split("\n")[1]).toContain(damage);
-    expect(buildModel(result, trace).headline).toContain(damage);
+    expect(buildModel(result, trace).lede).toContain(damage);
     const { metrics: _, ...ofEarlierRelease } = result;
-    expect(buildModel(ofEarlierRelease, trace).headline).toContain(damage);
+    expect(buildModel(ofEarlierRelease, trace).lede).toContain(damage);
     expect(result.verdicts.map(({ title }) => title)).not.toContain("No acknowledged write is lost");
   });
 

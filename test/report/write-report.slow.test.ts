@@ -60,7 +60,7 @@ describe("the written page", () => {
 
   it("makes a card of a violation, with what was expected and what was seen", async () => {
     const document = parse(await pageOf({ isFailing: true }), "text/html");
-    expect(document.querySelector("h1")?.textContent).toBe("Two nodes could write for 0.338 s");
+    expect(document.querySelector("h1")?.textContent).toMatch(/^At 10.642 s two nodes had write access/);
     const card = document.querySelector(".card")?.textContent ?? "";
     for (const words of ["Expected", "its lease ends by 10.225 s", "Observed", "Overlap 0.338 s"])
       expect(card).toContain(words);
