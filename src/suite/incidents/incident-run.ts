@@ -206,11 +206,13 @@ function prepare(base: IncidentBase, aims: readonly Aim[]): LoadedScenario {
     ...(hitsStartUp && group.restart === "and-report" && { restart: "on-failure" as const }),
     ...(aims.some(({ incident }) => incident.surgingGroup === index) && { surge: true }),
   }));
+  // Each validation would check all of the user's own incidents again, and a run needs none of them.
+  const own = { ...input, nodes, ...(input.incidents !== undefined && { incidents: "all" as const }) };
   // A run that breaks single calls would break those of the auditor too.
-  const { promises: _, ...unaudited } = input;
+  const { promises: _, ...unaudited } = own;
   if (aims.some(({ incident }) => incident.ways !== undefined))
-    return withOpenEnd(recheck(template, { ...unaudited, nodes }), base.template.scenario);
-  return withAudit(withOpenEnd(recheck(template, { ...input, nodes }), base.template.scenario), base);
+    return withOpenEnd(recheck(template, unaudited), base.template.scenario);
+  return withAudit(withOpenEnd(recheck(template, own), base.template.scenario), base);
 }
 
 /** Adds what is known of an incident before its run: its limits, and those faults that have their own start. */
