@@ -236,7 +236,7 @@ export const FOLDERS: readonly Folder[] = [
     packages: ["escape-string-regexp", "node:util"],
   },
   { path: ORIGINS, mayImport: [...LAB, SERVICE] },
-  { path: SERVICE_EXTENSION, mayImport: [...LAB, SERVICE, FURTHER_RUNS], packages: [] },
+  { path: SERVICE_EXTENSION, mayImport: [...LAB, SERVICE, FURTHER_RUNS], packages: ["node:util"] },
   { path: FURTHER_RUNS, mayImport: [...ENGINE, "races", ORIGINS] },
   // An explanation is made of records and origins, so it also works on a stored run.
   {

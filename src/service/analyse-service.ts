@@ -11,6 +11,7 @@
 //
 // `calls` has the rules about requests and their effects. `failures` decides whether a fault explains an error or an exit. `tasks`
 // follows the promises of a Node.js program, so that `work.ts` can tell which task held a lock. `packs/service.ts` lists the rules.
+import { isDeepStrictEqual } from "node:util";
 import type { OtherRuns } from "../lab/checkers/other-runs.ts";
 import { mayHaveFaults } from "../lab/checkers/stack/views.ts";
 import type { AnalysisContext, AnalysisExtension, Conclusion, RunAnalysis } from "../lab/run/analysis.ts";
@@ -116,8 +117,13 @@ class ServiceAnalysis implements RunAnalysis {
     const serving = outage?.readServing(this.#run.kernel.now);
     // A cluster without an overlap has no such metric, but a limit on it needs a value.
     const needsZero = serving?.hasWrites === true && loaded.scenario.expect.some(({ metric }) => metric === "overlap");
+    const readMetrics = (): Metrics => ({ ...measure?.(), ...countWork?.().metrics });
+    const metrics = readMetrics();
+    // A limit is judged before the world goes on. Its verdict stands if the longer run leaves its metric as it is.
+    const readLimited = (all: Metrics): unknown => loaded.scenario.expect.map(({ metric = "" }) => all[metric]);
+    const limited = structuredClone(readLimited(metrics));
     return {
-      metrics: { ...(needsZero && { overlap: { value: 0, unit: "us" } }), ...measure?.(), ...countWork?.().metrics },
+      metrics: { ...(needsZero && { overlap: { value: 0, unit: "us" } }), ...metrics },
       hasFaults: outage?.hasFaults === true,
       countSkipped: outage && ((span) => outage.countSkipped(span)),
       complete: async (judged, trace, mask) => {
@@ -125,7 +131,8 @@ class ServiceAnalysis implements RunAnalysis {
         if (this.#world.hasAssumption) {
           // Open tasks and waits would still change while the world goes on.
           if (trace?.origins !== undefined) trace.origins = structuredClone(trace.origins);
-          if (!(await this.#world.checkAssumption())) this.#options.onWrongAssumption?.();
+          const holds = (await this.#world.checkAssumption()) && isDeepStrictEqual(readLimited(readMetrics()), limited);
+          if (!holds) this.#options.onWrongAssumption?.();
           result = { ...result, verdicts: this.#run.checkers.addLateFacts(result.verdicts, mask) };
         }
         const counted = countWork?.();
@@ -149,7 +156,6 @@ class ServiceAnalysis implements RunAnalysis {
     const soughtRule = findDamageMetric(this.#options.soughtRule ?? "") ? undefined : this.#options.soughtRule;
     const { scenario } = loaded;
     const endTime = run.kernel.now;
-    const limitsMetric = scenario.expect.some(({ metric }) => metric !== undefined);
     const others = this.#createOtherRuns({
       loaded: { ...loaded, scenario: { ...scenario, faults: [...scenario.faults, ...run.addedFaults] } },
       seed,
@@ -161,8 +167,7 @@ class ServiceAnalysis implements RunAnalysis {
       signal,
       confirmedRules,
       readTasks: () => run.code?.readTasks(),
-      // A limit needs the final value of its metric before the verdicts.
-      assume: (check) => !limitsMetric && this.#world.assume(check),
+      assume: (check) => this.#world.assume(check),
     });
     if (scenario.promises !== undefined && !isLive) await run.checkers.read(promiseJudge).consult(others);
     if (!this.#hasServices) {

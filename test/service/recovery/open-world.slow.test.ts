@@ -11,7 +11,7 @@ import { encodeTrace } from "../../../src/trace/codec.ts";
 import { createScenario } from "./scenarios.ts";
 
 /** It posts every 5 s, gets one error at 10 s, and ends before its next turn. */
-function createWorker({ atStart = "", onError = "", count = 1 }) {
+function createWorker({ atStart = "", onError = "", count = 1, expect: limits = [] as object[] }) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-open-world-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const run = join(folder, "main.mjs");
@@ -26,7 +26,7 @@ function createWorker({ atStart = "", onError = "", count = 1 }) {
       await new Promise((resolve) => setTimeout(resolve, 5000));
     }`,
   );
-  return toLoadedScenario(createScenario({ name: "w", run, count }, { duration: "12s" }));
+  return toLoadedScenario(createScenario({ name: "w", run, count }, { duration: "12s", expect: limits }));
 }
 
 async function runForPage(loaded: ReturnType<typeof createWorker>, { allowsLongRun = true, isForPage = true } = {}) {
@@ -61,6 +61,21 @@ it("starts again if the work does not come back, and prints each line once", asy
   expect(wentOn).toEqual([true, false]);
   expect(verdict?.verdict).toBe("violated");
   expect(shown.lines).toHaveLength(3);
+});
+
+it("goes on although a metric has a limit, if the longer run leaves that metric as it is", async () => {
+  const worker = createWorker({ expect: [{ metric: "overlap", max: "0s" }], count: 2 });
+  const { shown, wentOn } = await runForPage(worker);
+  expect(wentOn).toEqual([true]);
+  expect(shown).toEqual((await runForPage(worker, { allowsLongRun: false })).shown);
+});
+
+it("starts again if a limit covers an outage that ends after the run", async () => {
+  const worker = createWorker({ expect: [{ metric: "downtime", max: "4s" }] });
+  const { shown, wentOn } = await runForPage(worker);
+  expect(wentOn).toEqual([true, false]);
+  expect(shown.result.outcome).toBe("violated");
+  expect(shown).toEqual((await runForPage(worker, { allowsLongRun: false })).shown);
 });
 
 it("spares a trial its further runs only if it has not broken the rule that is sought", async () => {
