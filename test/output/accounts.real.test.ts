@@ -1,0 +1,24 @@
+// All outputs name one rule, one moment and one headline for a failure. The runs need module hooks, so they have a process of their own.
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+
+it(
+  "tells the failures of clusters, services and components alike in each output",
+  { retry: 0, timeout: 900_000 },
+  () => {
+    const printed = execFileSync(process.execPath, [join(import.meta.dirname, "accounts.mjs")], { encoding: "utf8" });
+    const runs = printed
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    expect(runs.length).toBeGreaterThanOrEqual(30);
+    for (const { name, withReport, without } of runs) {
+      const { headline, rule, time } = withReport.console;
+      expect(withReport.page, name).toBe(headline);
+      expect(withReport.junit, name).toBe(`at ${time} s`);
+      expect(withReport.test.replace(/ and \d+ more failed/, " failed"), name).toBe(`${rule} failed at ${time} s`);
+      expect({ ...without, page: headline }, name).toEqual(withReport);
+    }
+  },
+);
