@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { runScenario, runWritten } from "../../../src/runner/run-scenario.ts";
 import { MISTAKES, writeScenario } from "./generate.mjs";
-import { openCluster } from "./score.ts";
+import { agrees, openCluster } from "./score.ts";
 
 const ISOLATED = "the leader of n is isolated";
 const BOTH = /both acknowledged writes for \d/;
@@ -13,7 +13,7 @@ const STALE = /returned .* after a write/;
 /** The mistake, the workload, the row, its verdict, its reason, and the first timing that shows it. */
 const CASES: [string, string, string, string, RegExp, number?][] = [
   ["no-quorum-check", "http", ISOLATED, "failed", BOTH],
-  ["wall-clock-lease", "register", `${ISOLATED} while its clock goes back`, "failed", /could write at once, for \d/],
+  ["wall-clock-lease", "register", `${ISOLATED} while its clock goes back`, "failed", STALE],
   ["unleased-reads", "marked", ISOLATED, "failed", STALE],
   ["no-pre-vote", "register", "the link of a follower of n flaps", "warned", /lost its leadership/],
   ["deaf-leader-stays", "http", "the leader of n cannot receive", "failed", /A connected majority served nothing/],
@@ -42,11 +42,13 @@ describe("a cluster with a mistake", () => {
   it.for(FURTHER_CASES)("%s is reported under %s", { tags: "release" }, expectReport);
 });
 
-it("gives a cluster without a leader the figure of an overlap, but no warning", async () => {
-  const { verdict, measured } = await (
+it("measures an overlap in a cluster without a leader, but shows no two leaders in its row", async () => {
+  const { verdict, measured, trial } = await (
     await openCluster({ ELECTION: "gossip", workload: "http" })
   ).play("n1 is isolated");
-  expect(measured.overlap).toBeGreaterThan(5);
+  // The cut lasts 5.3 s.
+  expect(agrees(trial.result.metrics!["overlap"]!.value / 1e6, 5.3)).toBe(true);
+  expect(measured.overlap).toBe(0);
   expect(verdict).toBe("passed");
 });
 

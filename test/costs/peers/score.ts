@@ -54,10 +54,11 @@ export function sumScores(timings: readonly Omit<ScoredTiming, "trial" | "chart"
     of: some.length,
   });
   const correct = timings.filter(({ form }) => form.MISTAKE === undefined);
+  const led = timings.filter(({ form }) => form.ELECTION !== "quorum");
   const overlaps = timings.filter(({ form, truth }) => form.MISTAKE !== undefined && truth.overlap >= 1);
   return {
     downtime: count(timings, isDowntimeRight),
-    failover: count(timings, ({ measured, truth }) => agrees(measured.failover, truth.failover)),
+    failover: count(led, ({ measured, truth }) => agrees(measured.failover, truth.failover)),
     overlapsReported: count(overlaps, ({ measured, verdict }) => measured.overlap > 0 && verdict !== "passed"),
     overlapsRight: count(overlaps, ({ measured, truth }) => agrees(measured.overlap, truth.overlap)),
     falseFailures: count(correct, ({ verdict }) => verdict === "failed" || verdict === "inconclusive"),

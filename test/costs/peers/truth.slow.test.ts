@@ -25,7 +25,7 @@ async function score(set: string, { forms, rows }: { forms: number; rows: number
   const isOdd = ({ form, verdict, measured, truth }: (typeof timings)[number]): boolean =>
     (form["MISTAKE"] === undefined ? verdict !== "passed" : !agrees(measured.overlap, truth.overlap)) ||
     !isDowntimeRight({ measured, truth }) ||
-    !agrees(measured.failover, truth.failover);
+    (form["ELECTION"] !== "quorum" && !agrees(measured.failover, truth.failover));
   const odd = timings.filter(isOdd).map((timing) => JSON.stringify(timing).replace(/(\.\d\d)\d+/g, "$1"));
   return { ...sumScores(timings), odd: odd.join("\n") };
 }

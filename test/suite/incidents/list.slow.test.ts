@@ -93,7 +93,9 @@ describe("the rows of a cluster", () => {
 
   it("exist only where the scenario asks for incidents, and fit its size", async () => {
     expect((await listRows(cluster(3))).names).toEqual([]);
-    expect((await listRows(cluster(3, { incidents: "all" }))).names).toHaveLength(13);
+    const { names } = await listRows(cluster(3, { incidents: "all" }));
+    expect(names.filter((name) => !/member|^all of/.test(name))).toHaveLength(13);
+    expect(names).toEqual(expect.arrayContaining(["a member of db is killed", "all of db loses power twice"]));
     expect((await listRows(cluster(5, { incidents: "all" }))).names).toContain("the leader of db is in a minority");
   });
 
