@@ -96,7 +96,7 @@ describe("a cluster", () => {
         "code": 0,
         "made": [
           "baseline 16",
-          "shared control 82",
+          "shared control 72",
           "run 16",
         ],
       }
@@ -106,7 +106,7 @@ describe("a cluster", () => {
         "code": 0,
         "made": [
           "baseline 16",
-          "shared control 82",
+          "shared control 72",
           "timing 16",
           "timing 16",
           "timing 16",

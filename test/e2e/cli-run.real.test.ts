@@ -20,9 +20,9 @@ describe("faultline run", () => {
     const { code, stdout, stderr } = faultline(folder.path, ["run", "bully.ts", "--seed", "7", "--no-report"]);
     expect(stderr).toBe("");
     expect(code).toBe(1);
-    expect(stdout).toContain("The network splits: n1 on one side, n2 n3 on the other. n1 leads");
+    expect(stdout).toContain("2.000 s  n1 is cut off from n2 and n3 (for 2 s).");
     expect(stdout).toMatch(
-      /✗ n1 and n2 lead at once\n {2}one-leader failed {2}t=2\.\d{3}s {2}exit 1\b.*\n {2}expected one leader\n {2}observed 2/,
+      /✗ n1 and n2 lead at once\n {2}one-leader failed {2}t=2\.\d{3}s {2}exit 1\b[^]*2\.\d{3} s {2}n1 and n2 lead at once/,
     );
     expect(stdout.match(/✗/g)).toHaveLength(1);
     expect(stdout.trimEnd()).toMatch(/replay faultline run bully\.ts --seed 7$/);

@@ -122,7 +122,7 @@ describe("a suite", () => {
     const { run, edit } = createFolder({
       "db.yaml": `nodes: [{ program: ha-node, name: db, count: 3 }]
 workload: [{ kind: kv, rate: 5/s }]
-incidents: { only: ["* is isolated", "* is killed"], timings: 1 }
+incidents: { only: ["the leader of db is isolated", "the leader of db is killed"], timings: 1 }
 checks: [cut-off-leader-stops]
 duration: 12s`,
     });
