@@ -149,6 +149,7 @@ export const SCENARIO = {
   network: { latency: "1ms" },
   disk: { sync: "1ms" },
   faults: [{ kind: "wobble", node: "db1", at: "1s", for: "1s" }],
+  promises: {},
   incidents: "all",
   margin: { downtime: "1s" },
   matrix: { "network.latency": ["1ms", "2ms"] },
