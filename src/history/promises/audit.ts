@@ -24,6 +24,8 @@ export interface AuditedStep {
   /** Of a write: the step that would probably read its effect. */
   readonly readBack?: string;
   readonly scope: Scope;
+  /** True if it sends `{key}`, or something that `setup` has kept for that key. */
+  readonly hasKey: boolean;
   /** True if all attempts of a request carry one id, by which the server is meant to drop a repetition. */
   readonly hasId: boolean;
 }

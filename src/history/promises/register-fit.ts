@@ -56,7 +56,9 @@ function fit(step: number, runs: readonly Evidence[], { origins, listEffects }: 
   const rate = (model: RegisterModel): number =>
     runs.reduce((sum, run) => sum + FINAL_WEIGHT * countLosses(model, run) + listStaleReads(model, run).length, 0);
 
-  const fits = SCOPES.slice(0, SCOPES.indexOf(scope) + 1).map((cell): Fit => {
+  const hasKey = scope === "key" || origins.some((origin) => steps[origin]?.hasKey);
+  const cells = SCOPES.slice(0, SCOPES.indexOf(scope) + 1).filter((cell) => cell !== "key" || hasKey);
+  const fits = cells.map((cell): Fit => {
     let model: RegisterModel = {
       step,
       scope,

@@ -6,8 +6,8 @@ import { learn } from "../../../src/history/promises/learn.ts";
 
 const members = ["n1", "n2"];
 const steps = [
-  { name: "PUT /kv/{key}", isWrite: true, scope: "round", hasId: false },
-  { name: "GET /kv/{key}", isWrite: false, scope: "key", hasId: false },
+  { name: "PUT /kv/{key}", isWrite: true, scope: "round", hasKey: true, hasId: false },
+  { name: "GET /kv/{key}", isWrite: false, scope: "key", hasKey: true, hasId: false },
 ] as const;
 
 type Part = Partial<Exchange>;
@@ -127,4 +127,17 @@ describe("an audit", () => {
     expect(judge(withField("json.via"), { calm: withField("json.via") })).toEqual([]);
     expect(judge(withField("json.title"), { calm: withField("json.via") })).toEqual(["agree"]);
   });
+});
+
+it("reads a list by the step that has the key, if two steps of a round send one mark", () => {
+  const own = [
+    { name: "PUT /docs/draft-{n}", isWrite: true, scope: "round", hasKey: false, hasId: false },
+    { name: "PUT /docs/{key}", isWrite: true, scope: "round", hasKey: true, hasId: false },
+    { name: "GET /docs", isWrite: false, scope: "all", hasKey: false, hasId: false },
+  ] as const;
+  const writes = ["a1", "a2", "b3"].flatMap(([key, mark]) => [put(key!, mark!), put(key!, mark!, { step: 1 })]);
+  const lists = members.map((node): Part => ({ step: 2, key: "", node, phase: "final", marks: ["2", "3"] }));
+  const run = { ...audit([...writes, ...lists]), steps: own };
+  const { registers } = learn({ calm: run, slow: run, stalled: run, restart: run });
+  expect(registers).toMatchObject([{ cell: "key", effects: ["none", "sets", "none"] }]);
 });

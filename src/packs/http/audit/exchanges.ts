@@ -37,7 +37,14 @@ export function describeSteps(steps: readonly Step[], setup: readonly Step[]): A
     const scope: Scope = uses(roundNames) ? "round" : uses(keyNames) ? "key" : "all";
     const ids = ["uuid", ...Object.keys(keep).filter((name) => listPlaceholders(keep[name]).includes("uuid"))];
     const readBack = step.request.replace(/^\S+/, "GET");
-    return { name: step.request, isWrite, ...(isWrite && { readBack }), scope, hasId: uses(ids) };
+    return {
+      name: step.request,
+      isWrite,
+      ...(isWrite && { readBack }),
+      scope,
+      hasKey: uses(keyNames),
+      hasId: uses(ids),
+    };
   });
 }
 
