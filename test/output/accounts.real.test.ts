@@ -3,6 +3,13 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 
+interface Outputs {
+  readonly console: Readonly<Record<"headline" | "rule" | "time", string>>;
+  readonly test: string;
+  readonly junit: string;
+  readonly page?: string;
+}
+
 it(
   "tells the failures of clusters, services and components alike in each output",
   { retry: 0, timeout: 900_000 },
@@ -11,7 +18,7 @@ it(
     const runs = printed
       .trim()
       .split("\n")
-      .map((line) => JSON.parse(line));
+      .map((line) => JSON.parse(line) as { name: string; withReport: Outputs; without: Outputs });
     expect(runs.length).toBeGreaterThanOrEqual(30);
     for (const { name, withReport, without } of runs) {
       const { headline, rule, time } = withReport.console;
