@@ -4,7 +4,7 @@
 import { circuitBreaker, ConsecutiveBreaker, handleAll, timeout, TimeoutStrategy, wrap } from "cockatiel";
 import Opossum from "opossum";
 import { ChannelObserver, CircuitBreaker } from "../dist/components/circuit-breaker/index.js";
-import { SystemClock, SystemTimers } from "../dist/system/live/index.js";
+import { SystemClock, SystemTimers } from "../dist/live/index.js";
 
 const ROUNDS = Number(process.env.BENCH_RUNS ?? 15);
 const CALLS = 20_000;

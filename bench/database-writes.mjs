@@ -3,6 +3,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -54,7 +55,8 @@ function start(checkout, port) {
 
 /** One node. It answers a number by making so many writes. */
 async function serve({ id, checkout, folder, port }) {
-  const from = (path) => import(pathToFileURL(join(checkout, "dist/system", path, "index.js")).href);
+  const { resolve: resolveEntry } = createRequire(join(checkout, "package.json"));
+  const from = (name) => import(pathToFileURL(resolveEntry(`faultline/${name}`)).href);
   const [live, { sqlNode }] = await Promise.all([from("live"), from("programs")]);
   const dataDir = join(folder, id);
   mkdirSync(dataDir);

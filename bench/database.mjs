@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { openWasmSqlite, startNode } from "../dist/system/live/index.js";
+import { openWasmSqlite, startNode } from "../dist/live/index.js";
 
 const IDS = ["n1", "n2", "n3"];
 const TOTALS = "SELECT count(*) AS rows, sum(customer) AS sum FROM orders";

@@ -7,7 +7,7 @@ import fastify from "fastify";
 import { Hono } from "hono";
 import { createSplitBrainGuard, silentObserver } from "../dist/components/guard/index.js";
 import { SplitBrainCoordinator } from "../dist/components/split-brain/index.js";
-import { expressGuard, fastifyGuard, honoGuard, SystemClock, SystemTimers } from "../dist/system/live/index.js";
+import { expressGuard, fastifyGuard, honoGuard, SystemClock, SystemTimers } from "../dist/live/index.js";
 
 const ROUNDS = Number(process.env.BENCH_RUNS ?? 25);
 const REQUESTS = 1_000;

@@ -3,7 +3,7 @@
 import { readProcessorSeconds } from "./tree-seconds.mjs";
 
 const load = (path) => import(new URL(`../dist/${path}.js`, import.meta.url).href);
-await load("lab/catalog/all-packs");
+await load("catalog/all-packs");
 const { loadFile } = await load("cli/scenario-files");
 const { recheck } = await load("runner/plans/generate-plan");
 const { runScenario } = await load("runner/run-scenario");

@@ -1,7 +1,7 @@
 // `npm run bench:redis`: what the simulated Redis takes of a processor, from a client's bytes to the answer's, without a network.
 import { GRANT, listGrantArguments, RELEASE } from "../dist/components/lock/lock-scripts.js";
-import { Engine } from "../dist/system/programs/redis/engine/engine.js";
-import { Session } from "../dist/system/programs/redis/engine/session.js";
+import { Engine } from "../dist/programs/redis/engine/engine.js";
+import { Session } from "../dist/programs/redis/engine/session.js";
 
 /** As redlock 5 sends it. */
 const REDLOCK = `

@@ -7,8 +7,8 @@ import { runScenario } from "../dist/index.js";
 const WARM_UP_RUNS = 5;
 const RUNS = 15;
 const DIST = new URL("../dist/", import.meta.url).href;
-/** What a program imports from `faultline/components`. The simulated Redis and Lua are in `system` too, but belong to Faultline. */
-const COMPONENTS = /^(components|system\/defaults|packages\/zod)\//;
+/** What a program imports from `faultline/components`. */
+const COMPONENTS = /^(components|ports\/defaults|packages\/zod)\//;
 
 function nameOwner({ url, functionName }) {
   if (functionName === "(garbage collector)") return "garbage collector";

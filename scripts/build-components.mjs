@@ -24,7 +24,7 @@ const ENTRIES = {
       `components/${name}/index`,
     ]),
   ),
-  defaults: "system/defaults/index",
+  defaults: "ports/defaults/index",
 };
 const INDEX = "\0index";
 /** The time that npm gives every packed file, so that the same sources give the same tarball. */
@@ -78,7 +78,9 @@ async function bundleCode() {
       strict: true,
       // Each file takes a block of the disk, and these are many small ones.
       codeSplitting: {
-        groups: [{ name: "ports", test: /[\\/]system[\\/](?:ports|defaults)[\\/](?!index|redis-|node-redis-|epoch-)/ }],
+        groups: [
+          { name: "ports", test: /[\\/]src[\\/]ports[\\/](?!defaults[\\/](?:index|redis-|node-redis-|epoch-))/ },
+        ],
       },
     });
     files.push(...output.map(({ fileName, code }) => [fileName, code]));

@@ -334,7 +334,7 @@ function settingRows(config) {
 
 if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
   const { findScenarioSchema } = await import("../dist/lab/scenario/model.js");
-  const { createCatalog, UNLISTED_RULES } = await import("../dist/lab/catalog/catalog.js");
+  const { createCatalog, UNLISTED_RULES } = await import("../dist/catalog/catalog.js");
   const { exampleConnectivity } = await import("../dist/sim/faults/network/connectivity.js");
   const { names, faultKinds, checkers } = createCatalog();
   const pages = referencePages({
@@ -345,7 +345,7 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
     otherRules: UNLISTED_RULES,
     describeConnectivity: exampleConnectivity,
     packs: (await import("../dist/packs/list.js")).PACKS,
-    keyDefaults: (await import("../dist/lab/catalog/json-schema.js")).describeKeyDefaults(names.workloads),
+    keyDefaults: (await import("../dist/catalog/json-schema.js")).describeKeyDefaults(names.workloads),
   });
   const ofCli = ["verbs", "help", "config/config-schema", "config/defaults", "config/env"];
   const cliModules = await Promise.all(ofCli.map((name) => import(`../dist/cli/${name}.js`)));

@@ -1,39 +1,39 @@
 // Programs: what a node runs, and what it is handed.
-export type { Clock } from "./system/ports/clock.ts";
-export type { Disk } from "./system/ports/disk.ts";
-export type { NodeEnv, NodeId, Program, RunningProgram } from "./system/ports/node.ts";
-export type { Observer, OperationCall, Outcome } from "./system/ports/observer.ts";
-export type { Random } from "./system/ports/random.ts";
-export type { Timer, Timers } from "./system/ports/timers.ts";
-export type { Fields, Message, MessageHandler, Plain, Transport } from "./system/ports/transport.ts";
-export type { Machine } from "./system/ports/machine.ts";
-export type { TcpConnection, TcpListener, TcpListenOptions } from "./system/ports/tcp.ts";
-export { SocketReader } from "./system/ports/socket-reader.ts";
-export type { SocketHandlers, SocketReaderOptions } from "./system/ports/socket-reader.ts";
-export { nodeId } from "./system/ports/node.ts";
-export { DiskError, FailStopError, FaultlineError } from "./system/ports/errors.ts";
-export { defineProgram, every } from "./system/programs/define-program.ts";
+export type { Clock } from "./ports/clock.ts";
+export type { Disk } from "./ports/disk.ts";
+export type { NodeEnv, NodeId, Program, RunningProgram } from "./ports/node.ts";
+export type { Observer, OperationCall, Outcome } from "./ports/observer.ts";
+export type { Random } from "./ports/random.ts";
+export type { Timer, Timers } from "./ports/timers.ts";
+export type { Fields, Message, MessageHandler, Plain, Transport } from "./ports/transport.ts";
+export type { Machine } from "./ports/machine.ts";
+export type { TcpConnection, TcpListener, TcpListenOptions } from "./ports/tcp.ts";
+export { SocketReader } from "./ports/socket-reader.ts";
+export type { SocketHandlers, SocketReaderOptions } from "./ports/socket-reader.ts";
+export { nodeId } from "./ports/node.ts";
+export { DiskError, FailStopError, FaultlineError } from "./ports/errors.ts";
+export { defineProgram, every } from "./programs/define-program.ts";
 export { hosted } from "./sim/node/loader/hosted.ts";
 export type { HostedOptions, HostedProgram, Observe } from "./sim/node/loader/hosted.ts";
-export { rpc } from "./system/programs/rpc/rpc.ts";
-export type { Rpc, RpcHandlers, RpcOptions, RpcResult, RpcService, RpcTimes } from "./system/programs/rpc/rpc.ts";
-export { RpcRefusal } from "./system/programs/rpc/protocol.ts";
+export { rpc } from "./programs/rpc/rpc.ts";
+export type { Rpc, RpcHandlers, RpcOptions, RpcResult, RpcService, RpcTimes } from "./programs/rpc/rpc.ts";
+export { RpcRefusal } from "./programs/rpc/protocol.ts";
 
-import "./lab/catalog/all-packs.ts";
+import "./catalog/all-packs.ts";
 
 // Scenarios: a cluster, what its clients do, what breaks, what must hold.
-export { at, defineScenario } from "./lab/catalog/define-scenario.ts";
+export { at, defineScenario } from "./catalog/define-scenario.ts";
 export * from "./sim/faults/kinds.ts";
 export * from "./packs/faults.ts";
 // Kinds of faults of your own.
-export { defineFault } from "./lab/catalog/define-fault.ts";
+export { defineFault } from "./catalog/define-fault.ts";
 export type { FaultContext, FaultDefinition } from "./sim/faults/fault.ts";
 export { affectDisks } from "./sim/faults/disk/disks.ts";
 export { affectLinks } from "./sim/faults/network/links.ts";
 export { orderNodes } from "./sim/faults/service/services.ts";
 export { takeNodesDown } from "./sim/faults/process/outage.ts";
 export { durationSchema, shareSchema } from "./sim/faults/units.ts";
-export type { ScenarioDefinition } from "./lab/catalog/define-scenario.ts";
+export type { ScenarioDefinition } from "./catalog/define-scenario.ts";
 export type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "./lab/scenario/model.ts";
 export { sometimes } from "./lab/scenario/sometimes.ts";
 export type { StateProbe, StatesOfNode } from "./lab/scenario/sometimes.ts";
@@ -54,8 +54,8 @@ export { defineView } from "./lab/checkers/views/views.ts";
 export type { View } from "./lab/checkers/views/views.ts";
 
 // Packs: everything about one subject. Single parts can have a name for scenario files, too.
-export { definePack, registerChecker, registerProgram, registerWorkload } from "./lab/catalog/register.ts";
-export type { PackDefinition } from "./lab/catalog/register.ts";
+export { definePack, registerChecker, registerProgram, registerWorkload } from "./catalog/register.ts";
+export type { PackDefinition } from "./catalog/register.ts";
 export type { RequestList } from "./lab/pack/request-list.ts";
 export type { Store, StoreDump, StoredItem } from "./lab/pack/store.ts";
 export type { Caveat, Pack } from "./lab/pack/pack.ts";

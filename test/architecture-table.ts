@@ -8,8 +8,8 @@ export interface Folder {
   readonly packages?: readonly string[];
 }
 
-const PORTS = "system/ports";
-const DEFAULTS = "system/defaults";
+const PORTS = "ports";
+const DEFAULTS = "ports/defaults";
 const DATA = "data";
 const TEXT = "text";
 /** The records, and the utilities below them. */
@@ -45,13 +45,13 @@ const TCP = "sim/tcp";
 const DISK = "sim/disk";
 const SIM = ["sim", KERNEL, TCP, DISK, PATCHES, NODE_API, LOADER];
 /** Redis's own Lua for the program `redis`: an engine that knows nothing of simulations, and has to read its binary. */
-const LUA = "system/lua";
-const DIGESTS = "system/programs/redis/digests.ts";
-const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
+const LUA = "programs/lua";
+const DIGESTS = "programs/redis/digests.ts";
+const SYSTEM = [PORTS, ...COMPONENTS, LUA, "programs", "programs/protocols"];
 const HISTORY = "history";
 const CACHE = "cache";
 const TOPOLOGY = "topology";
-const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/catalog", "lab/secrets", "lab/stack"];
+const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/secrets", "lab/stack"];
 const LAB = [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
 /** The model of a service and its rules, which only read records. */
 const SERVICE = "service";
@@ -60,6 +60,8 @@ const FURTHER_RUNS = "service/runs";
 const ORIGINS = "service/tasks";
 /** Everything that the folders above the lab and the service build on. */
 const ENGINE = [...LAB, SERVICE, SERVICE_EXTENSION, FURTHER_RUNS];
+/** What the folders above the packs build on. */
+const WITH_PACKS = [...ENGINE, "catalog"];
 const SURVEY = "runner/survey";
 const PLANS = "runner/plans";
 const STEERING = "runner/steering";
@@ -146,7 +148,7 @@ export const FOLDERS: readonly Folder[] = [
   { path: CACHE, mayImport: [] },
   { path: TOPOLOGY, mayImport: [...TRACE, RESULTS, HISTORY], packages: [] },
 
-  // The system: production code, which no simulator is known to.
+  // Production code, which no simulator is known to.
   { path: DEFAULTS, mayImport: [PORTS] },
   // This entry point also exports the lock of a Raft group.
   { path: "components/lock/index.ts", mayImport: [PORTS, DEFAULTS, ...COMPONENTS], packages: [] },
@@ -164,14 +166,14 @@ export const FOLDERS: readonly Folder[] = [
   { path: LUA, mayImport: [], packages: ["node:fs"] },
   { path: DIGESTS, mayImport: [], packages: ["node:crypto"] },
   {
-    path: "system/programs",
-    mayImport: [PORTS, ...COMPONENTS, LUA, DIGESTS, "system/programs/protocols"],
+    path: "programs",
+    mayImport: [PORTS, ...COMPONENTS, LUA, DIGESTS, "programs/protocols"],
     packages: [],
   },
-  { path: "system/live", mayImport: [PORTS, DEFAULTS, ...COMPONENTS] },
+  { path: "live", mayImport: [PORTS, DEFAULTS, ...COMPONENTS] },
   // A program on this machine, from settings; the entry point `faultline/live` exports both.
-  { path: "system/database-node", mayImport: [PORTS, DEFAULTS, ...COMPONENTS, "system/programs", "system/live"] },
-  { path: "system/live/index.ts", mayImport: [DEFAULTS, "system/live", "system/database-node"] },
+  { path: "live/database-node", mayImport: [PORTS, DEFAULTS, ...COMPONENTS, "programs", "live"] },
+  { path: "live/index.ts", mayImport: [DEFAULTS, "live", "live/database-node"] },
 
   // The sim: a world for it to live in.
   { path: PATCHES, mayImport: [] },
@@ -187,13 +189,13 @@ export const FOLDERS: readonly Folder[] = [
   // The lab: breaks that world and judges what happens.
   { path: HISTORY, mayImport: [DATA], packages: [] },
   { path: "lab/checkers", mayImport: [...TRACE, RESULTS, TOPOLOGY, HISTORY], packages: [] },
-  { path: "lab/secrets", mayImport: [...TRACE, RESULTS, "lab/catalog", "lab/scenario"] },
+  { path: "lab/secrets", mayImport: [...TRACE, RESULTS, "lab/scenario"] },
   { path: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, ...TRACE, RESULTS, TOPOLOGY, HISTORY] },
-  // The parts of a pack, as types.
+  // The parts of a pack, as types, and the lookup of the names in a scenario.
   { path: "lab/pack", mayImport: [PORTS, ...TRACE, RESULTS, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
   // The only folder of the engine that reads the list of packs.
   {
-    path: "lab/catalog",
+    path: "catalog",
     mayImport: [
       PORTS,
       ...TRACE,
@@ -203,6 +205,7 @@ export const FOLDERS: readonly Folder[] = [
       "lab/scenario",
       "lab/pack",
       "lab/checkers",
+      "lab/secrets",
       "packs/list.ts",
       "packs/service.ts",
       "packs/on-demand.ts",
@@ -241,7 +244,7 @@ export const FOLDERS: readonly Folder[] = [
   // An explanation is made of records and origins, so it also works on a stored run.
   {
     path: "explain",
-    mayImport: [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog", SERVICE],
+    mayImport: [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "catalog", SERVICE],
   },
   {
     path: "report",
@@ -254,24 +257,24 @@ export const FOLDERS: readonly Folder[] = [
       "lab/checkers",
       "lab/secrets",
       "lab/pack",
-      "lab/catalog",
+      "catalog",
       "explain",
     ],
   },
-  { path: SURVEY, mayImport: ENGINE },
-  { path: PLANS, mayImport: [...ENGINE, SURVEY] },
-  { path: STEERING, mayImport: ENGINE },
-  { path: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS, LIVE_HOST] },
-  { path: "runner/script", mayImport: [...ENGINE, ...RUNNER] },
+  { path: SURVEY, mayImport: WITH_PACKS },
+  { path: PLANS, mayImport: [...WITH_PACKS, SURVEY] },
+  { path: STEERING, mayImport: WITH_PACKS },
+  { path: "runner", mayImport: [...WITH_PACKS, "races", ORIGINS, "explain", "report", SURVEY, PLANS, LIVE_HOST] },
+  { path: "runner/script", mayImport: [...WITH_PACKS, ...RUNNER] },
   ...[...SUITE, ...SEARCH_LEFT_TO_RIGHT].map((folder, place, leftToRight) => ({
     path: folder,
-    mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...leftToRight.slice(0, place)],
+    mayImport: [...WITH_PACKS, "races", "explain", "report", ...RUNNER, ...leftToRight.slice(0, place)],
   })),
   // `record` reads the HTTP and the SQL of real processes, with the parsers of the packs.
   {
     path: "adopt",
     mayImport: [
-      ...ENGINE,
+      ...WITH_PACKS,
       ...SYSTEM,
       ...HOSTS,
       ...PACK_FOLDERS,
@@ -283,7 +286,7 @@ export const FOLDERS: readonly Folder[] = [
   },
   {
     path: "output",
-    mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...SUITE, ...SEARCH_LEFT_TO_RIGHT, "adopt"],
+    mayImport: [...WITH_PACKS, "races", "explain", "report", ...RUNNER, ...SUITE, ...SEARCH_LEFT_TO_RIGHT, "adopt"],
   },
 
   // Real programs, and what keeps them in step with the simulation. A command has the UDP, the placeholders and the
@@ -294,7 +297,7 @@ export const FOLDERS: readonly Folder[] = [
   })),
   // A live run starts what `command` would. Its agents run inside the real Node.js processes, on the adapters of production.
   { path: LIVE_HOST, mayImport: [...PACK_NEEDS, KERNEL, LOADER, "hosts", "hosts/command"] },
-  { path: LIVE_AGENT, mayImport: [PORTS, DEFAULTS, "system/live", NODE_API, LIVE_HOST] },
+  { path: LIVE_AGENT, mayImport: [PORTS, DEFAULTS, "live", NODE_API, LIVE_HOST] },
 
   // The packs: everything about one subject.
   ...Object.entries(PACKS).map(([name, others]) => ({
@@ -322,8 +325,8 @@ export const FOLDERS: readonly Folder[] = [
   {
     path: "integrations",
     mayImport: [
-      ...ENGINE,
-      "system/live",
+      ...WITH_PACKS,
+      "live",
       "report",
       ...RUNNER,
       "runner/script",
@@ -340,8 +343,8 @@ export const FOLDERS: readonly Folder[] = [
 
 /** The wire protocols of the programs, which clients must know. These files count as one folder, wherever they are. */
 export const PROTOCOLS = {
-  path: "system/programs/protocols",
-  files: /^system\/programs\/[^/]+\/protocol\.ts$/,
+  path: "programs/protocols",
+  files: /^programs\/[^/]+\/protocol\.ts$/,
   mayImport: [PORTS],
   packages: [],
 } as const;

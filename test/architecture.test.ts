@@ -34,15 +34,27 @@ describe("architecture of src/", () => {
     expect(findCycle(sources()).join(" → ")).toBe("");
   });
 
+  it("has no two top folders that import each other, even through others", () => {
+    const top = (file: string): string => file.replace(/\/.*/, "");
+    const imports = new Map<string, string>();
+    for (const [file, text] of sources())
+      for (const { from } of file.includes("/") ? namesFrom(file, text) : [])
+        if (top(from) !== top(file)) imports.set(top(file), `${imports.get(top(file)) ?? ""}import "./${top(from)}";`);
+    expect(imports.size).toBeGreaterThan(20);
+    expect(findCycle(imports).join(" → ")).toBe("");
+  });
+
   it("has a table whose every name is a folder", () => {
-    const folders = new Set([...FOLDERS.map(({ path }) => path), "system/programs/protocols", "*"]);
+    const folders = new Set([...FOLDERS.map(({ path }) => path), "programs/protocols", "*"]);
     expect(FOLDERS.flatMap(({ mayImport }) => mayImport).filter((name) => !folders.has(name))).toEqual([]);
   });
 });
 
 describe("the engine", () => {
   const isEngine = (file: string): boolean =>
-    /^(data|text|trace|results|topology|history|sim|lab|service|races|explain|report|runner|suite|search)\//.test(file);
+    /^(data|text|trace|results|topology|history|sim|lab|catalog|service|races|explain|report|runner|suite|search)\//.test(
+      file,
+    );
   const parts = PACKS.flatMap(({ programs = [], workloads = [], checkers = [], faults = [] }) => [
     ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
     ...faults.map(({ kind }) => kind),
@@ -97,7 +109,7 @@ describe("the lab and the folders above it", () => {
   const withoutExample = (text: string): string => text.replace(/such as .*/s, "");
   const naming = (files: ReadonlyMap<string, string>): string[] =>
     [...files]
-      .filter(([file]) => /^(lab|service|races|explain|report|runner|suite|search)\//.test(file))
+      .filter(([file]) => /^(lab|catalog|service|races|explain|report|runner|suite|search)\//.test(file))
       .flatMap(([file, text]) =>
         textsOf(text, true).flatMap((one) => (isProtocol.test(withoutExample(one)) ? `${file}: ${one}` : [])),
       );
@@ -151,7 +163,7 @@ describe("the lab and the folders above it", () => {
     ["hosts/command/x.ts", "../threaded/y.ts"],
     ["hosts/process/x.ts", "../command/y.ts"],
     ["components/write-fence/x.ts", "../split-brain/y.ts"],
-    ["components/lock/x.ts", "../../system/programs/y.ts"],
+    ["components/lock/x.ts", "../../programs/y.ts"],
     ["components/lock/x.ts", "../../text/y.ts"],
     ["data/x.ts", "../text/y.ts"],
     ["text/x.ts", "../trace/y.ts"],
@@ -231,7 +243,9 @@ describe("the built-in packs", () => {
     const hidden = [...files]
       .filter(([file]) => /^packs\/[^/]+\//.test(file))
       .flatMap(([file, text]) => namesFrom(file, text))
-      .filter(({ from }) => /^(lab|service|sim|data|text|trace|results|history|report|system\/ports)\//.test(from))
+      .filter(({ from }) =>
+        /^(lab|catalog|service|sim|data|text|trace|results|history|report|ports(?!\/defaults))\//.test(from),
+      )
       .filter(
         ({ name, from }) => !exported.some((one) => one.name === name || (one.name === "*" && one.from === from)),
       );
@@ -269,7 +283,7 @@ describe("the architecture test itself", () => {
     [
       "a live port in the simulator",
       "sim/disk/sim-disk.ts",
-      `import { FsDisk } from "../../system/defaults/fs-disk.ts";`,
+      `import { FsDisk } from "../../ports/defaults/fs-disk.ts";`,
     ],
     ["a file outside every folder", "helpers/misc.ts", ``],
   ])("finds %s", (_what, file, text) => {
@@ -278,7 +292,7 @@ describe("the architecture test itself", () => {
 
   it("lets a component know those to its left", () => {
     const files = plant({
-      "components/raft/raft.ts": `import { x } from "../lock/lock.ts"; import type { Clock } from "../../system/ports/clock.ts";`,
+      "components/raft/raft.ts": `import { x } from "../lock/lock.ts"; import type { Clock } from "../../ports/clock.ts";`,
     });
     expect(forbiddenImports(files)).toEqual([]);
   });

@@ -45,7 +45,7 @@ export function builtModules(root: string): Plugins {
           : undefined,
       // The catalog would `require` the packs, which works only for built modules.
       transform: (code, id) =>
-        id.endsWith("/src/lab/catalog/catalog.ts") ? `${code}\nimport "./all-packs.ts";\n` : undefined,
+        id.endsWith("/src/catalog/catalog.ts") ? `${code}\nimport "./all-packs.ts";\n` : undefined,
     },
   ];
 }

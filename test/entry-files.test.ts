@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { createCatalog } from "../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../src/catalog/catalog.ts";
 import { checkScenario } from "../src/lab/scenario/validate.ts";
 import { runScenario } from "../src/runner/run-scenario.ts";
 import { readText } from "./read-text.mjs";

@@ -32,7 +32,7 @@ const BANNED = [
 ].map(([rule = "", text = ""], i) => ({ rule, text, file: `src/sim/kernel/banned-${i}.ts` }));
 const PERMITTED = {
   text: "export const now = Date.now() + performance.now() + Math.random();",
-  file: "src/system/defaults/system-clock.ts",
+  file: "src/ports/defaults/system-clock.ts",
 };
 
 const folder = testFolder();

@@ -18,16 +18,16 @@ import { failOnWarning } from "./warnings.mjs";
 /** Packages that most commands load, or of which we use a small part. All others stay imports. */
 const BUNDLED = /^(d3-node|d3-scale|d3-shape|diff|escape-string-regexp|picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
 /** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
-const PROGRAM = /^(components|system)\/(?!programs\/define-program\.)/;
+const PROGRAM = /^(components|ports|live|programs)\/(?!define-program\.)/;
 /** Entry points that every run loads. */
 const COMMON =
   /^(cli\/run|output\/console\/story|lab\/scenario\/load-yaml|packs\/component-rules\/ha\/story\/cluster-stories)\.js$/;
 /** Entry points that must load without the simulator: the help of the command line, and production code. */
-const LIGHT = /^(cli\/(start|main)\.js$|components\/|system\/)/;
+const LIGHT = /^(cli\/(start|main)\.js$|(components|ports|live|programs)\/)/;
 /** The module that loads the other packs. `built-in-packs.ts` requires it by its path, so it is a root. */
 const ALL_PACKS = "packs/list.js";
 /** Modules that the import of any component may load. The check of Node's version must load alone. */
-const SHAREABLE = /^(components|system\/ports)\/(?!node-version|.*index\.js)/;
+const SHAREABLE = /^(components|ports)\/(?!defaults|node-version|.*index\.js)/;
 /** The modules that keep the bytecode of large chunks, and so are in none of them. The first one exports `compileChunk`. */
 const CHUNK_LOADER = ["compiled-chunks", "cache-folder", "sealed-store"].map((name) => `cache/${name}.js`);
 /** From this many characters on, a chunk compiles more slowly than its bytecode loads. */
@@ -37,7 +37,7 @@ const CACHED_SIZE_MIN = 80_000;
  * live imports, because it calls the built-in functions that the sandbox replaces.
  */
 const NEVER_CACHED =
-  /^(components\/|system\/(?!programs\/define-program)|packages\/zod\/|sim\/node\/(api\/|loader\/hosted-program))/;
+  /^((components|ports|live|programs)\/(?!define-program)|packages\/zod\/|sim\/node\/(api\/|loader\/hosted-program))/;
 /** A CommonJS file that is loaded by its path, at the first call of a function of `Math`. */
 const MATH = "sim/node/patches/math-library.cjs";
 /** Stands for the path from a chunk to dist until the chunk is known. */

@@ -102,7 +102,7 @@ function nameChunk(members) {
   let folder = posix.dirname(paths[0]);
   while (folder !== "." && !paths.every((path) => path.startsWith(`${folder}/`))) folder = posix.dirname(folder);
   // Frames of programs and components are recognised by their top folder, also if a chunk has modules of both.
-  if (folder === "." && members[0].side === "program") folder = "system";
+  if (folder === "." && members[0].side === "program") folder = "programs";
   return posix.join(
     folder,
     `${members[0].side}-${createHash("sha256").update(paths.toSorted().join()).digest("hex").slice(0, 8)}`,

@@ -40,7 +40,7 @@ export function writeTypes(root) {
       .filter((group) => group.entries.includes(findFamily(entry)))
       .map(({ file }) => `/// <reference path="${posix.relative(posix.dirname(entry), file)}" />\n`);
     // Since TypeScript 6, a project gets the types of Node.js only if it asks for them. The components need none.
-    if (!/^(components|system)\//.test(entry)) references.unshift('/// <reference types="node" />\n');
+    if (!/^(components|ports|live|programs)\//.test(entry)) references.unshift('/// <reference types="node" />\n');
     const text = `${references.join("")}export * from "${nameOf(entry)}";\n`;
     for (const extension of ["d.ts", "d.cts"]) write(join(dist, `${entry}.${extension}`), text);
   }

@@ -1,4 +1,4 @@
-import { backUpNode, type BackupSource } from "../system/database-node/backup.ts";
+import { backUpNode, type BackupSource } from "../live/database-node/backup.ts";
 import { reportOutcome, settingsOf } from "./database-verb.ts";
 import type { BACKUP, FlagsOf } from "./flags.ts";
 import { UsageError } from "./usage.ts";

@@ -2,7 +2,7 @@
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { maskRun } from "../catalog/find-secrets.ts";
 import { writeReport } from "../report/write-report.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { WorkerLostError } from "../search/sweep/executor.ts";

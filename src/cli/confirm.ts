@@ -1,6 +1,6 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
-import { createMask } from "../lab/secrets/find-secrets.ts";
+import { createMask } from "../catalog/find-secrets.ts";
 import { ednHistories } from "../report/exports/edn-history.ts";
 import { nodeLogs } from "../report/exports/node-logs.ts";
 import { writeRun } from "../report/write-run.ts";

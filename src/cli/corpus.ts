@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { maskRun } from "../catalog/find-secrets.ts";
 import { writeRun } from "../report/write-run.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import {
@@ -27,7 +27,7 @@ import { Reporters, type CommandFormats } from "../output/reporters.ts";
 import { RUN_FORMATS } from "../output/run-reporters.ts";
 import { runTests, type TestEnd } from "../suite/run-tests.ts";
 import type { ReadyTest } from "../suite/tests.ts";
-import { assert } from "../system/ports/errors.ts";
+import { assert } from "../ports/errors.ts";
 import { makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { UsageError } from "./usage.ts";

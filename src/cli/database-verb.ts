@@ -1,5 +1,5 @@
-import type { SettingsSource } from "../system/database-node/read-settings.ts";
-import { FaultlineError, LiteFSConfigError } from "../system/ports/errors.ts";
+import type { SettingsSource } from "../live/database-node/read-settings.ts";
+import { FaultlineError, LiteFSConfigError } from "../ports/errors.ts";
 import { stderr, stdout } from "../output/console/output.ts";
 
 /** The settings of this machine's node: a file if there is one, and the environment. */

@@ -1,11 +1,11 @@
 import { parse, resolve } from "node:path";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { compareRuns } from "../runner/replay.ts";
 import type { DiffFact } from "../report/diff/diff-model.ts";
 import { writeDiff } from "../report/diff/html-diff.ts";
 import { canonicalJson } from "../data/plain.ts";
 import { RESULT_VERSION, type RunResult } from "../results/result.ts";
-import { createMask } from "../lab/secrets/find-secrets.ts";
+import { createMask } from "../catalog/find-secrets.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import { hashWholeScenario } from "../lab/secrets/mask-result.ts";
 import { settingsFor } from "./config/settings.ts";

@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { adviceFor } from "../runner/doctor-advice.ts";
 import { examine, isClean, type Examination } from "../runner/doctor.ts";
 import { ownDrain, installSandbox } from "../runner/checkup.ts";

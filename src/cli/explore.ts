@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { findRecordedFlows } from "../adopt/adopt.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import { scenarioFiles } from "./scenario-files.ts";
@@ -15,7 +15,7 @@ import { surveyHere, SurveyWorker } from "./survey-worker.ts";
 import { runMany } from "./many-runs.ts";
 import { findListSurvey, listPairSeeds } from "../search/strategies/pairs/pair-seeds.ts";
 import { findListRules, isRecorded, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
-import { listedRules } from "../lab/catalog/lookups.ts";
+import { listedRules } from "../lab/pack/lookups.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { UNLIMITED_RUNS } from "../search/sweep/verdict.ts";
 import { listOpeningRuns, reachesIncidents } from "../search/strategies/incidents/incident-seeds.ts";

@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { initProject } from "../adopt/init/init.ts";
 import type { FlagsOf, INIT } from "./flags.ts";
 import { TERMINAL } from "./terminal.ts";

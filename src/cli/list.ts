@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, LIST } from "./flags.ts";
 import { pc, stderr, stdout } from "../output/console/output.ts";

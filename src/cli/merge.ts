@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { mergeSweeps, type MergePart } from "../search/sweep/merge.ts";
 import { parseSweep, sweepJson } from "../search/sweep/result.ts";
 import { writeWhole } from "../report/write-whole.ts";

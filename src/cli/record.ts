@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { recordArchive, recordTests } from "../adopt/record/record.ts";
 import { findStackScenario } from "../adopt/record/stack-scenario.ts";
 import { settingsFor } from "./config/settings.ts";

@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { explainRun } from "../runner/explain-run.ts";
 import { fingerprintOf, isSameSignature } from "../runner/failures/failure.ts";
 import { compareRuns, type Comparison } from "../runner/replay.ts";
@@ -7,7 +7,7 @@ import { runScenario } from "../runner/run-scenario.ts";
 import { asNonDeterministic, type Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import { joinSoftware, type RealMachine, type RunResult } from "../results/result.ts";
-import { createMask, maskRun } from "../lab/secrets/find-secrets.ts";
+import { createMask, maskRun } from "../catalog/find-secrets.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import { settingsFor } from "./config/settings.ts";
 import { consoleReport } from "../output/console/console-report.ts";

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { statSync } from "node:fs";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { writeReport } from "../report/write-report.ts";
 import { ednHistories } from "../report/exports/edn-history.ts";
 import type { ExportSlice } from "../report/exports/export-format.ts";

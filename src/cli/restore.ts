@@ -1,4 +1,4 @@
-import { restoreNode } from "../system/database-node/restore.ts";
+import { restoreNode } from "../live/database-node/restore.ts";
 import { reportOutcome, settingsOf } from "./database-verb.ts";
 import type { FlagsOf, RESTORE } from "./flags.ts";
 

@@ -7,7 +7,7 @@ import { checkScenario } from "../lab/scenario/validate.ts";
 import { findFiles } from "../runner/files/find-files.ts";
 import { stderr } from "../output/console/output.ts";
 import { loadWithPackage } from "../runner/files/load-file.ts";
-import { loadPacks } from "../lab/catalog/built-in-packs.ts";
+import { loadPacks } from "../catalog/built-in-packs.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import { selectVariant } from "../lab/scenario/matrix.ts";
 import { listVariants } from "../runner/plans/matrix-variants.ts";

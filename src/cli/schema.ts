@@ -1,13 +1,13 @@
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, SCHEMA } from "./flags.ts";
 import { stdout } from "../output/console/output.ts";
 import { runUsedFiles } from "../runner/files/load-file.ts";
-import { scenarioJsonSchema } from "../lab/catalog/json-schema.ts";
-import { findCatalog } from "../lab/catalog/catalog.ts";
+import { scenarioJsonSchema } from "../catalog/json-schema.ts";
+import { findCatalog } from "../catalog/catalog.ts";
 
 /** Writes the JSON Schema of scenario files, with the kinds of faults that the files define. */
 export async function run({ files, out }: FlagsOf<typeof SCHEMA>): Promise<number> {

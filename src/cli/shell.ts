@@ -1,5 +1,5 @@
 // `faultline shell`: replays a run to a moment, and opens a shell on one of its nodes.
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { writeCoreFile } from "../hosts/command/core-file.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { nearest } from "../text/nearest.ts";

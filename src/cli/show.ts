@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { generatePlan } from "../runner/run-scenario.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import type { KeepOptions, KeptCase } from "../adopt/record/keep/keep-finding.ts";
 import { needsRecording } from "../adopt/record/recording-folder.ts";
 import { writeWhole } from "../report/write-whole.ts";

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import Module from "node:module";
-import { nodeProblem } from "../system/ports/node-version.ts";
+import { nodeProblem } from "../ports/node-version.ts";
 
 // Node 22 and later keep compiled modules for the next start. NODE_DISABLE_COMPILE_CACHE=1 turns that off.
 (Module as { enableCompileCache?: () => unknown }).enableCompileCache?.();

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { isOnBase } from "../suite/blame/repository.ts";
 import { availableParallelism } from "node:os";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { formatRowNews } from "../output/console/incident-lines.ts";
 import { StatusLine } from "../output/console/progress.ts";
 import { describeBusyLoad } from "../suite/conditions.ts";

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { explainRun } from "../runner/explain-run.ts";
-import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { maskRun } from "../catalog/find-secrets.ts";
 import { isWhole, findQuickest, scenarioAt, sweepJson, type SweepResult } from "../search/sweep/result.ts";
 import { createRerun } from "../runner/failures/trial.ts";
 import { takesSeed } from "../search/strategies/pairs/pair-seeds.ts";

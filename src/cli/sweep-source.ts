@@ -1,12 +1,12 @@
 import type { CarriedPlan } from "../integrations/bullmq/sweep-order.ts";
 import { hashScenario, type SweepPlan, type SweptScenario } from "../search/sweep/plan.ts";
 import type { SweepSource } from "../search/sweep/run-batch.ts";
-import { describeSoftware } from "../lab/catalog/lookups.ts";
+import { describeSoftware } from "../lab/pack/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { loadFile } from "./scenario-files.ts";
 import { runUsedFiles, withStrict } from "../runner/files/load-file.ts";
-import { findCatalog } from "../lab/catalog/catalog.ts";
+import { findCatalog } from "../catalog/catalog.ts";
 import { findByName } from "../runner/plans/matrix-variants.ts";
 import { getOrAdd } from "../data/maps.ts";
 

@@ -1,4 +1,4 @@
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import type { FlagsOf, SWEEP } from "./flags.ts";
 import { runMany } from "./many-runs.ts";
 

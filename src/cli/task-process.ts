@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { serveBatches, type JobContext } from "../search/sweep/worker-process.ts";
 import { WriterOf } from "../runner/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";

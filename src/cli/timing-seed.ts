@@ -3,6 +3,6 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 /** The scenario that a seed runs. One such as `incident.redis-is-down.3` stands for a timing of an incident, unless a finding has written that out. */
 export async function resolveTimingSeed(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
   if (!/^incident\..+\.\d+$/.test(seed) || loaded.input.found !== undefined) return loaded;
-  await import("../lab/catalog/all-packs.ts");
+  await import("../catalog/all-packs.ts");
   return (await import("../suite/suite-jobs.ts")).writeOutTiming(loaded, seed);
 }

@@ -1,5 +1,5 @@
-import "../lab/catalog/all-packs.ts";
-import { findSoftware } from "../lab/catalog/lookups.ts";
+import "../catalog/all-packs.ts";
+import { findSoftware } from "../lab/pack/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";

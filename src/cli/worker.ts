@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import "../lab/catalog/all-packs.ts";
+import "../catalog/all-packs.ts";
 import { BullmqServer, workerName } from "../integrations/bullmq/bullmq-server.ts";
 import { loadPackages, parseAddress, probe } from "../integrations/bullmq/connect.ts";
 import type { BatchJob } from "../integrations/bullmq/sweep-order.ts";

@@ -6,7 +6,7 @@ import type { Origins, SourceLine, Task } from "../trace/origins.ts";
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../trace/record.ts";
 
 import type { Trace } from "../trace/trace.ts";
-import { findRunCatalog } from "../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../catalog/catalog.ts";
 import { Leases } from "../service/leases.ts";
 import { CodeLocator, type CodeLocation } from "./code-locations.ts";
 import type { RunResult } from "../results/result.ts";

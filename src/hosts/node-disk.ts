@@ -3,9 +3,9 @@
 import type { RefusedFaults } from "../lab/scenario/check-refusals.ts";
 import type { VolumeDisk } from "../sim/disk/volume.ts";
 import { onRealMachine } from "../sim/real-processes.ts";
-import type { DiskNow, RealFiles } from "../system/ports/disk.ts";
-import { assert, DiskError, FailStopError } from "../system/ports/errors.ts";
-import type { NodeEnv } from "../system/ports/node.ts";
+import type { DiskNow, RealFiles } from "../ports/disk.ts";
+import { assert, DiskError, FailStopError } from "../ports/errors.ts";
+import type { NodeEnv } from "../ports/node.ts";
 import type { HostFiles } from "./disk/host-files.ts";
 
 /** The usual name of the mark. */

@@ -1,5 +1,5 @@
 // How `run` and `corpus` are reported. Each part is loaded when it is needed, so that a small run starts quickly.
-import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { maskRun } from "../catalog/find-secrets.ts";
 import type { ReportedTest } from "./reporter.ts";
 import type { CommandFormats } from "./reporters.ts";
 

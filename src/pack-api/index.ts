@@ -54,15 +54,15 @@ export type { DefinedFault, FaultSchema } from "../sim/faults/define-fault.ts";
 export { type FaultKind, nodesOf } from "../sim/faults/fault.ts";
 export { watchPoints } from "../sim/faults/service/services.ts";
 export { onRealMachine } from "../sim/real-processes.ts";
-export type { LostBytes, RealFiles } from "../system/ports/disk.ts";
-export type { LookUp } from "../system/ports/machine.ts";
+export type { LostBytes, RealFiles } from "../ports/disk.ts";
+export type { LookUp } from "../ports/machine.ts";
 export type { Connection } from "../sim/tcp/connection.ts";
 export { Hosts } from "../sim/tcp/hosts.ts";
 export { type TcpStack, tcp } from "../sim/tcp/tcp-stack.ts";
-export type { DiskNow } from "../system/ports/disk.ts";
-export { ProcessExit, assert } from "../system/ports/errors.ts";
-export type { HealthLevel } from "../system/ports/split-brain.ts";
-export { OptionalTls, encodeHello, readHello } from "../system/ports/tls-hello.ts";
+export type { DiskNow } from "../ports/disk.ts";
+export { ProcessExit, assert } from "../ports/errors.ts";
+export type { HealthLevel } from "../ports/split-brain.ts";
+export { OptionalTls, encodeHello, readHello } from "../ports/tls-hello.ts";
 export type { RowValues } from "../trace/calls/access.ts";
 export { EVERY_PLACE } from "../trace/calls/access.ts";
 export { RequestWithAccesses } from "../trace/calls/use.ts";
@@ -152,7 +152,7 @@ export { listWords, sentence, shorten, shortSeconds } from "../text/words.ts";
 
 // For a protocol on the standard streams.
 export type { StreamProtocol } from "../lab/pack/pack.ts";
-export type { StandardStreams } from "../system/ports/streams.ts";
+export type { StandardStreams } from "../ports/streams.ts";
 export { ISOLATION_LEVELS } from "../history/anomaly.ts";
 
 // The client that sends the requests of a test script.

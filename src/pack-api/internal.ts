@@ -68,7 +68,7 @@ export {
 } from "../lab/checkers/history/audit-log.ts";
 
 // General utilities.
-export { crc32 } from "../system/ports/crc32.ts";
+export { crc32 } from "../ports/crc32.ts";
 export { plural } from "../text/words.ts";
 export { nearest } from "../text/nearest.ts";
 export { groupBy } from "../data/maps.ts";

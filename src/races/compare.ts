@@ -11,7 +11,7 @@ import {
   type ValueWriter,
 } from "./noise.ts";
 import { qualifyLocation } from "./call-watch.ts";
-import { assert } from "../system/ports/errors.ts";
+import { assert } from "../ports/errors.ts";
 
 /**
  * From harmless to grave. `bookkeeping` and `answer`: only such a value differs. `error`: a 5xx or no answer that no order gives.

@@ -5,7 +5,7 @@ import type { Experiment, Observation, Role, Schedule, SentRequest, TestCase } f
 import type { Coroutine } from "./coroutine.ts";
 import type { Checkpoint, Sending, Testbed } from "./testbed.ts";
 import { hasText, listChanges, listValues } from "./stores.ts";
-import { assert } from "../system/ports/errors.ts";
+import { assert } from "../ports/errors.ts";
 import { LIST_DEFAULTS } from "../lab/scenario/list-rules.ts";
 
 /** Time for which the second request may wait, as for a lock of the first, before the held call goes on. */

@@ -1,5 +1,5 @@
 // Gives the client of a list to a testbed: for a script of the caller, or for a step that is an `overlap` or an `interrupt`.
-import { findWorkload } from "../lab/catalog/lookups.ts";
+import { findWorkload } from "../lab/pack/lookups.ts";
 import type { RequestList } from "../lab/pack/request-list.ts";
 import { findListWorkload, findListRules } from "../lab/scenario/check-list-rules.ts";
 import type { Scenario } from "../lab/scenario/model.ts";

@@ -2,7 +2,7 @@
 import type { SimWorld } from "../sim/world.ts";
 import { readDigits } from "../data/exact-json.ts";
 import type { Plain } from "../data/plain.ts";
-import { findDefinition } from "../lab/catalog/lookups.ts";
+import { findDefinition } from "../lab/pack/lookups.ts";
 import type { ProgramDefinition } from "../lab/pack/program.ts";
 import type { Store, StoreDump, StoredItem } from "../lab/pack/store.ts";
 import type { Scenario } from "../lab/scenario/model.ts";

@@ -1,7 +1,7 @@
 // A run whose client follows a script: it sends steps, reads the stores, and rolls them back.
 import type { SimWorld } from "../sim/world.ts";
 import type { Steering } from "../lab/run/extension.ts";
-import type { Program } from "../system/ports/node.ts";
+import type { Program } from "../ports/node.ts";
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord } from "../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../trace/record.ts";
 import type { ListPlayer, ListStep, RequestList } from "../lab/pack/request-list.ts";
@@ -11,7 +11,7 @@ import { CallWatch } from "./call-watch.ts";
 import type { Breakdown, SeenCall, SentRequest } from "./experiment.ts";
 import { Scheduler, type Coroutine } from "./coroutine.ts";
 import { Stores, type Dumps } from "./stores.ts";
-import { assert } from "../system/ports/errors.ts";
+import { assert } from "../ports/errors.ts";
 
 /** Time in which a service that listens finishes its start, and later the work for `setup`. */
 const WARM_UP_MS = 500;

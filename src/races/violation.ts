@@ -6,7 +6,7 @@ import { compareData, isViolation } from "./compare.ts";
 import type { Observation } from "./experiment.ts";
 import type { ExperimentVerdict } from "./references.ts";
 import { listRows } from "./table.ts";
-import { assert } from "../system/ports/errors.ts";
+import { assert } from "../ports/errors.ts";
 
 const ROWS_MAX = 8;
 const NAME_MAX = 40;

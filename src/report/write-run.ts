@@ -3,7 +3,7 @@ import { encodeTrace } from "../trace/codec.ts";
 import type { RunResult } from "../results/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { writeWhole } from "./write-whole.ts";
-import { findSecrets, listSourceKeys } from "../lab/secrets/find-secrets.ts";
+import { findSecrets, listSourceKeys } from "../catalog/find-secrets.ts";
 import { maskOrigins } from "../lab/secrets/mask-records.ts";
 import { maskResult } from "../lab/secrets/mask-result.ts";
 import { join } from "../text/paths.ts";

@@ -1,4 +1,4 @@
-import { createMask } from "../lab/secrets/find-secrets.ts";
+import { createMask } from "../catalog/find-secrets.ts";
 import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import { checkUp, formatEvent, WriterOf, type Leak } from "./checkup.ts";

@@ -16,7 +16,7 @@ import { checkScenario } from "../lab/scenario/validate.ts";
 import { RelatedRuns } from "../service/runs/related-runs.ts";
 import { runExclusively } from "./run-alone.ts";
 import { runScenario } from "./run-scenario.ts";
-import { findRunCatalog } from "../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 
 /** The size of a run that is worth a comparison with one that passes. */

@@ -4,7 +4,7 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { listFirstIds } from "../lab/scenario/nodes.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { formatCommand, runOnNode, type ExecResult } from "../sim/process/exec.ts";
-import type { Word } from "../system/ports/exec.ts";
+import type { Word } from "../ports/exec.ts";
 import { groupBy } from "../data/maps.ts";
 import { compareStatus, type GroupStatus, type MemberOutput } from "../results/node-status.ts";
 import type { Micros } from "../trace/record.ts";

@@ -15,7 +15,7 @@ import type { RunResult } from "../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { findCatalog } from "../lab/catalog/catalog.ts";
+import { findCatalog } from "../catalog/catalog.ts";
 import { hasProjectNodes } from "./survey/fault-permissions.ts";
 import {
   drawsNoFaults,

@@ -1,5 +1,5 @@
 // For programs that drive real processes. The kernel waits for those, and no virtual time passes meanwhile.
-import { FailStopError } from "../system/ports/errors.ts";
+import { FailStopError } from "../ports/errors.ts";
 import { KernelError } from "./kernel/kernel-error.ts";
 import { describeMachineError } from "./node/machine-errors.ts";
 import { outsideNodes, sandbox } from "./node/patches/sandbox.ts";

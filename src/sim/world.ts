@@ -10,9 +10,9 @@
 // *ports*. `node` puts the API of Node.js on top of those ports, so that ordinary programs run too. One *seed* decides every stream,
 // and a draw from one stream never moves another.
 import { Clusters, type ClusterList } from "./clusters.ts";
-import { Caches } from "../system/ports/caches.ts";
-import { FaultlineError } from "../system/ports/errors.ts";
-import type { NodeId } from "../system/ports/node.ts";
+import { Caches } from "../ports/caches.ts";
+import { FaultlineError } from "../ports/errors.ts";
+import type { NodeId } from "../ports/node.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import type { TraceWriter } from "../trace/trace-writer.ts";
 import { NodeClock } from "./clock/node-clock.ts";
@@ -33,7 +33,7 @@ import { HostNames } from "./network/host-names.ts";
 import { Hosts } from "./tcp/hosts.ts";
 import { FaultActivity } from "../trace/fault-activity.ts";
 import { EPOCH_MS } from "../text/units.ts";
-import type { Aside } from "../system/ports/machine.ts";
+import type { Aside } from "../ports/machine.ts";
 
 export interface SimWorldOptions {
   readonly kernel: Kernel;

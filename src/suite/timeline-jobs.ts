@@ -2,7 +2,7 @@
 import { readYaml } from "../lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { findSecrets, maskRun } from "../lab/secrets/find-secrets.ts";
+import { findSecrets, maskRun } from "../catalog/find-secrets.ts";
 import { writeRun } from "../report/write-run.ts";
 import { explainRun } from "../runner/explain-run.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";

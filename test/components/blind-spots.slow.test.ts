@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, runScenario } from "../../src/index.ts";
 import { RedisLock } from "../../src/components/index.ts";
-import { redisOf } from "../../src/system/programs/redis/client.ts";
+import { redisOf } from "../../src/programs/redis/client.ts";
 import { createService } from "./services.ts";
 
 async function findVerdict(scenario: object, rule: string) {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, every, runScenario } from "../../src/index.ts";
 import { RedisLock } from "../../src/components/index.ts";
-import { redisOf } from "../../src/system/programs/index.ts";
+import { redisOf } from "../../src/programs/index.ts";
 
 interface Worker {
   readonly cluster?: string;

@@ -10,7 +10,7 @@ import {
   SplitBrainDetector,
   WriteFence,
 } from "../../src/components/index.ts";
-import { convertOptions, toDefault, toDelay } from "../../src/system/defaults/convert-options.ts";
+import { convertOptions, toDefault, toDelay } from "../../src/ports/defaults/convert-options.ts";
 
 const window = { kind: "count", size: 10, callsMin: 5, failurePercent: 50 };
 const election = { epoch: 1, isLeaderElected: () => false, isQuorumReached: () => false, demoteFromLeader() {} };

@@ -1,7 +1,7 @@
 // Programs on ports that use the components in ways that no built-in program does.
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, every, rpc, runScenario } from "../../src/index.ts";
-import { haNode } from "../../src/system/programs/ha-node/ha-node.ts";
+import { haNode } from "../../src/programs/ha-node/ha-node.ts";
 import {
   CircuitBreaker,
   decodeStamp,
@@ -14,7 +14,7 @@ import {
   SplitBrainDetector,
   WriteFence,
 } from "../../src/components/index.ts";
-import { redisOf } from "../../src/system/programs/redis/client.ts";
+import { redisOf } from "../../src/programs/redis/client.ts";
 import type { Verdict } from "../../src/results/verdict.ts";
 import { storedConfig } from "../lab/checkers/run-facts.ts";
 

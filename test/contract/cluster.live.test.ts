@@ -40,7 +40,7 @@ function start(id: string, data?: string): void {
   nodes.set(
     id,
     new LiveProcess(compiled("test/contract/run-live-process.ts"), {
-      module: compiled("src/system/programs/ha-node/ha-node.ts"),
+      module: compiled("src/programs/ha-node/ha-node.ts"),
       export: "haNode",
       // Slower than the default: the machine that runs this may be busy.
       config: { electionTimeoutMs: 600, heartbeatMs: 60 },

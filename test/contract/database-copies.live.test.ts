@@ -2,9 +2,9 @@ import { copyFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync,
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, it } from "vitest";
-import { backUpNode } from "../../src/system/database-node/backup.ts";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
-import type { SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
+import { backUpNode } from "../../src/live/database-node/backup.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
+import type { SqlNodeConfig } from "../../src/programs/sql-node/sql-node.ts";
 import { create, type DatabaseCluster, IDS, itemsOfFile, MODES, running, SCHEMA, thrice } from "./database-cluster.ts";
 import { RedisServer } from "./redis-server.ts";
 import { engineKinds } from "./sqlite-engines.ts";

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, type TestContext, vi } from "vitest";
-import { backUpNode, type ClusterNode, restoreNode, startNode } from "../../src/system/live/index.ts";
+import { backUpNode, type ClusterNode, restoreNode, startNode } from "../../src/live/index.ts";
 import { reserveAddresses } from "../ports.mjs";
 
 // Each node listens for uncaught errors.

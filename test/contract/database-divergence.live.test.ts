@@ -2,8 +2,8 @@
 import { copyFileSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it, type TestContext } from "vitest";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
-import type { SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
+import type { SqlNodeConfig } from "../../src/programs/sql-node/sql-node.ts";
 import { type Id, IDS, insertItems, itemsOfFile, MODES, running, thrice, writeDatabase } from "./database-cluster.ts";
 import { type EngineKind, engineKinds } from "./sqlite-engines.ts";
 import { VirtualHost } from "./virtual-host.ts";

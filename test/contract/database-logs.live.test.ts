@@ -2,8 +2,8 @@
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { describe, it, type TestContext } from "vitest";
-import { startNode } from "../../src/system/live/index.ts";
-import { CopyRefusedError } from "../../src/system/programs/index.ts";
+import { startNode } from "../../src/live/index.ts";
+import { CopyRefusedError } from "../../src/programs/index.ts";
 import * as database from "./database-cluster.ts";
 import { IDS, insertItems, itemsOfFile, leaveWithLog, SCHEMA, thrice, writeDatabase } from "./database-cluster.ts";
 import { engineKinds } from "./sqlite-engines.ts";

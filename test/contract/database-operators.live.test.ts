@@ -14,7 +14,7 @@ import {
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { followLinks } from "../../src/system/live/sqlite-files.ts";
+import { followLinks } from "../../src/live/sqlite-files.ts";
 import {
   DatabaseCluster,
   type Id,

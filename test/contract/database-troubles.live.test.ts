@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import fc from "fast-check";
 import seedrandom from "seedrandom";
 import { it, type TestContext } from "vitest";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
 import { type DatabaseCluster, type Id, IDS, MODES, running, thrice } from "./database-cluster.ts";
 import { engineKinds } from "./sqlite-engines.ts";
 import { VirtualHost } from "./virtual-host.ts";

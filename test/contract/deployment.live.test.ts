@@ -50,7 +50,7 @@ beforeAll(async () => {
   compileSystem(root);
   program = join(root, "orders-node.js");
   const text = blocks.find(({ file }) => file === "orders-node.mts")?.text ?? "";
-  const local = javascriptOf(PAGE, text).replaceAll(/"faultline\/(live|programs)"/g, `"./src/system/$1/index.js"`);
+  const local = javascriptOf(PAGE, text).replaceAll(/"faultline\/(live|programs)"/g, `"./src/$1/index.js"`);
   writeFileSync(program, local);
   const addresses = await reserveAddresses(ids.length);
   peers = Object.fromEntries(ids.map((id, i) => [id, addresses[i] as string]));

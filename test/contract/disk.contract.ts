@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Disk } from "../../src/system/ports/disk.ts";
-import { DiskError } from "../../src/system/ports/errors.ts";
+import type { Disk } from "../../src/ports/disk.ts";
+import { DiskError } from "../../src/ports/errors.ts";
 import type { MakeWorld } from "./world.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

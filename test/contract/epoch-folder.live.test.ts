@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { EpochFolder } from "../../src/system/defaults/epoch-folder.ts";
+import { EpochFolder } from "../../src/ports/defaults/epoch-folder.ts";
 
 async function inFolder<T>(body: (folder: string) => Promise<T>): Promise<T> {
   const parent = await mkdtemp(join(tmpdir(), "faultline-epochs-"));

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { LOCK_REDIS_OPTIONS } from "../../src/system/live/ioredis-client.ts";
+import { LOCK_REDIS_OPTIONS } from "../../src/live/ioredis-client.ts";
 import { FaultyLink } from "./faulty-link.ts";
 import { RedisServer } from "./redis-server.ts";
 

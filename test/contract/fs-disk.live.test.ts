@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
+import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 let root = "";

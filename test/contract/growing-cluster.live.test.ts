@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ClusterNode } from "../../src/system/database-node/cluster-node.ts";
-import { startNode } from "../../src/system/database-node/start-node.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
-import type { Fields } from "../../src/system/ports/transport.ts";
+import type { ClusterNode } from "../../src/live/database-node/cluster-node.ts";
+import { startNode } from "../../src/live/database-node/start-node.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
+import type { Fields } from "../../src/ports/transport.ts";
 import { reserveAddresses } from "../ports.mjs";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-growing-"));

@@ -6,11 +6,11 @@ import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { GuardedDatabase } from "../../src/components/guard/guarded-database.ts";
 import type { GuardState } from "../../src/components/guard/guard-state.ts";
 import { createSplitBrainGuard, type SplitBrainGuard } from "../../src/components/guard/split-brain-guard.ts";
-import type { GuardHttpOptions } from "../../src/system/live/guard-http.ts";
-import { SystemClock } from "../../src/system/defaults/system-clock.ts";
-import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
+import type { GuardHttpOptions } from "../../src/live/guard-http.ts";
+import { SystemClock } from "../../src/ports/defaults/system-clock.ts";
+import { SystemTimers } from "../../src/ports/defaults/system-timers.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
 import { GuardWorld } from "../components/guard/guard-world.ts";
 import { appKinds, listening, type AppKind } from "./guard-apps.ts";
 

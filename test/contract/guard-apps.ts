@@ -6,10 +6,10 @@ import fastify from "fastify";
 import { Hono } from "hono";
 import type { GuardedDatabase } from "../../src/components/guard/guarded-database.ts";
 import type { SplitBrainGuard } from "../../src/components/guard/split-brain-guard.ts";
-import { expressGuard, expressGuardErrors } from "../../src/system/live/express-guard.ts";
-import { fastifyGuard, fastifyGuardErrors } from "../../src/system/live/fastify-guard.ts";
-import type { GuardHttpOptions } from "../../src/system/live/guard-http.ts";
-import { honoGuard, honoGuardErrors } from "../../src/system/live/hono-guard.ts";
+import { expressGuard, expressGuardErrors } from "../../src/live/express-guard.ts";
+import { fastifyGuard, fastifyGuardErrors } from "../../src/live/fastify-guard.ts";
+import type { GuardHttpOptions } from "../../src/live/guard-http.ts";
+import { honoGuard, honoGuardErrors } from "../../src/live/hono-guard.ts";
 
 /** What an application of the suite is made of. */
 export interface AppParts {

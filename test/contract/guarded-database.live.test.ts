@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { GuardedDatabase } from "../../src/components/guard/guarded-database.ts";
-import { NotPrimaryError, SplitBrainError, type DatabaseError } from "../../src/system/ports/database-errors.ts";
-import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
+import { NotPrimaryError, SplitBrainError, type DatabaseError } from "../../src/ports/database-errors.ts";
+import type { SqlEngine } from "../../src/ports/sql-engine.ts";
 import { engineKinds } from "./sqlite-engines.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-guarded-"));

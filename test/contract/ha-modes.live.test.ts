@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { HA_NODE_SETTINGS, resolveHaNodeConfig, type HaNodeConfig } from "../../src/system/programs/ha-node/config.ts";
+import { HA_NODE_SETTINGS, resolveHaNodeConfig, type HaNodeConfig } from "../../src/programs/ha-node/config.ts";
 import { HaCluster, SteadyWriter } from "./ha-cluster.ts";
 import { compileSystem } from "./live-process.ts";
 import { RedisServer } from "./redis-server.ts";
@@ -110,7 +110,7 @@ describe
           script: compiled(
             config.isolation === undefined ? "test/contract/run-live-process.ts" : "test/contract/switched-node.ts",
           ),
-          module: compiled(`src/system/programs/${program}/${program}.ts`),
+          module: compiled(`src/programs/${program}/${program}.ts`),
           export: program === "ha-node" ? "haNode" : "rywProxy",
           // Slower than the default: the machine that runs this may be busy.
           config: { electionTimeoutMs: 1_000, heartbeatMs: 100, ...config },

@@ -22,7 +22,7 @@ beforeAll(async () => {
     nodes.set(
       id,
       new LiveProcess(compiled("test/contract/run-live-process.ts"), {
-        module: compiled("src/system/programs/ha-node/ha-node.ts"),
+        module: compiled("src/programs/ha-node/ha-node.ts"),
         export: "haNode",
         // Slow elections: the machine that runs this may be busy, and the primary shall stay the same.
         config: {

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { connect, createServer as createTcpServer, type AddressInfo, type Socket } from "node:net";
 import { afterEach } from "vitest";
 import type { ProxyConfig } from "../../src/components/proxy/proxy-config.ts";
-import { startHttpProxy, type HttpProxy, type HttpProxyOptions } from "../../src/system/live/http-proxy.ts";
+import { startHttpProxy, type HttpProxy, type HttpProxyOptions } from "../../src/live/http-proxy.ts";
 import { StagedNode } from "./staged-node.ts";
 
 /** What a test has opened, ended after it, the last one first. */

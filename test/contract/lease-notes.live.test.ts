@@ -2,7 +2,7 @@ import { Cluster, Redis } from "ioredis";
 import { spawnSync } from "node:child_process";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { RedisLeaseNotes } from "../../src/components/replication/lease-notes.ts";
-import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
+import { IoRedisClient } from "../../src/live/ioredis-client.ts";
 import { RedisServer } from "./redis-server.ts";
 
 const KEYS = ["lease", "{shop}:lease", "a}b", "a{b", "{}lease"];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Leaser } from "../../src/components/replication/leaser.ts";
-import { NotPrimaryError } from "../../src/system/ports/database-errors.ts";
+import { NotPrimaryError } from "../../src/ports/database-errors.ts";
 
 /** A leaser on the node that is going to be primary, one on a node that is not, and a way to let time pass. */
 export interface LeasersUnderTest {

@@ -1,7 +1,7 @@
-import { TcpTransport } from "../../src/system/live/tcp-transport.ts";
-import { nodeId } from "../../src/system/ports/node.ts";
-import type { Plain } from "../../src/system/ports/transport.ts";
-import type { KvReply, KvRequest } from "../../src/system/programs/kv/protocol.ts";
+import { TcpTransport } from "../../src/live/tcp-transport.ts";
+import { nodeId } from "../../src/ports/node.ts";
+import type { Plain } from "../../src/ports/transport.ts";
+import type { KvReply, KvRequest } from "../../src/programs/kv/protocol.ts";
 
 /** How long one attempt waits for its answer. */
 const ATTEMPT_MS = 2_000;

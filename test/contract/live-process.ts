@@ -14,7 +14,7 @@ const ROOT = join(import.meta.dirname, "..", "..");
  * @returns The path of the compiled file of a source.
  */
 export function compileSystem(out: string, extra: readonly string[] = []): (source: string) => string {
-  const entries = ["components", "system"]
+  const entries = ["components", "ports", "live", "programs"]
     .flatMap((folder) => readdirSync(join(ROOT, "src", folder), { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile() && entry.name.endsWith(".ts"));
   const files = [

@@ -1,13 +1,13 @@
 import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
-import { SystemClock } from "../../src/system/defaults/system-clock.ts";
-import { SystemRandom } from "../../src/system/defaults/system-random.ts";
-import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
-import { TcpTransport } from "../../src/system/live/tcp-transport.ts";
-import { nodeId, type NodeEnv } from "../../src/system/ports/node.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
+import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
+import { SystemClock } from "../../src/ports/defaults/system-clock.ts";
+import { SystemRandom } from "../../src/ports/defaults/system-random.ts";
+import { SystemTimers } from "../../src/ports/defaults/system-timers.ts";
+import { TcpTransport } from "../../src/live/tcp-transport.ts";
+import { nodeId, type NodeEnv } from "../../src/ports/node.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
 import type { Body, Control, World } from "./world.ts";
 
 interface Running {

@@ -11,7 +11,7 @@ import type * as NodeRedis from "redis";
 import { build } from "rolldown";
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { LOCK_REDIS_OPTIONS, RedisLock } from "../../src/components/lock/index.ts";
-import { toRedisPort, type RedisClient } from "../../src/system/defaults/redis-clients.ts";
+import { toRedisPort, type RedisClient } from "../../src/ports/defaults/redis-clients.ts";
 import { linkPackages } from "../e2e/npm.ts";
 import { RedisServer } from "./redis-server.ts";
 

@@ -4,11 +4,11 @@ import { setTimeout as wait } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Acquisition, HeldLock } from "../../src/components/lock/lock-port.ts";
 import { RedisLock } from "../../src/components/lock/redis-lock.ts";
-import { IoRedisClient, LOCK_REDIS_OPTIONS } from "../../src/system/live/ioredis-client.ts";
-import { SystemClock } from "../../src/system/defaults/system-clock.ts";
-import { SystemRandom } from "../../src/system/defaults/system-random.ts";
-import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
+import { IoRedisClient, LOCK_REDIS_OPTIONS } from "../../src/live/ioredis-client.ts";
+import { SystemClock } from "../../src/ports/defaults/system-clock.ts";
+import { SystemRandom } from "../../src/ports/defaults/system-random.ts";
+import { SystemTimers } from "../../src/ports/defaults/system-timers.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
 import { FaultyLink, type LinkFault } from "./faulty-link.ts";
 import { RedisServer } from "./redis-server.ts";
 

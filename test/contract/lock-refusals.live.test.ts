@@ -8,11 +8,11 @@ import { afterEach, describe, expect, it } from "vitest";
 import { EpochBook } from "../../src/components/lock/epoch-book.ts";
 import { slotOf } from "../../src/components/lock/lock-keys.ts";
 import { RedisLock } from "../../src/components/lock/redis-lock.ts";
-import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
-import { SystemClock } from "../../src/system/defaults/system-clock.ts";
-import { SystemRandom } from "../../src/system/defaults/system-random.ts";
-import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
+import { IoRedisClient } from "../../src/live/ioredis-client.ts";
+import { SystemClock } from "../../src/ports/defaults/system-clock.ts";
+import { SystemRandom } from "../../src/ports/defaults/system-random.ts";
+import { SystemTimers } from "../../src/ports/defaults/system-timers.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
 import { RedisServer } from "./redis-server.ts";
 
 const closing: (() => unknown)[] = [];

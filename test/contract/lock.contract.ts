@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Acquisition, HeldLock, LockPort, TransferableLock } from "../../src/components/lock/lock-port.ts";
 import { LockLostError } from "../../src/components/lock/lock-port.ts";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
 import { sleep, until } from "./world.ts";
 
 /** What a body may use. `second` is another user of the same locks. */

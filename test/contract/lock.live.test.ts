@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { afterAll, describe, expect, it } from "vitest";
 import { EpochBook } from "../../src/components/lock/epoch-book.ts";
 import { RedisLock } from "../../src/components/lock/redis-lock.ts";
-import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
+import { IoRedisClient } from "../../src/live/ioredis-client.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeLock, type LockSetup, type WithLocks } from "./lock.contract.ts";
 import { RedisServer } from "./redis-server.ts";

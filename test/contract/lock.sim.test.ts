@@ -1,10 +1,10 @@
 import { EpochBook } from "../../src/components/lock/epoch-book.ts";
 import { RedisLock } from "../../src/components/lock/redis-lock.ts";
 import { Redlock } from "../../src/components/lock/redlock.ts";
-import { nodeId, type NodeEnv } from "../../src/system/ports/node.ts";
-import type { Transport } from "../../src/system/ports/transport.ts";
-import { SimRedisClient } from "../../src/system/programs/redis/client.ts";
-import { redisServer } from "../../src/system/programs/redis/server.ts";
+import { nodeId, type NodeEnv } from "../../src/ports/node.ts";
+import type { Transport } from "../../src/ports/transport.ts";
+import { SimRedisClient } from "../../src/programs/redis/client.ts";
+import { redisServer } from "../../src/programs/redis/server.ts";
 import { LockMember } from "../components/raft/raft-lock-world.ts";
 import { describeLock, type WithLocks } from "./lock.contract.ts";
 import { simWorld } from "./sim-world.ts";

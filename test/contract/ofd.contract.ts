@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { HlcClock } from "../../src/components/hlc/hlc-clock.ts";
 import { encodeStamp } from "../../src/components/hlc/stamp.ts";
 import { OFD_SUCCESS, type OfdMode } from "../../src/components/receipts/ofd-modes.ts";
-import { OfdError, type OfdAcceptance, type OfdPort } from "../../src/system/ports/ofd.ts";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
+import { OfdError, type OfdAcceptance, type OfdPort } from "../../src/ports/ofd.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
 import { sleep } from "./world.ts";
 
 /** What a body may use. `second` is another connection of the same node. */

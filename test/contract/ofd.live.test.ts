@@ -4,9 +4,9 @@ import { createServer as createHttpServer } from "node:http";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { describe, expect, it } from "vitest";
 import { OFD_SUCCESS } from "../../src/components/receipts/ofd-modes.ts";
-import { OfdError } from "../../src/system/ports/ofd.ts";
-import { HttpOfdClient } from "../../src/system/live/http-ofd-client.ts";
-import { startHttpOfd, type HttpOfd } from "../../src/system/live/http-ofd-server.ts";
+import { OfdError } from "../../src/ports/ofd.ts";
+import { HttpOfdClient } from "../../src/live/http-ofd-client.ts";
+import { startHttpOfd, type HttpOfd } from "../../src/live/http-ofd-server.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeOfd, type WithOfd } from "./ofd.contract.ts";
 

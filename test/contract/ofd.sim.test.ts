@@ -1,6 +1,6 @@
-import { SimOfdClient } from "../../src/system/programs/ofd/client.ts";
-import { ofdServer } from "../../src/system/programs/ofd/server.ts";
-import { nodeId } from "../../src/system/ports/node.ts";
+import { SimOfdClient } from "../../src/programs/ofd/client.ts";
+import { ofdServer } from "../../src/programs/ofd/server.ts";
+import { nodeId } from "../../src/ports/node.ts";
 import { describeOfd, type WithOfd } from "./ofd.contract.ts";
 import { simWorld } from "./sim-world.ts";
 import { sleep } from "./world.ts";

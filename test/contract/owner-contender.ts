@@ -1,7 +1,7 @@
 // A process that takes a data folder and gives it back, again and again, and counts how often somebody else had it too.
 import { mkdirSync, rmdirSync } from "node:fs";
-import { takeDataDir } from "../../src/system/live/data-dir.ts";
-import { FailStopError } from "../../src/system/ports/errors.ts";
+import { takeDataDir } from "../../src/live/data-dir.ts";
+import { FailStopError } from "../../src/ports/errors.ts";
 
 const { folder, times } = JSON.parse(process.argv[2] ?? "") as { folder: string; times: number };
 let both = 0;

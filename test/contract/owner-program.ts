@@ -1,6 +1,6 @@
 // A process that takes a data folder and a database file beside it, and keeps them until it is killed.
-import { takeDataDir } from "../../src/system/live/data-dir.ts";
-import { takeSqliteFile } from "../../src/system/live/sqlite-owner.ts";
+import { takeDataDir } from "../../src/live/data-dir.ts";
+import { takeSqliteFile } from "../../src/live/sqlite-owner.ts";
 
 const { folder } = JSON.parse(process.argv[2] ?? "") as { folder: string };
 const answers = [() => takeDataDir(folder, "n1"), () => takeSqliteFile(`${folder}.db`)].map((take) => {

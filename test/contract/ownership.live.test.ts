@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { takeDataDir } from "../../src/system/live/data-dir.ts";
-import { thisProcess } from "../../src/system/live/ownership.ts";
-import { openNodeSqlite } from "../../src/system/live/node-sqlite.ts";
-import { takeSqliteFile } from "../../src/system/live/sqlite-owner.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
+import { takeDataDir } from "../../src/live/data-dir.ts";
+import { thisProcess } from "../../src/live/ownership.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
+import { takeSqliteFile } from "../../src/live/sqlite-owner.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 import { hasNodeSqlite } from "./sqlite-engines.ts";
 

@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { LockElection, PostgresLock, type SqlClient } from "../../src/components/lock/index.ts";
-import { SystemClock } from "../../src/system/defaults/system-clock.ts";
+import { SystemClock } from "../../src/ports/defaults/system-clock.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { exampleOf } from "../docs/component-examples.ts";
 import { snippetsOf } from "../docs/snippets.ts";

@@ -1,5 +1,5 @@
-import { FailStopError, ProcessExit } from "../../src/system/ports/errors.ts";
-import type { Program } from "../../src/system/ports/node.ts";
+import { FailStopError, ProcessExit } from "../../src/ports/errors.ts";
+import type { Program } from "../../src/ports/node.ts";
 
 export interface ProbeConfig {
   /** How it ends: not at all, in order, or by an error from one of the places where errors come from. */

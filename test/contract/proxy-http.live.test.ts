@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, request as httpRequest, type IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { describe, expect, it } from "vitest";
-import { startHttpProxy } from "../../src/system/live/http-proxy.ts";
+import { startHttpProxy } from "../../src/live/http-proxy.ts";
 import { bodyOf, closing, proxyBefore, refusingUrl, startApp, startSocketServer, talk } from "./http-servers.ts";
 import { liveWorld } from "./live-world.ts";
 import { StagedNode } from "./staged-node.ts";

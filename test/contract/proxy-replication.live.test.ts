@@ -6,10 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach } from "vitest";
 import type { ProxyConfig } from "../../src/components/proxy/proxy-config.ts";
-import { startHttpProxy, type HttpProxy } from "../../src/system/live/http-proxy.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
-import { nodeId, type NodeEnv, type RunningProgram } from "../../src/system/ports/node.ts";
-import { sqlNode, type SqlNode } from "../../src/system/programs/sql-node/sql-node.ts";
+import { startHttpProxy, type HttpProxy } from "../../src/live/http-proxy.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { nodeId, type NodeEnv, type RunningProgram } from "../../src/ports/node.ts";
+import { sqlNode, type SqlNode } from "../../src/programs/sql-node/sql-node.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeReplicatedProxy, IDS, NODE_CONFIG, type WithReplication } from "./proxy-replication.contract.ts";
 

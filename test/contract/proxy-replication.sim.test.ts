@@ -1,7 +1,7 @@
-import { HttpSender } from "../../src/system/programs/ryw-proxy/http-messages.ts";
-import type { HttpRequest } from "../../src/system/programs/ryw-proxy/protocol.ts";
-import { rywProxy } from "../../src/system/programs/ryw-proxy/ryw-proxy.ts";
-import { nodeId, type NodeEnv, type RunningProgram } from "../../src/system/ports/node.ts";
+import { HttpSender } from "../../src/programs/ryw-proxy/http-messages.ts";
+import type { HttpRequest } from "../../src/programs/ryw-proxy/protocol.ts";
+import { rywProxy } from "../../src/programs/ryw-proxy/ryw-proxy.ts";
+import { nodeId, type NodeEnv, type RunningProgram } from "../../src/ports/node.ts";
 import { describeReplicatedProxy, IDS, NODE_CONFIG, type WithReplication } from "./proxy-replication.contract.ts";
 import { simWorld } from "./sim-world.ts";
 

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import { connect, type AddressInfo, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { startHttpProxy } from "../../src/system/live/http-proxy.ts";
+import { startHttpProxy } from "../../src/live/http-proxy.ts";
 import { bodyOf, closing, proxyBefore, startApp, talk } from "./http-servers.ts";
 import { liveWorld } from "./live-world.ts";
 import { StagedNode } from "./staged-node.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ProxyConfig } from "../../src/components/proxy/proxy-config.ts";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
 import type { StagedNode } from "./staged-node.ts";
 import { sleep, until } from "./world.ts";
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { startHttpProxy, type HttpProxy } from "../../src/system/live/http-proxy.ts";
+import { startHttpProxy, type HttpProxy } from "../../src/live/http-proxy.ts";
 import { bodyOf, closing, proxyBefore, refusingUrl, startApp, startSocketServer, talk } from "./http-servers.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeProxy, type App, type Place, type Seen, type WithProxies } from "./proxy.contract.ts";

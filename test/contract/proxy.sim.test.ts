@@ -1,7 +1,7 @@
-import { HttpReceiver, HttpSender } from "../../src/system/programs/ryw-proxy/http-messages.ts";
-import { MessageProxy } from "../../src/system/programs/ryw-proxy/ryw-proxy.ts";
-import type { HttpRequest } from "../../src/system/programs/ryw-proxy/protocol.ts";
-import { nodeId, type NodeEnv } from "../../src/system/ports/node.ts";
+import { HttpReceiver, HttpSender } from "../../src/programs/ryw-proxy/http-messages.ts";
+import { MessageProxy } from "../../src/programs/ryw-proxy/ryw-proxy.ts";
+import type { HttpRequest } from "../../src/programs/ryw-proxy/protocol.ts";
+import { nodeId, type NodeEnv } from "../../src/ports/node.ts";
 import { describeProxy, type App, type Place, type Seen, type WithProxies } from "./proxy.contract.ts";
 import { simWorld } from "./sim-world.ts";
 import { StagedNode } from "./staged-node.ts";

@@ -8,10 +8,10 @@ import {
   type ReceiptBufferSettings,
 } from "../../src/components/receipts/receipt-buffer.ts";
 import type { NewReceipt, Receipt } from "../../src/components/receipts/receipt.ts";
-import { type FaultlineError } from "../../src/system/ports/errors.ts";
-import type { Observer } from "../../src/system/ports/observer.ts";
-import type { Fields } from "../../src/system/ports/transport.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
+import { type FaultlineError } from "../../src/ports/errors.ts";
+import type { Observer } from "../../src/ports/observer.ts";
+import type { Fields } from "../../src/ports/transport.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
 
 /** A buffer that numbers lock servers too, as all of ours do. */
 export interface TestedBuffer extends ReceiptBuffer {

@@ -2,10 +2,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { JournalReceiptBuffer } from "../../src/components/receipts/journal-receipt-buffer.ts";
 import { SqliteReceiptBuffer } from "../../src/components/receipts/sqlite-receipt-buffer.ts";
-import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
-import type { Observer } from "../../src/system/ports/observer.ts";
-import { SqlError, type SqlEngine } from "../../src/system/ports/sql-engine.ts";
+import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import type { Observer } from "../../src/ports/observer.ts";
+import { SqlError, type SqlEngine } from "../../src/ports/sql-engine.ts";
 import { describeReceiptBuffer, pointsOf, receiptOf, type BufferSetup } from "./receipt-buffer.contract.ts";
 import { engineKinds, inFolder } from "./sqlite-engines.ts";
 

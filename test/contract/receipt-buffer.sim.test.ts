@@ -2,9 +2,9 @@ import { JournalReceiptBuffer } from "../../src/components/receipts/journal-rece
 import { MemoryReceiptBuffer } from "../../src/components/receipts/command-buffer.ts";
 import { ReplicatedReceiptBuffer } from "../../src/components/receipts/replicated-receipt-buffer.ts";
 import { RaftNode } from "../../src/components/raft/raft-node.ts";
-import type { NodeEnv, NodeId } from "../../src/system/ports/node.ts";
-import type { Message } from "../../src/system/ports/transport.ts";
-import { type Observer, silentObserver } from "../../src/system/ports/observer.ts";
+import type { NodeEnv, NodeId } from "../../src/ports/node.ts";
+import type { Message } from "../../src/ports/transport.ts";
+import { type Observer, silentObserver } from "../../src/ports/observer.ts";
 import type { ReceiptBufferSettings } from "../../src/components/receipts/receipt-buffer.ts";
 import { describeReceiptBuffer, pointsOf, type WithBuffer } from "./receipt-buffer.contract.ts";
 import { simWorld } from "./sim-world.ts";

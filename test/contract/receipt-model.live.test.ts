@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { SqliteReceiptBuffer } from "../../src/components/receipts/sqlite-receipt-buffer.ts";
-import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
+import type { SqlEngine } from "../../src/ports/sql-engine.ts";
 import { receiptOf } from "./receipt-buffer.contract.ts";
 import { anyCall, CAPACITY, make, ReceiptModel } from "./receipt-model.ts";
 import { engineKinds, inFolder } from "./sqlite-engines.ts";

@@ -15,7 +15,7 @@ interface Outcome {
 /** Where the script makes its own folder: what is left there is left behind. */
 let folder = "";
 beforeEach(() => {
-  if (!existsSync("dist/system/live/index.js")) throw new Error("dist/ is missing: npm run build.");
+  if (!existsSync("dist/live/index.js")) throw new Error("dist/ is missing: npm run build.");
   folder = mkdtempSync(join(tmpdir(), "receipts-test-"));
 });
 afterEach(() => rmSync(folder, { recursive: true }));

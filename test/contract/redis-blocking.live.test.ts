@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { Engine } from "../../src/system/programs/redis/engine/engine.ts";
-import { Session } from "../../src/system/programs/redis/engine/session.ts";
-import { splitLine } from "../../src/system/programs/redis/resp/command-parser.ts";
+import { Engine } from "../../src/programs/redis/engine/engine.ts";
+import { Session } from "../../src/programs/redis/engine/session.ts";
+import { splitLine } from "../../src/programs/redis/resp/command-parser.ts";
 import { longCount } from "../long-count.ts";
 import { RedisServer } from "./redis-server.ts";
 import { drawSequence, GROUPS, KEYS, type Sequence, type Step } from "./resp/blocking-steps.ts";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CATEGORIES, isCommandName } from "../../src/system/programs/redis/access/categories.ts";
+import { CATEGORIES, isCommandName } from "../../src/programs/redis/access/categories.ts";
 import { RedisServer } from "./redis-server.ts";
 import { compareServers } from "./resp/conversation.ts";
 import { CONVERSATIONS } from "./resp/operation-cases.ts";

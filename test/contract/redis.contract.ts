@@ -11,9 +11,9 @@ import {
 import { fenceKey } from "../../src/components/lock/lock-keys.ts";
 import { EpochBook } from "../../src/components/lock/epoch-book.ts";
 import { RedisLock } from "../../src/components/lock/redis-lock.ts";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
-import { RedisError, type RedisPort, type RedisReply } from "../../src/system/ports/redis.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
+import { RedisError, type RedisPort, type RedisReply } from "../../src/ports/redis.ts";
 import { sleep } from "./world.ts";
 
 /** What a body may use. `second` is another connection of the same node. */

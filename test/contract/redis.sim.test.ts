@@ -1,6 +1,6 @@
-import { SimRedisClient } from "../../src/system/programs/redis/client.ts";
-import { redisServer } from "../../src/system/programs/redis/server.ts";
-import { nodeId } from "../../src/system/ports/node.ts";
+import { SimRedisClient } from "../../src/programs/redis/client.ts";
+import { redisServer } from "../../src/programs/redis/server.ts";
+import { nodeId } from "../../src/ports/node.ts";
 import { describeRedis, type WithRedis } from "./redis.contract.ts";
 import { simWorld } from "./sim-world.ts";
 import { sleep } from "./world.ts";

@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
-import type { SqlRow } from "../../src/system/ports/sql-engine.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import type { SqlRow } from "../../src/ports/sql-engine.ts";
 import { reserveAddresses } from "../ports.mjs";
 import { compileSystem } from "./live-process.ts";
 
@@ -27,7 +27,7 @@ export function installDatabaseNode(folder: string): string {
   compileSystem(folder);
   const file = join(folder, "database-node.js");
   const program = readFileSync("test/contract/database-node.mjs", "utf8");
-  writeFileSync(file, program.replaceAll(/"faultline\/(live|programs)"/g, `"./src/system/$1/index.js"`));
+  writeFileSync(file, program.replaceAll(/"faultline\/(live|programs)"/g, `"./src/$1/index.js"`));
   return file;
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { readTail } from "../../src/components/replication/lost-and-found.ts";
-import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
+import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
 import { installDatabaseNode, ReplicatedCluster } from "./replicated-node.ts";
 
 const root = mkdtempSync(join(tmpdir(), "faultline-replicated-"));

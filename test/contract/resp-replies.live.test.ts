@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { COMMANDS } from "../../src/system/programs/redis/commands/all.ts";
-import { splitLine } from "../../src/system/programs/redis/resp/command-parser.ts";
+import { COMMANDS } from "../../src/programs/redis/commands/all.ts";
+import { splitLine } from "../../src/programs/redis/resp/command-parser.ts";
 import { RedisServer } from "./redis-server.ts";
 import { CASES } from "./resp/cases.ts";
 import { randomCommands } from "./resp/random-commands.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { rpc } from "../../src/system/programs/rpc/rpc.ts";
-import { RpcRefusal } from "../../src/system/programs/rpc/protocol.ts";
+import { rpc } from "../../src/programs/rpc/rpc.ts";
+import { RpcRefusal } from "../../src/programs/rpc/protocol.ts";
 import { sleep, type MakeWorld } from "./world.ts";
 
 interface Counter {

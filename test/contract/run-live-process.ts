@@ -1,9 +1,9 @@
 import { pathToFileURL } from "node:url";
 import { isAbsolute, resolve } from "node:path";
-import { FailStopError, FaultlineError } from "../../src/system/ports/errors.ts";
-import type { Program } from "../../src/system/ports/node.ts";
-import { jsonLines, ObserverLog } from "../../src/system/live/observer-log.ts";
-import { EXIT_FAIL_STOP, runLive } from "../../src/system/live/run-live.ts";
+import { FailStopError, FaultlineError } from "../../src/ports/errors.ts";
+import type { Program } from "../../src/ports/node.ts";
+import { jsonLines, ObserverLog } from "../../src/live/observer-log.ts";
+import { EXIT_FAIL_STOP, runLive } from "../../src/live/run-live.ts";
 
 /** Configuration of a process, as JSON in its first argument or in `FAULTLINE_LIVE`. */
 interface ProcessConfig {

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { runLive } from "../../src/system/live/run-live.ts";
-import { haNode } from "../../src/system/programs/index.ts";
+import { runLive } from "../../src/live/run-live.ts";
+import { haNode } from "../../src/programs/index.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 import { probe, type ProbeConfig } from "./probe-program.ts";
 

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { settingsSchema } from "../../src/components/settings/settings-schema.ts";
-import type { ClusterNode } from "../../src/system/database-node/cluster-node.ts";
-import { startNode, type StartNodeOptions } from "../../src/system/database-node/start-node.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
+import type { ClusterNode } from "../../src/live/database-node/cluster-node.ts";
+import { startNode, type StartNodeOptions } from "../../src/live/database-node/start-node.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
 import { reserveAddresses } from "../ports.mjs";
 
 /** In memory where that can be: some settings show after a thousand synced transactions. */

@@ -7,8 +7,8 @@ import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { StoredBound } from "../../src/components/hlc/stored-bound.ts";
 import { DiskEpochBook, EpochFolder, HlcClock, WriteFence } from "../../src/components/index.ts";
-import { locate } from "../../src/system/defaults/disk.ts";
-import { updateFile } from "../../src/system/defaults/replace-file.ts";
+import { locate } from "../../src/ports/defaults/disk.ts";
+import { updateFile } from "../../src/ports/defaults/replace-file.ts";
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), "faultline-shared-"))));

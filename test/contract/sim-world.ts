@@ -1,4 +1,4 @@
-import { nodeId, type NodeEnv, type Program } from "../../src/system/ports/node.ts";
+import { nodeId, type NodeEnv, type Program } from "../../src/ports/node.ts";
 import { SimWorld } from "../../src/sim/world.ts";
 import { Kernel } from "../../src/sim/kernel/kernel.ts";
 import { Rng } from "../../src/sim/kernel/rng.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { READS_CLOCK, SqlError, type SqlEngine } from "../../src/system/ports/sql-engine.ts";
+import { READS_CLOCK, SqlError, type SqlEngine } from "../../src/ports/sql-engine.ts";
 import { inFolder, type EngineKind } from "./sqlite-engines.ts";
 
 /** What every {@link SqlEngine} promises, in one process. */

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openNodeSqlite } from "../../src/system/live/node-sqlite.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 import { describeSqlEngine } from "./sql-engine.contract.ts";
 import { engineKinds, hasNodeSqlite, inFolder } from "./sqlite-engines.ts";

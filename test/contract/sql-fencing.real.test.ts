@@ -3,7 +3,7 @@ import pg from "pg";
 import postgres from "postgres";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { PostgresLock, SqlEpochBook, SqlFencingGuard, StaleTokenError } from "../../src/components/lock/index.ts";
-import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
+import { SystemTimers } from "../../src/ports/defaults/system-timers.ts";
 import { startServer } from "../differential/postgres-server.ts";
 
 describe("in PostgreSQL", () => {

@@ -3,8 +3,8 @@ import { expect, it } from "vitest";
 import { sqlChanges, SqliteStateMachine } from "../../src/components/replication/index.ts";
 import { START } from "../../src/components/replication/position.ts";
 import { makeTransaction } from "../../src/components/replication/transaction.ts";
-import { openNodeSqlite } from "../../src/system/live/node-sqlite.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import { compareCopies } from "../soak/sqlite-copies.mjs";
 import { hasNodeSqlite } from "./sqlite-engines.ts";
 

@@ -2,12 +2,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { createRequire, isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { betterSqliteEngine, type BetterSqliteLike } from "../../src/system/live/better-sqlite.ts";
-import { openNodeSqlite } from "../../src/system/live/node-sqlite.ts";
-import { followLinks } from "../../src/system/live/sqlite-files.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
-import type { StoredValue } from "../../src/system/live/sqlite-values.ts";
-import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
+import { betterSqliteEngine, type BetterSqliteLike } from "../../src/live/better-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
+import { followLinks } from "../../src/live/sqlite-files.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import type { StoredValue } from "../../src/live/sqlite-values.ts";
+import type { SqlEngine } from "../../src/ports/sql-engine.ts";
 
 const require = createRequire(import.meta.url);
 

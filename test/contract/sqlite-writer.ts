@@ -1,9 +1,9 @@
 // A process that writes to a database until it is killed: commits rows of transactions, then stops in the middle of one.
 import { createRequire } from "node:module";
-import { betterSqliteEngine, type BetterSqliteLike } from "../../src/system/live/better-sqlite.ts";
-import { openNodeSqlite } from "../../src/system/live/node-sqlite.ts";
-import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
-import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
+import { betterSqliteEngine, type BetterSqliteLike } from "../../src/live/better-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
+import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import type { SqlEngine } from "../../src/ports/sql-engine.ts";
 
 interface Config {
   readonly kind: string;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { isSamePosition, START, type Position } from "../../src/components/replication/position.ts";
 import { makeTransaction, type StateMachine, type Transaction } from "../../src/components/replication/transaction.ts";
-import type { Plain } from "../../src/system/ports/transport.ts";
+import type { Plain } from "../../src/ports/transport.ts";
 
 /** A state machine of one kind, and how its changes are said. */
 export interface MachineUnderTest {

@@ -7,10 +7,10 @@ import {
   type SqlStatement,
 } from "../../src/components/replication/sqlite-state-machine.ts";
 import { makeTransaction } from "../../src/components/replication/transaction.ts";
-import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
-import { SystemClock } from "../../src/system/defaults/system-clock.ts";
-import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
-import type { Plain } from "../../src/system/ports/transport.ts";
+import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
+import { SystemClock } from "../../src/ports/defaults/system-clock.ts";
+import type { SqlEngine } from "../../src/ports/sql-engine.ts";
+import type { Plain } from "../../src/ports/transport.ts";
 import { dump } from "../soak/sqlite-copies.mjs";
 import { engineKinds, inFolder } from "./sqlite-engines.ts";
 import { describeStateMachine, type WithMachines } from "./state-machine.contract.ts";

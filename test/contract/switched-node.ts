@@ -1,6 +1,6 @@
-import { jsonLines, ObserverLog } from "../../src/system/live/observer-log.ts";
-import { runLive, type RunLiveOptions } from "../../src/system/live/run-live.ts";
-import type { Program } from "../../src/system/ports/node.ts";
+import { jsonLines, ObserverLog } from "../../src/live/observer-log.ts";
+import { runLive, type RunLiveOptions } from "../../src/live/run-live.ts";
+import type { Program } from "../../src/ports/node.ts";
 
 interface Told extends Omit<RunLiveOptions<unknown>, "program" | "services"> {
   readonly module: string;

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, describe, expect, it } from "vitest";
 import { CircuitBreaker } from "../../src/components/circuit-breaker/index.ts";
-import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
+import { SystemTimers } from "../../src/ports/defaults/system-timers.ts";
 
 const open: SystemTimers[] = [];
 function timersOf(): SystemTimers {

@@ -1,10 +1,10 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { once } from "node:events";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { encodeFrame, FrameReader } from "../../src/system/live/frames.ts";
-import { TCP_LIMITS } from "../../src/system/live/tcp-limits.ts";
-import { TcpTransport, type TcpTransportOptions } from "../../src/system/live/tcp-transport.ts";
-import { nodeId } from "../../src/system/ports/node.ts";
+import { encodeFrame, FrameReader } from "../../src/live/frames.ts";
+import { TCP_LIMITS } from "../../src/live/tcp-limits.ts";
+import { TcpTransport, type TcpTransportOptions } from "../../src/live/tcp-transport.ts";
+import { nodeId } from "../../src/ports/node.ts";
 
 const N1 = nodeId("n1");
 const N2 = nodeId("n2");

@@ -6,8 +6,8 @@ import { type AddressInfo, connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { startHttpOfd, type HttpOfd } from "../../src/system/live/http-ofd-server.ts";
-import { startTillServer, type TillServer, type TillServerOptions } from "../../src/system/live/http-till-server.ts";
+import { startHttpOfd, type HttpOfd } from "../../src/live/http-ofd-server.ts";
+import { startTillServer, type TillServer, type TillServerOptions } from "../../src/live/http-till-server.ts";
 import { RedisServer } from "./redis-server.ts";
 
 let folder = "";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DELAY_MS_MAX } from "../../src/system/ports/timers.ts";
+import { DELAY_MS_MAX } from "../../src/ports/timers.ts";
 import { sleep, type MakeWorld } from "./world.ts";
 
 /** What every {@link Timers} promises. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { FaultlineError } from "../../src/system/ports/errors.ts";
-import { nodeId } from "../../src/system/ports/node.ts";
-import type { Message, Plain } from "../../src/system/ports/transport.ts";
+import { FaultlineError } from "../../src/ports/errors.ts";
+import { nodeId } from "../../src/ports/node.ts";
+import type { Message, Plain } from "../../src/ports/transport.ts";
 import { idle, sleep, until, type Body, type MakeWorld } from "./world.ts";
 
 const N1 = nodeId("n1");

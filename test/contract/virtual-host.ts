@@ -2,16 +2,16 @@
 // a busy machine changes nothing.
 import { join } from "node:path";
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
-import { nextIncarnation } from "../../src/system/live/data-dir.ts";
-import { fsDataFolder } from "../../src/system/live/fs-data-folder.ts";
-import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
-import type { RunLiveOptions } from "../../src/system/live/run-live.ts";
-import { SystemRandom } from "../../src/system/defaults/system-random.ts";
-import { silentLog } from "../../src/system/ports/log.ts";
-import { nodeId } from "../../src/system/ports/node.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
-import type { Timer } from "../../src/system/ports/timers.ts";
-import type { Message, MessageHandler, Transport } from "../../src/system/ports/transport.ts";
+import { nextIncarnation } from "../../src/live/data-dir.ts";
+import { fsDataFolder } from "../../src/live/fs-data-folder.ts";
+import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
+import type { RunLiveOptions } from "../../src/live/run-live.ts";
+import { SystemRandom } from "../../src/ports/defaults/system-random.ts";
+import { silentLog } from "../../src/ports/log.ts";
+import { nodeId } from "../../src/ports/node.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
+import type { Timer } from "../../src/ports/timers.ts";
+import type { Message, MessageHandler, Transport } from "../../src/ports/transport.ts";
 
 const LATENCY_MS = 2;
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { ProcessWatchdog } from "../../src/system/live/process-watchdog.ts";
+import { ProcessWatchdog } from "../../src/live/process-watchdog.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 
 let root = "";

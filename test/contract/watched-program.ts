@@ -1,4 +1,4 @@
-import type { Program } from "../../src/system/ports/node.ts";
+import type { Program } from "../../src/ports/node.ts";
 
 export interface WatchedConfig {
   readonly timeoutMs: number;

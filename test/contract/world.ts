@@ -1,5 +1,5 @@
-import type { NodeEnv } from "../../src/system/ports/node.ts";
-import type { Timers } from "../../src/system/ports/timers.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
+import type { Timers } from "../../src/ports/timers.ts";
 
 /** What a body may do beyond its ports. */
 export interface Control {

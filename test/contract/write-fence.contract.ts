@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { WriteFence } from "../../src/components/write-fence/write-fence.ts";
-import type { Disk } from "../../src/system/ports/disk.ts";
-import { FenceFailedError } from "../../src/system/ports/errors.ts";
-import type { NodeEnv } from "../../src/system/ports/node.ts";
+import type { Disk } from "../../src/ports/disk.ts";
+import { FenceFailedError } from "../../src/ports/errors.ts";
+import type { NodeEnv } from "../../src/ports/node.ts";
 import type { MakeWorld } from "./world.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { WriteFence, type WriteFenceOptions } from "../../src/components/write-fence/write-fence.ts";
-import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
-import { nodeId } from "../../src/system/ports/node.ts";
-import { silentObserver } from "../../src/system/ports/observer.ts";
+import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
+import { nodeId } from "../../src/ports/node.ts";
+import { silentObserver } from "../../src/ports/observer.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeWriteFence } from "./write-fence.contract.ts";
 

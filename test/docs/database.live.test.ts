@@ -3,8 +3,8 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { type ClusterNode, startNode } from "../../src/system/live/index.ts";
-import { CopyRefusedError } from "../../src/system/programs/index.ts";
+import { type ClusterNode, startNode } from "../../src/live/index.ts";
+import { CopyRefusedError } from "../../src/programs/index.ts";
 import { javascriptOf } from "../contract/javascript.ts";
 import { compileSystem } from "../contract/live-process.ts";
 import { reserveAddresses } from "../ports.mjs";
@@ -32,7 +32,7 @@ it.each(programs)("$file prints what the page about the $page says", ({ page, fi
     program,
     javascriptOf(`docs/database/${page}.md`, text)
       .replaceAll(/"faultline\/components\/([\w-]+)"/g, `"./src/components/$1/index.js"`)
-      .replaceAll(`"faultline/live"`, `"./src/system/live/index.js"`),
+      .replaceAll(`"faultline/live"`, `"./src/live/index.js"`),
   );
   const data = mkdtempSync(join(folder, "data-"));
   const run = spawnSync(process.execPath, [program, data], { encoding: "utf8", env: { NO_COLOR: "1" } });

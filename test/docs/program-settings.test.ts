@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { resolveProxyConfig } from "../../src/components/proxy/proxy-config.ts";
-import { resolveHaNodeConfig } from "../../src/system/programs/ha-node/config.ts";
+import { resolveHaNodeConfig } from "../../src/programs/ha-node/config.ts";
 import { parseDuration } from "../../src/text/units.ts";
-import { MAX_OFFSET_MS_DEFAULT, resolvePosAdapterConfig } from "../../src/system/programs/pos-adapter/config.ts";
+import { MAX_OFFSET_MS_DEFAULT, resolvePosAdapterConfig } from "../../src/programs/pos-adapter/config.ts";
 import { CAPACITY_DEFAULT } from "../../src/components/receipts/receipt-command.ts";
 import { raftConfig } from "../../src/components/raft/raft-config.ts";
 import { toLoadedScenario } from "../../src/runner/run-scenario.ts";

@@ -23,7 +23,7 @@ function run(file: string, ...args: readonly string[]): Ran {
     program,
     javascriptOf(file, text)
       .replaceAll(/"faultline\/components\/(\w+)"/g, `"./src/components/$1/index.js"`)
-      .replaceAll(`"faultline/live"`, `"./src/system/live/index.js"`),
+      .replaceAll(`"faultline/live"`, `"./src/live/index.js"`),
   );
   const env = { NO_COLOR: "1" };
   return spawnSync(process.execPath, [program, ...args], { encoding: "utf8", cwd: folder, env });

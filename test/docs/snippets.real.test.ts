@@ -10,7 +10,7 @@ import { CONFIG_FILE, placeOf, readersFolder } from "./readers-folder.ts";
 import { commandsOf, missingLine } from "./snippets.ts";
 import { strangersIn } from "./cli-flags.ts";
 import { configSchema } from "../../src/cli/config/config-schema.ts";
-import { createCatalog, findCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog, findCatalog } from "../../src/catalog/catalog.ts";
 
 const { folder, snippets, of } = readersFolder();
 afterAll(() => rmSync(folder, { recursive: true }));

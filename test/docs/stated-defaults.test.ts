@@ -19,7 +19,10 @@ const GIVEN = new RegExp(
 const PASSED_AS: Readonly<Record<string, string>> = { syncIntervalMs: "intervalMs" };
 
 const toNumber = (text: string): number => Number(text.replace(/[_,]/g, ""));
-const sources = globSync("src/{components,system}/**/*.ts").map((path) => ({ path, text: readText(path) }));
+const sources = globSync("src/{components,ports,live,programs}/**/*.ts").map((path) => ({
+  path,
+  text: readText(path),
+}));
 const given = sources.flatMap(({ path, text }) =>
   [...text.matchAll(GIVEN)].map(([, name, literal = "0", factor = "1", constant]) => ({
     path,

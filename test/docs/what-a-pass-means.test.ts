@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { readText } from "../read-text.mjs";
 

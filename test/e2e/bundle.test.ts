@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { programFrames } from "../../src/lab/run/stack-frames.ts";
-import { mappedStack } from "../../src/system/live/process-end.ts";
+import { mappedStack } from "../../src/live/process-end.ts";
 import { listSources } from "./bundle.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
@@ -43,11 +43,11 @@ describe("the bundle", () => {
 
   it("has stack traces with the lines of a chunk whose bytecode is kept", async () => {
     const { createCatalog } = (await import(
-      pathToFileURL("dist/lab/catalog/catalog.js").href
-    )) as typeof import("../../src/lab/catalog/catalog.ts");
+      pathToFileURL("dist/catalog/catalog.js").href
+    )) as typeof import("../../src/catalog/catalog.ts");
     const { findWorkload } = (await import(
-      pathToFileURL("dist/lab/catalog/lookups.js").href
-    )) as typeof import("../../src/lab/catalog/lookups.ts");
+      pathToFileURL("dist/lab/pack/lookups.js").href
+    )) as typeof import("../../src/lab/pack/lookups.ts");
     const error = await Promise.resolve()
       .then(() => findWorkload({ catalog: createCatalog() } as never, "none"))
       .catch((thrown: unknown) => thrown as Error);
@@ -84,9 +84,7 @@ describe("the bundle", () => {
         resolve(path, "..", name),
       );
     const first = imports(resolve("dist/cli/start.js"));
-    expect(first.flatMap((path) => listSources(pathToFileURL(path).href))).toEqual([
-      "src/system/ports/node-version.ts",
-    ]);
+    expect(first.flatMap((path) => listSources(pathToFileURL(path).href))).toEqual(["src/ports/node-version.ts"]);
     expect(first.flatMap(imports)).toEqual([]);
   });
 });

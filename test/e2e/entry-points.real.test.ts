@@ -23,7 +23,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
 };
 
 /** The default ports use the file system. */
-const OURS = /^src\/(components|system\/ports|system\/defaults)\/|^node:(async_hooks|zlib|path|fs|fs\/promises)$/;
+const OURS = /^src\/(components|ports)\/|^node:(async_hooks|zlib|path|fs|fs\/promises)$/;
 /** The settings' schema is written with it. */
 const ZOD = /^node_modules\/zod\//;
 

@@ -7,10 +7,10 @@ import { faultline, testFolder } from "./run-cli.ts";
 /** Parts of the package that a run of its own programs has no use for. Every start would compile them. */
 const UNUSED = [
   "sim/node/api/",
-  "system/live/",
-  "system/lua/",
-  "system/programs/redis/server.ts",
-  "system/programs/pos-adapter/",
+  "src/live/",
+  "programs/lua/",
+  "programs/redis/server.ts",
+  "programs/pos-adapter/",
   "sim/node/loader/hosted-program.ts",
   "sim/node/loader/modules.ts",
   "report/suite/",
@@ -60,7 +60,7 @@ it("loads for a small run only what it needs", () => {
   // Each file costs about 1 ms.
   expect(files.length).toBeLessThan(60);
   const scripts = files.flatMap(listSources);
-  expect(scripts.some((url) => url.endsWith("system/programs/ha-node/ha-node.ts"))).toBe(true);
+  expect(scripts.some((url) => url.endsWith("programs/ha-node/ha-node.ts"))).toBe(true);
   expect(scripts.filter((url) => UNUSED.some((part) => url.includes(part)))).toEqual([]);
 });
 

@@ -9,7 +9,7 @@ import { listInferredLeaders } from "../../src/explain/cluster/roles.ts";
 import { checkHistory } from "../../src/history/check-history.ts";
 import { RecordedOperations } from "../../src/lab/checkers/history/recorded-operations.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { isInference, type ClusterExplanation } from "../../src/results/cluster-explanation.ts";

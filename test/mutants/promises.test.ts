@@ -1,7 +1,7 @@
 // Reads the list of promises and its measurement. `node test/mutants/promises.mjs` runs the bugs.
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 
 interface Promised {
   readonly id: string;

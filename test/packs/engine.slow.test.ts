@@ -14,12 +14,12 @@ import {
   type NodeEnv,
   type ScenarioInput,
 } from "../../src/index.ts";
-import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
+import { scenarioJsonSchema } from "../../src/catalog/json-schema.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import { writeReport } from "../../src/report/write-report.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import type { Trace } from "../../src/trace/trace.ts";
-import { buildCatalog, findRunCatalog } from "../../src/lab/catalog/catalog.ts";
+import { buildCatalog, findRunCatalog } from "../../src/catalog/catalog.ts";
 import { undefine } from "../../src/lab/scenario/definitions.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 

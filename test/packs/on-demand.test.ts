@@ -1,7 +1,7 @@
 // `faultline run` loads only the packs that a scenario needs. The others must make no difference to its result.
 import { describe, expect, it } from "vitest";
 import { loadFile, scenarioFiles } from "../../src/cli/scenario-files.ts";
-import { buildCatalog } from "../../src/lab/catalog/catalog.ts";
+import { buildCatalog } from "../../src/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { PACKS } from "../../src/packs/list.ts";
 import { listSimulatedNames, loadPacksOf } from "../../src/packs/on-demand.ts";

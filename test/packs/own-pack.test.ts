@@ -12,7 +12,7 @@ import {
 } from "../../src/index.ts";
 import { lasting } from "../../src/lab/pack/incident.ts";
 import { onState } from "../../src/lab/pack/probe.ts";
-import { every } from "../../src/system/programs/define-program.ts";
+import { every } from "../../src/programs/define-program.ts";
 import { undefine } from "../../src/lab/scenario/definitions.ts";
 
 const kettle = defineProgram("kettle", ({ observer, transport }: NodeEnv) => {

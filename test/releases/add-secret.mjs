@@ -131,7 +131,7 @@ async function launch(checkout, settings) {
 }
 
 async function serve({ checkout, settings }) {
-  const { startNode } = await import(pathToFileURL(join(checkout, "dist/system/live/index.js")).href);
+  const { startNode } = await import(pathToFileURL(join(checkout, "dist/live/index.js")).href);
   const node = await startNode(settings, { schema: "CREATE TABLE IF NOT EXISTS orders (id INTEGER)", log() {} });
   process.on("disconnect", () => process.exit());
   process.once("SIGTERM", () => node.close().then(() => process.exit()));

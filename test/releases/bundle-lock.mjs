@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { build } from "rolldown";
 
 const LOCK_FOLDER = "./src/components/lock";
-const NODE_FOLDER = "./src/system/database-node";
+const NODE_FOLDER = "./src/live/database-node";
 const BUNDLES = {
   "redis-lock.mjs": { RedisLock: `${LOCK_FOLDER}/redis-lock.ts` },
   "sql-components.mjs": {

@@ -28,7 +28,7 @@ import {
   SqliteReceiptBuffer,
 } from "../../src/components/receipts/index.ts";
 import { WriteFence } from "../../src/components/split-brain/index.ts";
-import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/system/live/index.ts";
+import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/live/index.ts";
 import { RELEASES, releasesSince } from "./releases.ts";
 
 const here = import.meta.dirname;

@@ -3,6 +3,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as later } from "node:timers/promises";
@@ -89,7 +90,8 @@ function launch(settings) {
 
 /** One node. It answers a number by making so many writes, and then by its state. */
 async function serve({ id, checkout, durability, folder }) {
-  const from = (path) => import(pathToFileURL(join(checkout, "dist/system", path, "index.js")).href);
+  const { resolve: resolveEntry } = createRequire(join(checkout, "package.json"));
+  const from = (name) => import(pathToFileURL(resolveEntry(`faultline/${name}`)).href);
   const [live, { sqlNode }] = await Promise.all([from("live"), from("programs")]);
   mkdirSync(folder, { recursive: true });
   const engine = await live.openWasmSqlite(join(folder, "orders.db"));

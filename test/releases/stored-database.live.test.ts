@@ -2,8 +2,8 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { openWasmSqlite, restoreNode, runLive, startNode } from "../../src/system/live/index.ts";
-import { sqlNode, type SqlNode } from "../../src/system/programs/index.ts";
+import { openWasmSqlite, restoreNode, runLive, startNode } from "../../src/live/index.ts";
+import { sqlNode, type SqlNode } from "../../src/programs/index.ts";
 import { reserveAddresses } from "../ports.mjs";
 import { RELEASES, releasesSince } from "./releases.ts";
 

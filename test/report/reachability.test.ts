@@ -1,7 +1,7 @@
 // The page's state of each link, against what the network does to the messages on it.
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { BUILT_IN_FAULTS } from "../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../src/catalog/all-packs.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import { findLaneMarks, findLinksAt, findSidesAt } from "../../src/report/model/reachability.ts";
 import { connect, measureDistance, placeMarks, placeNodes } from "../../src/report/viewer/map-layout.ts";

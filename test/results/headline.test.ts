@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 import { describeViolation } from "../../src/results/headline.ts";
 import type { Verdict } from "../../src/results/verdict.ts";
 

@@ -3,7 +3,7 @@ import { describeCluster } from "../../src/output/console/cluster-report.ts";
 import type { WrittenFinding } from "../../src/output/console/explore-findings.ts";
 import { describeShrinking } from "../../src/output/console/explore-report.ts";
 import { Progress } from "../../src/output/console/progress.ts";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { describeOmitted } from "../../src/report/words.ts";
 import type { ClusterExplanation } from "../../src/results/cluster-explanation.ts";

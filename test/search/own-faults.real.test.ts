@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { referencePages } from "../../scripts/build-docs.mjs";
 import { at, defineFault, runScenario, shrinkScenario, type FaultInput, type ScenarioInput } from "../../src/index.ts";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 import { writeReport } from "../../src/report/write-report.ts";
 import { scenarioSchema } from "../../src/lab/scenario/model.ts";
 import { ScenarioError } from "../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { exampleConnectivity } from "../../src/sim/faults/network/connectivity.ts";
 import { collecting, gcPauses } from "./own-faults.ts";
-import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
+import { scenarioJsonSchema } from "../../src/catalog/json-schema.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-own-faults-"));
 afterAll(() => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NodeEnv, NodeId } from "../../src/system/ports/node.ts";
+import type { NodeEnv, NodeId } from "../../src/ports/node.ts";
 import { TestWorld, type Body, type WorldOptions } from "./world.ts";
 
 const [n1, n2] = ["n1", "n2"] as [NodeId, NodeId];

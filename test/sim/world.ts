@@ -1,4 +1,4 @@
-import type { NodeEnv, NodeId, Program } from "../../src/system/ports/node.ts";
+import type { NodeEnv, NodeId, Program } from "../../src/ports/node.ts";
 import { SimWorld, type SimWorldOptions } from "../../src/sim/world.ts";
 import type { DiskConfig } from "../../src/sim/disk/disk-effect.ts";
 import { Kernel, type KernelOptions } from "../../src/sim/kernel/kernel.ts";

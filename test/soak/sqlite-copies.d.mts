@@ -1,7 +1,7 @@
 import type { sqlChanges, SqliteStateMachine } from "../../src/components/replication/index.ts";
 import type { START } from "../../src/components/replication/position.ts";
 import type { makeTransaction } from "../../src/components/replication/transaction.ts";
-import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
+import type { SqlEngine } from "../../src/ports/sql-engine.ts";
 
 type Open = (path: string) => Promise<SqlEngine>;
 

@@ -11,7 +11,7 @@ export async function soak({ name, statements, ciStatements }, { isCi }) {
   const [{ openWasmSqlite: wasm, openNodeSqlite: node }, replication, { makeTransaction }, { START }] =
     await Promise.all(
       [
-        "system/live/index.js",
+        "live/index.js",
         "components/replication/index.js",
         "components/replication/transaction.js",
         "components/replication/position.js",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 import { listClusterNodes } from "../../src/lab/scenario/nodes.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { Topology } from "../../src/topology/topology.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
 import { decodeMessage } from "../../src/trace/decoder.ts";
 
 const command = (...words: string[]): string =>

@@ -9,7 +9,7 @@ import {
   type ScenarioDefinition,
 } from "../../src/index.ts";
 import { RedisLock } from "../../src/components/index.ts";
-import { redisOf } from "../../src/system/programs/index.ts";
+import { redisOf } from "../../src/programs/index.ts";
 
 /** Asks for the lock once, and keeps it. */
 function defineWorker(name: string, plan: Readonly<Record<string, { server: string; atMs: number }>>) {

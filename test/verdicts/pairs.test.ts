@@ -1,8 +1,8 @@
 // The table of the metamorphic test is complete. `metamorphic.real.test.ts` runs it.
 import { createRequire } from "node:module";
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../src/lab/catalog/catalog.ts";
-import { UNLISTED_RULES } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/catalog/catalog.ts";
+import { UNLISTED_RULES } from "../../src/catalog/catalog.ts";
 import { checkSchema } from "../../src/lab/scenario/check-schema.ts";
 import { finallyHolds } from "../../src/lab/checkers/stack/finally-holds.ts";
 

@@ -4,7 +4,7 @@ import { runScenario } from "../../runner/run-scenario.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";

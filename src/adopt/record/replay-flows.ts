@@ -1,6 +1,6 @@
 // Replays the flows of a recording. Where a step differs, the flow is cut, and goes on from the copy before that step.
 import { resolve } from "node:path";
-import { createCatalog } from "../../lab/catalog/catalog.ts";
+import { createCatalog } from "../../catalog/catalog.ts";
 import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { formatPath, readText } from "../init/files.ts";

@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import { STEP_POINT } from "../../packs/http/workload/client.ts";
 import { runScenario } from "../../runner/run-scenario.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";

@@ -2,7 +2,7 @@
 import { splitWords } from "../../text/shell-words.ts";
 import { ExecProcesses } from "../../hosts/command/exec.ts";
 import { enterMachine } from "../../sim/process/exec.ts";
-import type { Exec } from "../../system/ports/exec.ts";
+import type { Exec } from "../../ports/exec.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../text/units.ts";
 import { stdout } from "../../output/console/output.ts";

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
-import "../../lab/catalog/all-packs.ts";
+import "../../catalog/all-packs.ts";
 import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { pc, stderr } from "../../output/console/output.ts";

@@ -1,4 +1,4 @@
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 
 /** Opens on the share of failures among recent calls instead of on a run of them. */
 export interface SlidingWindow {

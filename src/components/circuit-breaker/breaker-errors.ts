@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 
 /** The breaker refused the call; the dependency was not called. */
 export class CircuitOpenError extends FaultlineError {

@@ -1,10 +1,10 @@
-import { bindToContext } from "../../system/defaults/async-context.ts";
-import { convertOptions, toDefault, toDelay } from "../../system/defaults/convert-options.ts";
-import { addPorts } from "../../system/defaults/ports.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import { nameInstance, silentObserver, toStateKey, type Observer } from "../../system/ports/observer.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
+import { bindToContext } from "../../ports/defaults/async-context.ts";
+import { convertOptions, toDefault, toDelay } from "../../ports/defaults/convert-options.ts";
+import { addPorts } from "../../ports/defaults/ports.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { nameInstance, silentObserver, toStateKey, type Observer } from "../../ports/observer.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
 import { breakerConfig, type BreakerConfig } from "./breaker-config.ts";
 import { CallTimeoutError, CircuitOpenError } from "./breaker-errors.ts";
 import { CallList, type Linked } from "./call-list.ts";

@@ -1,7 +1,7 @@
-import type { LeaderElectionPort } from "../../system/ports/leader-election.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { FailoverPort } from "../../system/ports/split-brain.ts";
-import { isCertain } from "../../system/ports/port-answer.ts";
+import type { LeaderElectionPort } from "../../ports/leader-election.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { FailoverPort } from "../../ports/split-brain.ts";
+import { isCertain } from "../../ports/port-answer.ts";
 
 /** Role of a node for its application. */
 export type NodeState = "primary" | "replica";

@@ -7,8 +7,8 @@ export {
 } from "./failover-coordinator.ts";
 export { PromotionGuard, type PromotionGuardOptions, type PromotionPolicy } from "./promotion-guard.ts";
 export { WriteGate, type WriteGateFacts, type WriteRefusal } from "./write-gate.ts";
-export type * from "../../system/ports/leader-election.ts";
-export { nodeId, type NodeId } from "../../system/ports/node-id.ts";
-export type { Clock } from "../../system/ports/clock.ts";
-export { silentObserver, type Observer } from "../../system/ports/observer.ts";
-export type * from "../../system/ports/split-brain.ts";
+export type * from "../../ports/leader-election.ts";
+export { nodeId, type NodeId } from "../../ports/node-id.ts";
+export type { Clock } from "../../ports/clock.ts";
+export { silentObserver, type Observer } from "../../ports/observer.ts";
+export type * from "../../ports/split-brain.ts";

@@ -1,4 +1,4 @@
-import type { NodeEnv } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 
 /**
  * Start of a new primary whose predecessor acknowledged writes before their replication.

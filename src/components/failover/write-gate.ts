@@ -1,4 +1,4 @@
-import type { Observer } from "../../system/ports/observer.ts";
+import type { Observer } from "../../ports/observer.ts";
 
 export type WriteRefusal =
   | "not-leader"

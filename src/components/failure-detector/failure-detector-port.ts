@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 
 /** One judge of who is there, whatever its estimate is made of. */
 export interface FailureDetectorPort {

@@ -1,5 +1,5 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import { FaultlineError, LiteFSConfigError } from "../../system/ports/errors.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { FaultlineError, LiteFSConfigError } from "../../ports/errors.ts";
 import type { GuardCoordinator, GuardState } from "./guard-state.ts";
 
 /** A coordinator, or a function that creates it. An error `NODE_STARTING` is no failure: it is called again. */

@@ -1,4 +1,4 @@
-import type { PrimaryDetectorPort } from "../../system/ports/split-brain.ts";
+import type { PrimaryDetectorPort } from "../../ports/split-brain.ts";
 import type { SplitBrainEvent, SplitBrainState } from "../split-brain/split-brain-coordinator.ts";
 
 /**

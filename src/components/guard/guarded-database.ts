@@ -1,5 +1,5 @@
-import { StaleEpochError, type DatabaseError } from "../../system/ports/database-errors.ts";
-import { SqlError, type SqlEngine, type SqlRow, type SqlValue } from "../../system/ports/sql-engine.ts";
+import { StaleEpochError, type DatabaseError } from "../../ports/database-errors.ts";
+import { SqlError, type SqlEngine, type SqlRow, type SqlValue } from "../../ports/sql-engine.ts";
 
 /** Says whether a write may happen now. `SplitBrainGuard` does. */
 export interface WriteAuthority {

@@ -25,21 +25,10 @@ export {
   type RefusalOptions,
 } from "./refusal-answer.ts";
 export type { SplitBrainEvent, SplitBrainState } from "../split-brain/split-brain-coordinator.ts";
-export type { Clock } from "../../system/ports/clock.ts";
-export {
-  DatabaseError,
-  NotPrimaryError,
-  SplitBrainError,
-  StaleEpochError,
-} from "../../system/ports/database-errors.ts";
-export { FaultlineError, LiteFSConfigError } from "../../system/ports/errors.ts";
-export { silentLog, type Log, type LogLevel } from "../../system/ports/log.ts";
-export { silentObserver, type Observer } from "../../system/ports/observer.ts";
-export {
-  SqlError,
-  type SqlEngine,
-  type SqlParameter,
-  type SqlRow,
-  type SqlValue,
-} from "../../system/ports/sql-engine.ts";
-export type { Timers } from "../../system/ports/timers.ts";
+export type { Clock } from "../../ports/clock.ts";
+export { DatabaseError, NotPrimaryError, SplitBrainError, StaleEpochError } from "../../ports/database-errors.ts";
+export { FaultlineError, LiteFSConfigError } from "../../ports/errors.ts";
+export { silentLog, type Log, type LogLevel } from "../../ports/log.ts";
+export { silentObserver, type Observer } from "../../ports/observer.ts";
+export { SqlError, type SqlEngine, type SqlParameter, type SqlRow, type SqlValue } from "../../ports/sql-engine.ts";
+export type { Timers } from "../../ports/timers.ts";

@@ -1,5 +1,5 @@
-import { DatabaseError, NotPrimaryError } from "../../system/ports/database-errors.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { DatabaseError, NotPrimaryError } from "../../ports/database-errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 
 /** Answer to a write on a replica. Without a known primary, and for another replica's request, a refusal. */
 export type OnReplica =

@@ -1,10 +1,10 @@
-import { requireBoolean } from "../../system/ports/port-answer.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import { NotPrimaryError, SplitBrainError, type DatabaseError } from "../../system/ports/database-errors.ts";
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
-import { silentLog, type Log } from "../../system/ports/log.ts";
-import { silentObserver, type Observer } from "../../system/ports/observer.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
+import { requireBoolean } from "../../ports/port-answer.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { NotPrimaryError, SplitBrainError, type DatabaseError } from "../../ports/database-errors.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
+import { silentLog, type Log } from "../../ports/log.ts";
+import { silentObserver, type Observer } from "../../ports/observer.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
 import type { SplitBrainEvent } from "../split-brain/split-brain-coordinator.ts";
 import { CoordinatorWatch, type CoordinatorSource } from "./coordinator-watch.ts";
 import {

@@ -1,14 +1,14 @@
-import { convertOptions, toDefault, toNumber } from "../../system/defaults/convert-options.ts";
-import { locate } from "../../system/defaults/disk.ts";
-import { addPorts, createUniqueName } from "../../system/defaults/ports.ts";
-import { SystemTimers } from "../../system/defaults/system-timers.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import { observeAs, silentObserver, type Observer } from "../../system/ports/observer.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
-import type { HealthLevel } from "../../system/ports/split-brain.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Fields } from "../../system/ports/transport.ts";
+import { convertOptions, toDefault, toNumber } from "../../ports/defaults/convert-options.ts";
+import { locate } from "../../ports/defaults/disk.ts";
+import { addPorts, createUniqueName } from "../../ports/defaults/ports.ts";
+import { SystemTimers } from "../../ports/defaults/system-timers.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import { observeAs, silentObserver, type Observer } from "../../ports/observer.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
+import type { HealthLevel } from "../../ports/split-brain.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Fields } from "../../ports/transport.ts";
 import {
   checkStamp,
   encodeStamp,

@@ -10,11 +10,11 @@ export {
   encodeStamp,
   type HlcStamp,
 } from "./stamp.ts";
-export type { Clock } from "../../system/ports/clock.ts";
-export type { Disk } from "../../system/ports/disk.ts";
-export { FaultlineError } from "../../system/ports/errors.ts";
-export { nodeId, type NodeId } from "../../system/ports/node-id.ts";
-export { silentObserver, type Observer } from "../../system/ports/observer.ts";
-export type { Timers } from "../../system/ports/timers.ts";
-export { ChannelObserver, subscribeToEvents } from "../../system/defaults/channel-observer.ts";
-export { EVENT_CHANNEL, type ComponentEvent, type PointEvent, type StateEvent } from "../../system/ports/events.ts";
+export type { Clock } from "../../ports/clock.ts";
+export type { Disk } from "../../ports/disk.ts";
+export { FaultlineError } from "../../ports/errors.ts";
+export { nodeId, type NodeId } from "../../ports/node-id.ts";
+export { silentObserver, type Observer } from "../../ports/observer.ts";
+export type { Timers } from "../../ports/timers.ts";
+export { ChannelObserver, subscribeToEvents } from "../../ports/defaults/channel-observer.ts";
+export { EVENT_CHANNEL, type ComponentEvent, type PointEvent, type StateEvent } from "../../ports/events.ts";

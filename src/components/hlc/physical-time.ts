@@ -1,6 +1,6 @@
-import type { NodeEnv } from "../../system/ports/node.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import type { Observer } from "../../system/ports/observer.ts";
+import type { NodeEnv } from "../../ports/node.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { Observer } from "../../ports/observer.ts";
 
 export interface PhysicalTimeOptions extends Pick<NodeEnv, "clock" | "observer"> {
   readonly maxOffsetMs: number;

@@ -1,5 +1,5 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
-import { nodeId, type NodeId } from "../../system/ports/node-id.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import { nodeId, type NodeId } from "../../ports/node-id.ts";
 
 /** Largest physical part: 48 bits, the year 10889. */
 export const STAMP_MS_MAX = 0xffff_ffff_ffff;

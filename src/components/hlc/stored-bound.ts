@@ -1,6 +1,6 @@
-import { updateFile, type FilePlace } from "../../system/defaults/replace-file.ts";
-import { crc32 } from "../../system/ports/crc32.ts";
-import { FailStopError } from "../../system/ports/errors.ts";
+import { updateFile, type FilePlace } from "../../ports/defaults/replace-file.ts";
+import { crc32 } from "../../ports/crc32.ts";
+import { FailStopError } from "../../ports/errors.ts";
 
 /** State that a clock stores for its next start. */
 export interface Bound {

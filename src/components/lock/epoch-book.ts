@@ -1,10 +1,10 @@
-import { locate } from "../../system/defaults/disk.ts";
-import { splitPath, updateFile } from "../../system/defaults/replace-file.ts";
-import { warnOnce } from "../../system/defaults/warn.ts";
-import { crc32 } from "../../system/ports/crc32.ts";
-import type { Disk } from "../../system/ports/disk.ts";
-import { assert, DiskError, FailStopError, FaultlineError } from "../../system/ports/errors.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { locate } from "../../ports/defaults/disk.ts";
+import { splitPath, updateFile } from "../../ports/defaults/replace-file.ts";
+import { warnOnce } from "../../ports/defaults/warn.ts";
+import { crc32 } from "../../ports/crc32.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { assert, DiskError, FailStopError, FaultlineError } from "../../ports/errors.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 
 /** Servers remembered. One that was forgotten counts as new, which is safe: its epoch grows. */
 const SERVERS_MAX = 256;

@@ -1,8 +1,8 @@
-import { warnOnce } from "../../system/defaults/warn.ts";
-import { addPorts } from "../../system/defaults/ports.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { warnOnce } from "../../ports/defaults/warn.ts";
+import { addPorts } from "../../ports/defaults/ports.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { Observer } from "../../ports/observer.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 
 /** A fencing token or an epoch: a whole number ≥ 0, also as decimal text. */
 export type FencingToken = bigint | number | string;

@@ -1,7 +1,7 @@
-import type { NodeEnv } from "../../system/ports/node.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Fields } from "../../system/ports/transport.ts";
+import type { NodeEnv } from "../../ports/node.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Fields } from "../../ports/transport.ts";
 import type { Granter } from "./granter.ts";
 import { type HeldLock, type LockLoss, LockLostError, type ReleaseOutcome } from "./lock-port.ts";
 import { checkOnRead } from "./signals.ts";

@@ -14,7 +14,7 @@ export {
   type UsingWork,
 } from "./lock-port.ts";
 export { DiskEpochBook, EpochBook, type DiskEpochBookOptions } from "./epoch-book.ts";
-export { EpochFolder } from "../../system/defaults/epoch-folder.ts";
+export { EpochFolder } from "../../ports/defaults/epoch-folder.ts";
 export { PostgresLock, type PostgresLockOptions } from "./postgres/postgres-lock.ts";
 export { RedisLock, type RedisLockOptions } from "./redis-lock.ts";
 export { Redlock, type RedlockOptions } from "./redlock.ts";
@@ -24,19 +24,19 @@ export { SqlFencingGuard, StaleTokenError, type SqlFencingGuardOptions } from ".
 export type { SqlClient } from "./sql/sql-client.ts";
 export { LockClient, type LockClientPorts } from "./lock-client.ts";
 export type { Asked, Granter } from "./granter.ts";
-export type { Clock } from "../../system/ports/clock.ts";
-export type { Disk } from "../../system/ports/disk.ts";
-export { FaultlineError } from "../../system/ports/errors.ts";
-export { silentObserver, type Observer } from "../../system/ports/observer.ts";
-export type { Random } from "../../system/ports/random.ts";
+export type { Clock } from "../../ports/clock.ts";
+export type { Disk } from "../../ports/disk.ts";
+export { FaultlineError } from "../../ports/errors.ts";
+export { silentObserver, type Observer } from "../../ports/observer.ts";
+export type { Random } from "../../ports/random.ts";
 export {
   RedisError,
   type RedisErrorCode,
   type RedisPort,
   type RedisReply,
   type RedisSetOptions,
-} from "../../system/ports/redis.ts";
-export type { Timers } from "../../system/ports/timers.ts";
+} from "../../ports/redis.ts";
+export type { Timers } from "../../ports/timers.ts";
 export { FencingGuard, type FencingGuardOptions, type FencingToken } from "./fencing-guard.ts";
 export { LockElection, type Leader, type LockElectionOptions } from "./lock-election.ts";
 export { LockTable, type LockAnswer, type LockCommand, type LockRequest } from "../raft/lock-table.ts";
@@ -46,7 +46,7 @@ export {
   type IoRedisLike,
   type NodeRedisLike,
   type RedisClient,
-} from "../../system/defaults/redis-clients.ts";
-export type { Election } from "../../system/ports/leader-election.ts";
-export { ChannelObserver, subscribeToEvents } from "../../system/defaults/channel-observer.ts";
-export { EVENT_CHANNEL, type ComponentEvent, type PointEvent, type StateEvent } from "../../system/ports/events.ts";
+} from "../../ports/defaults/redis-clients.ts";
+export type { Election } from "../../ports/leader-election.ts";
+export { ChannelObserver, subscribeToEvents } from "../../ports/defaults/channel-observer.ts";
+export { EVENT_CHANNEL, type ComponentEvent, type PointEvent, type StateEvent } from "../../ports/events.ts";

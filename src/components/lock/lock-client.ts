@@ -9,12 +9,12 @@
 //
 // The simulated Redis records each grant for the rules. A real server and an old primary record nothing, so there the rules rely on the
 // events of the clients.
-import { convertOptions, toDelay } from "../../system/defaults/convert-options.ts";
-import { warnOnce } from "../../system/defaults/warn.ts";
-import { addPorts, ALL_PORTS, type Ports } from "../../system/defaults/ports.ts";
-import { assert, FaultlineError, toError } from "../../system/ports/errors.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
-import { RedisError } from "../../system/ports/redis.ts";
+import { convertOptions, toDelay } from "../../ports/defaults/convert-options.ts";
+import { warnOnce } from "../../ports/defaults/warn.ts";
+import { addPorts, ALL_PORTS, type Ports } from "../../ports/defaults/ports.ts";
+import { assert, FaultlineError, toError } from "../../ports/errors.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
+import { RedisError } from "../../ports/redis.ts";
 import { GrantedLock, LockStates, validityMs } from "./granted-lock.ts";
 import type { Asked, Granter } from "./granter.ts";
 import {

@@ -1,12 +1,12 @@
-import { addPorts, type Ports } from "../../system/defaults/ports.ts";
-import { createWarner } from "../../system/defaults/warn.ts";
-import { FaultlineError, toError } from "../../system/ports/errors.ts";
-import type { Election } from "../../system/ports/leader-election.ts";
-import { Listeners } from "../../system/ports/listeners.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
-import { withinLimit } from "../../system/ports/time-limit.ts";
-import { DELAY_MS_MAX, type Timer, type Timers } from "../../system/ports/timers.ts";
+import { addPorts, type Ports } from "../../ports/defaults/ports.ts";
+import { createWarner } from "../../ports/defaults/warn.ts";
+import { FaultlineError, toError } from "../../ports/errors.ts";
+import type { Election } from "../../ports/leader-election.ts";
+import { Listeners } from "../../ports/listeners.ts";
+import type { Observer } from "../../ports/observer.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
+import { withinLimit } from "../../ports/time-limit.ts";
+import { DELAY_MS_MAX, type Timer, type Timers } from "../../ports/timers.ts";
 import {
   acquireOptions,
   HOLDER_NAME,

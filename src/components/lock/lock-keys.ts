@@ -1,5 +1,5 @@
 // The keys that a lock keeps in Redis beside its own.
-import { RedisError } from "../../system/ports/redis.ts";
+import { RedisError } from "../../ports/redis.ts";
 
 /** Names the life of the data. It is no fence, since the key of each fence has a `{`. */
 export const LIFE_KEY = "fence:life";

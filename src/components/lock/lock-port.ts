@@ -1,5 +1,5 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 
 /**
  * Why a held lock was lost: `expired` by this node's own clock, or `taken` if the server reported another holder or none.

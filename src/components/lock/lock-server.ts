@@ -1,7 +1,7 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import { assert, FaultlineError } from "../../system/ports/errors.ts";
-import type { RedisPort, RedisReply } from "../../system/ports/redis.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { assert, FaultlineError } from "../../ports/errors.ts";
+import type { RedisPort, RedisReply } from "../../ports/redis.ts";
+import type { Timers } from "../../ports/timers.ts";
 import { fenceKey, isCrossSlot, isKeyForbidden, LIFE_KEY, slotLifeKey, slotOf } from "./lock-keys.ts";
 import { EXTEND, FIND_HOLDER, GRANT, listGrantArguments, RELEASE, type GrantRequest } from "./lock-scripts.ts";
 

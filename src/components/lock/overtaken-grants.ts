@@ -1,4 +1,4 @@
-import type { RedisPort } from "../../system/ports/redis.ts";
+import type { RedisPort } from "../../ports/redis.ts";
 import { noticeKey } from "./lock-keys.ts";
 import { epochOfToken } from "./server-epochs.ts";
 

@@ -1,6 +1,6 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import { FaultlineError, toError } from "../../system/ports/errors.ts";
-import { RedisError } from "../../system/ports/redis.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { FaultlineError, toError } from "../../ports/errors.ts";
+import { RedisError } from "../../ports/redis.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { KnownPrimaries, type Life, type Primary } from "./known-primaries.ts";
 import { LIFE_KEY } from "./lock-keys.ts";

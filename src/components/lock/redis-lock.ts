@@ -1,8 +1,8 @@
-import { addPorts, ALL_PORTS } from "../../system/defaults/ports.ts";
-import { toRedisPort, type RedisClient } from "../../system/defaults/redis-clients.ts";
-import { createWarner } from "../../system/defaults/warn.ts";
-import { Listeners } from "../../system/ports/listeners.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { addPorts, ALL_PORTS } from "../../ports/defaults/ports.ts";
+import { toRedisPort, type RedisClient } from "../../ports/defaults/redis-clients.ts";
+import { createWarner } from "../../ports/defaults/warn.ts";
+import { Listeners } from "../../ports/listeners.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import { LockClient, readHolder, type LockClientPorts } from "./lock-client.ts";
 import { acquireOptions, type LockHolder, type TransferableLock } from "./lock-port.ts";
 import { LockServer } from "./lock-server.ts";

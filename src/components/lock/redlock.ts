@@ -1,8 +1,8 @@
-import { addPorts, ALL_PORTS, type Ports } from "../../system/defaults/ports.ts";
-import { toRedisPort, type RedisClient } from "../../system/defaults/redis-clients.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { addPorts, ALL_PORTS, type Ports } from "../../ports/defaults/ports.ts";
+import { toRedisPort, type RedisClient } from "../../ports/defaults/redis-clients.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { LockClient, type LockClientPorts } from "./lock-client.ts";
 import type { AcquireOptions, Acquisition, LockedResult, UsingWork, LockPort } from "./lock-port.ts";

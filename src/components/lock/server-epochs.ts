@@ -1,7 +1,7 @@
-import { assert, FaultlineError } from "../../system/ports/errors.ts";
-import { describe } from "../../system/ports/option-checks.ts";
-import { withinLimit } from "../../system/ports/time-limit.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
+import { assert, FaultlineError } from "../../ports/errors.ts";
+import { describe } from "../../ports/option-checks.ts";
+import { withinLimit } from "../../ports/time-limit.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
 
 /** Fencing tokens are signed 64-bit integers, and an epoch takes 2^32 of them. */
 const EPOCH_MAX = 2_147_483_646;

@@ -1,5 +1,5 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { Random } from "../../system/ports/random.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { Random } from "../../ports/random.ts";
 
 const RETRY_MS_MIN = 4;
 const RETRY_MS_MAX = 100;

@@ -1,5 +1,5 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
 
 /**
  * The time that another server has to begin its answer. It runs from the moment at which the server is asked; who streams a request

@@ -11,7 +11,7 @@ export {
   type UpstreamResponse,
 } from "./read-your-writes-proxy.ts";
 export { formatMark, markOf, setCookieOf, type SessionMark } from "./session-mark.ts";
-export type { Clock } from "../../system/ports/clock.ts";
-export { FaultlineError, LiteFSConfigError } from "../../system/ports/errors.ts";
-export { silentObserver, type Observer } from "../../system/ports/observer.ts";
-export type { Timer, Timers } from "../../system/ports/timers.ts";
+export type { Clock } from "../../ports/clock.ts";
+export { FaultlineError, LiteFSConfigError } from "../../ports/errors.ts";
+export { silentObserver, type Observer } from "../../ports/observer.ts";
+export type { Timer, Timers } from "../../ports/timers.ts";

@@ -1,4 +1,4 @@
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
 
 /** Handling of writes at a replica: forward them to the primary, or let Fly.io's proxy do this. */
 export type OnReplicaWrite = "forward" | "fly-replay";

@@ -1,7 +1,7 @@
-import type { NodeEnv } from "../../system/ports/node.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import { silentObserver, type Observer } from "../../system/ports/observer.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import type { NodeEnv } from "../../ports/node.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { silentObserver, type Observer } from "../../ports/observer.ts";
+import type { Timers } from "../../ports/timers.ts";
 import { type AnswerTime, ConditionPoll, TimedAnswer } from "./answer-time.ts";
 import { ownAnswer, PRIMARY_HEADER, type OwnAnswer, type ProxyAnswer, type ProxyCode } from "./proxy-answer.ts";
 import { resolveProxyConfig, type ProxyConfig, type ResolvedProxyConfig } from "./proxy-config.ts";

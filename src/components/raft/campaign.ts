@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import { isQuorum, type Identity, type QuorumPolicy } from "./quorum-policy.ts";
 
 /** One attempt to be elected: who has granted what was asked. */

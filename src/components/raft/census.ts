@@ -3,8 +3,8 @@
 //
 // Why it must not simply vote: A and B commit an entry that C lacks. A is cut off, and B starts with an empty disk. If B votes for C,
 // then C leads without that entry.
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Observer } from "../../system/ports/observer.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Observer } from "../../ports/observer.ts";
 import type { RaftMessage } from "./raft-messages.ts";
 
 export type CensusResult =

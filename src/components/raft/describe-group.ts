@@ -1,4 +1,4 @@
-import type { Fields } from "../../system/ports/transport.ts";
+import type { Fields } from "../../ports/transport.ts";
 import type { FoundingGroup } from "./group-config.ts";
 import type { RaftConfig } from "./raft-config.ts";
 

@@ -1,4 +1,4 @@
-import { FailStopError } from "../../system/ports/errors.ts";
+import { FailStopError } from "../../ports/errors.ts";
 
 /**
  * Rejects the data of another node before anything on the disk changes. Two nodes may have received one volume, or a

@@ -1,5 +1,5 @@
-import { DiskError } from "../../system/ports/errors.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import { DiskError } from "../../ports/errors.ts";
+import type { Timers } from "../../ports/timers.ts";
 
 /** Delay before a write to a full disk is repeated. */
 const RETRY_MS = 100;

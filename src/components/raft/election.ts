@@ -1,9 +1,9 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Random } from "../../system/ports/random.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Random } from "../../ports/random.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
+import type { Message } from "../../ports/transport.ts";
 import { Campaign } from "./campaign.ts";
 import type { MemberState, RaftRole } from "./member-state.ts";
 import type { QuorumPolicy } from "./quorum-policy.ts";

@@ -1,6 +1,6 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { MemberState } from "./member-state.ts";
 import { Installing, type InstallingOptions } from "./installing.ts";
 import type { Append, AppendReply, Heartbeat, Install, RaftMessage } from "./raft-messages.ts";

@@ -1,4 +1,4 @@
-import { crc32 } from "../../system/ports/crc32.ts";
+import { crc32 } from "../../ports/crc32.ts";
 
 /** Length and CRC-32 of a frame's JSON, little-endian, before it. */
 export const HEADER_BYTES = 8;

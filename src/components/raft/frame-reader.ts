@@ -1,5 +1,5 @@
-import { crc32 } from "../../system/ports/crc32.ts";
-import { FailStopError } from "../../system/ports/errors.ts";
+import { crc32 } from "../../ports/crc32.ts";
+import { FailStopError } from "../../ports/errors.ts";
 import { HEADER_BYTES } from "./frame-buffer.ts";
 
 /** A frame as {@link FrameBuffer} wrote it: its JSON, read, and the CRC-32 of that. */

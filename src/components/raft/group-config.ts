@@ -1,6 +1,6 @@
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Fields, Plain } from "../../system/ports/transport.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Fields, Plain } from "../../ports/transport.ts";
 import { quorumPolicy, type Identity, type QuorumPolicy, type Voter } from "./quorum-policy.ts";
 
 /**

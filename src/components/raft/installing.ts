@@ -1,6 +1,6 @@
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
 import type { Install } from "./raft-messages.ts";
 import type { Snapshot } from "./snapshot.ts";
 

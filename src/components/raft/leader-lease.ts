@@ -1,6 +1,6 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
 
 export interface LeaderLeaseOptions {
   readonly term: number;

@@ -1,7 +1,7 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Timers } from "../../ports/timers.ts";
 import type { RaftConfig } from "./raft-config.ts";
 import type { RaftMessage } from "./raft-messages.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";

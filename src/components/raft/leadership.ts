@@ -1,6 +1,6 @@
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Plain } from "../../ports/transport.ts";
 import { CommitWatch } from "./commit-watch.ts";
 import { findMember, namesOf, policyOf, toCommand, type GroupChange, type Member } from "./group-config.ts";
 import { LeaderLease } from "./leader-lease.ts";

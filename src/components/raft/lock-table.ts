@@ -1,7 +1,7 @@
-import { addPorts } from "../../system/defaults/ports.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { addPorts } from "../../ports/defaults/ports.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "./raft-log.ts";
 import type { Applied, StateMachinePort } from "./state-machine-port.ts";
 

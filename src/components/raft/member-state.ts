@@ -1,6 +1,6 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import { assert } from "../../system/ports/errors.ts";
-import type { Observer } from "../../system/ports/observer.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { assert } from "../../ports/errors.ts";
+import type { Observer } from "../../ports/observer.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 
 export type RaftRole = "follower" | "pre-candidate" | "candidate" | "leader";

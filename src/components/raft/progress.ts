@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import type { Identity } from "./quorum-policy.ts";
 import type { SnapshotSender } from "./snapshot-sender.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 
 /** Identity of a voter: its name, and the disk with its promises. */
 export interface Identity {

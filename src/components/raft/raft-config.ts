@@ -1,5 +1,5 @@
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
-import type { NodeId } from "../../system/ports/node.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node.ts";
 
 /** Timing and rules of one Raft group. All times are integer ms of the node's monotonic clock. */
 export interface RaftConfig {

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Election, RaftLeaderElectionPort } from "../../system/ports/leader-election.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Election, RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { RaftNode } from "./raft-node.ts";
 
 /**

@@ -1,6 +1,6 @@
-import { addPorts, ALL_PORTS, type Ports } from "../../system/defaults/ports.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { addPorts, ALL_PORTS, type Ports } from "../../ports/defaults/ports.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Asked, Granter } from "../lock/granter.ts";
 import { LockClient, type LockClientPorts } from "../lock/lock-client.ts";
 import type { TransferableLock } from "../lock/lock-port.ts";

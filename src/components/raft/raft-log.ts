@@ -1,5 +1,5 @@
-import { assert } from "../../system/ports/errors.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { assert } from "../../ports/errors.ts";
+import type { Plain } from "../../ports/transport.ts";
 
 /** One entry of the replicated log. Immutable from the moment it exists; followers keep the leader's object. */
 export interface LogEntry {

@@ -1,4 +1,4 @@
-import type { Message } from "../../system/ports/transport.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { LogEntry } from "./raft-log.ts";
 
 // The messages are intersections: without `exactOptionalPropertyTypes`, an interface with an optional field cannot extend `Message`.

@@ -1,9 +1,9 @@
-import type { Caches } from "../../system/ports/caches.ts";
-import type { Disk } from "../../system/ports/disk.ts";
-import { FailStopError } from "../../system/ports/errors.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import type { Caches } from "../../ports/caches.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { FailStopError } from "../../ports/errors.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { Timers } from "../../ports/timers.ts";
 import { requireOwner } from "./disk-owner.ts";
 import { DiskRoom, fits } from "./disk-room.ts";
 import { EncodedEntries, type EncodedEntry } from "./encoded-entries.ts";

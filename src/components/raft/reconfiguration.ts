@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import { changeGroup, countedOf, joinFrom, type GroupChange, type GroupConfig, type Member } from "./group-config.ts";
 
 /**

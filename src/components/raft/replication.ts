@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import { keepsNoPayload } from "./group-config.ts";
 import type { LeadershipHost } from "./leadership-host.ts";
 import { Progress } from "./progress.ts";

@@ -1,5 +1,5 @@
-import { crc32 } from "../../system/ports/crc32.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { crc32 } from "../../ports/crc32.ts";
+import type { Plain } from "../../ports/transport.ts";
 import type { ConfigAt } from "./group-config.ts";
 
 /** The group as of an entry that was applied: stands in for the log up to it, the entry included. */

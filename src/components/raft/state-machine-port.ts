@@ -1,4 +1,4 @@
-import type { Plain } from "../../system/ports/transport.ts";
+import type { Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "./raft-log.ts";
 
 /** Result of an entry in the state machine; `hasEffect` is false for a repeated command. */

@@ -1,6 +1,6 @@
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import type { OfdPort } from "../../system/ports/ofd.ts";
-import type { Timer } from "../../system/ports/timers.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { OfdPort } from "../../ports/ofd.ts";
+import type { Timer } from "../../ports/timers.ts";
 import { type BreakerStats, CircuitBreaker } from "../circuit-breaker/circuit-breaker.ts";
 import type { HlcClock } from "../hlc/hlc-clock.ts";
 import type { LockPort } from "../lock/lock-port.ts";

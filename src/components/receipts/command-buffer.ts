@@ -1,4 +1,4 @@
-import { type Observer, silentObserver } from "../../system/ports/observer.ts";
+import { type Observer, silentObserver } from "../../ports/observer.ts";
 import type { ClaimRequest, ReceiptBuffer, ReceiptBufferSettings, Settlement } from "./receipt-buffer.ts";
 import {
   checkCapacity,

@@ -24,20 +24,14 @@ export {
   type OfdErrorCode,
   type OfdPort,
   type OfdRegistration,
-} from "../../system/ports/ofd.ts";
+} from "../../ports/ofd.ts";
 export { DiskOfdJournal, type AcceptedReceipt, type OfdEntry, type OfdJournal } from "./ofd-journal.ts";
 export { OFD_SUCCESS, parseOfdMode, type OfdMode } from "./ofd-modes.ts";
 export { OfdRegister, type OfdArrival, type OfdRegisterOptions, type OfdVerdict } from "./ofd-register.ts";
-export type { Disk } from "../../system/ports/disk.ts";
-export { FaultlineError } from "../../system/ports/errors.ts";
-export { nodeId, type NodeId } from "../../system/ports/node-id.ts";
-export { silentObserver, type Observer } from "../../system/ports/observer.ts";
-export type { Random } from "../../system/ports/random.ts";
-export {
-  SqlError,
-  type SqlEngine,
-  type SqlParameter,
-  type SqlRow,
-  type SqlValue,
-} from "../../system/ports/sql-engine.ts";
-export type { Timers } from "../../system/ports/timers.ts";
+export type { Disk } from "../../ports/disk.ts";
+export { FaultlineError } from "../../ports/errors.ts";
+export { nodeId, type NodeId } from "../../ports/node-id.ts";
+export { silentObserver, type Observer } from "../../ports/observer.ts";
+export type { Random } from "../../ports/random.ts";
+export { SqlError, type SqlEngine, type SqlParameter, type SqlRow, type SqlValue } from "../../ports/sql-engine.ts";
+export type { Timers } from "../../ports/timers.ts";

@@ -1,6 +1,6 @@
-import type { Disk } from "../../system/ports/disk.ts";
-import { FailStopError } from "../../system/ports/errors.ts";
-import { type Observer, silentObserver } from "../../system/ports/observer.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { FailStopError } from "../../ports/errors.ts";
+import { type Observer, silentObserver } from "../../ports/observer.ts";
 import { FrameBuffer } from "../raft/frame-buffer.ts";
 import { readFrames } from "../raft/frame-reader.ts";
 import { TableBuffer } from "./command-buffer.ts";

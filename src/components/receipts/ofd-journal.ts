@@ -1,8 +1,8 @@
-import type { Disk } from "../../system/ports/disk.ts";
-import { FailStopError } from "../../system/ports/errors.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { FailStopError } from "../../ports/errors.ts";
 import { FrameBuffer } from "../raft/frame-buffer.ts";
 import { readFrames } from "../raft/frame-reader.ts";
-import type { OfdRegistration } from "../../system/ports/ofd.ts";
+import type { OfdRegistration } from "../../ports/ofd.ts";
 
 /** A registration that the OFD accepted, as it is kept. */
 export interface AcceptedReceipt extends OfdRegistration {

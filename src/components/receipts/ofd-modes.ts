@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 
 /**
  * Behaviour of a mock OFD. `failing`: every registration fails without effect. `timeout-after-accept`: accepted

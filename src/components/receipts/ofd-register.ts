@@ -1,11 +1,11 @@
-import { crc32 } from "../../system/ports/crc32.ts";
-import { silentObserver, type Observer } from "../../system/ports/observer.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import { crc32 } from "../../ports/crc32.ts";
+import { silentObserver, type Observer } from "../../ports/observer.ts";
+import type { Timers } from "../../ports/timers.ts";
 import type { HlcClock } from "../hlc/hlc-clock.ts";
 import { decodeStamp, encodeStamp, HlcOffsetError, HlcStampError } from "../hlc/stamp.ts";
 import type { AcceptedReceipt, OfdEntry, OfdJournal } from "./ofd-journal.ts";
 import { OFD_SUCCESS, type OfdMode } from "./ofd-modes.ts";
-import type { OfdErrorCode, OfdRegistration } from "../../system/ports/ofd.ts";
+import type { OfdErrorCode, OfdRegistration } from "../../ports/ofd.ts";
 
 export interface OfdRegisterOptions {
   /** The OFD's own; give it a `maxOffsetMs` that tills with wrong clocks do not pass (10,000). */

@@ -1,6 +1,6 @@
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { Timer, Timers } from "../../system/ports/timers.ts";
-import type { Message, Plain } from "../../system/ports/transport.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
+import type { Message, Plain } from "../../ports/transport.ts";
 import type { RaftNode } from "../raft/raft-node.ts";
 import { BufferUnavailableError } from "./receipt-buffer.ts";
 import type { ReceiptAnswer, ReceiptCommand } from "./receipt-command.ts";

@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 import type { NewReceipt, Receipt, ReceiptCounts } from "./receipt.ts";
 
 /** The buffer holds as many unsent receipts as it may. Nothing was stored. */

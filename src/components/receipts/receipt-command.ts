@@ -1,4 +1,4 @@
-import { assert, FaultlineError } from "../../system/ports/errors.ts";
+import { assert, FaultlineError } from "../../ports/errors.ts";
 import type { ClaimRequest, Settlement } from "./receipt-buffer.ts";
 import {
   BufferFullError,

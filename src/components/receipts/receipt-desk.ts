@@ -1,5 +1,5 @@
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { Observer } from "../../system/ports/observer.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { Observer } from "../../ports/observer.ts";
 import type { HlcClock } from "../hlc/hlc-clock.ts";
 import { decodeStamp, encodeStamp } from "../hlc/stamp.ts";
 import { LateReceiptError, type ReceiptBuffer } from "./receipt-buffer.ts";

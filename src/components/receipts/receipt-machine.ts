@@ -1,6 +1,6 @@
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Timers } from "../../system/ports/timers.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Timers } from "../../ports/timers.ts";
+import type { Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "../raft/raft-log.ts";
 import type { Applied } from "../raft/state-machine-port.ts";
 import { BufferUnavailableError } from "./receipt-buffer.ts";

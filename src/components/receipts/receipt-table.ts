@@ -1,5 +1,5 @@
-import { assert } from "../../system/ports/errors.ts";
-import type { Observer } from "../../system/ports/observer.ts";
+import { assert } from "../../ports/errors.ts";
+import type { Observer } from "../../ports/observer.ts";
 import { EpochBook } from "../lock/epoch-book.ts";
 import type { Settlement } from "./receipt-buffer.ts";
 import type { ReceiptAnswer, ReceiptCommand } from "./receipt-command.ts";

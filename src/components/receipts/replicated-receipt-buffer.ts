@@ -1,7 +1,7 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import { silentObserver, type Observer } from "../../system/ports/observer.ts";
-import type { Message, Plain } from "../../system/ports/transport.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import { silentObserver, type Observer } from "../../ports/observer.ts";
+import type { Message, Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "../raft/raft-log.ts";
 import type { RaftNode } from "../raft/raft-node.ts";
 import type { Applied } from "../raft/state-machine-port.ts";

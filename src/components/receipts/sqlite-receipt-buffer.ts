@@ -1,5 +1,5 @@
-import { silentObserver, type Observer } from "../../system/ports/observer.ts";
-import { SqlError, type SqlEngine } from "../../system/ports/sql-engine.ts";
+import { silentObserver, type Observer } from "../../ports/observer.ts";
+import { SqlError, type SqlEngine } from "../../ports/sql-engine.ts";
 import { CommandBuffer } from "./command-buffer.ts";
 import { BufferUnavailableError, type ReceiptBufferSettings } from "./receipt-buffer.ts";
 import type { ReceiptAnswer, ReceiptCommand } from "./receipt-command.ts";

@@ -1,5 +1,5 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { SqlEngine, SqlRow, SqlValue } from "../../system/ports/sql-engine.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { SqlEngine, SqlRow, SqlValue } from "../../ports/sql-engine.ts";
 import { decodeStamp, type HlcStamp } from "../hlc/stamp.ts";
 import type { Settlement } from "./receipt-buffer.ts";
 import type { ReceiptAnswer, ReceiptCommand } from "./receipt-command.ts";

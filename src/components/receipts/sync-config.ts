@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 
 export interface SyncConfig {
   /** Between two syncs by itself, ms; 0: only when it is asked. Default 1,000. */

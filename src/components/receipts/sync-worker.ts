@@ -1,12 +1,12 @@
-import type { NodeEnv } from "../../system/ports/node.ts";
-import { FailStopError, FaultlineError } from "../../system/ports/errors.ts";
-import type { Timer } from "../../system/ports/timers.ts";
+import type { NodeEnv } from "../../ports/node.ts";
+import { FailStopError, FaultlineError } from "../../ports/errors.ts";
+import type { Timer } from "../../ports/timers.ts";
 import { CircuitOpenError } from "../circuit-breaker/breaker-errors.ts";
 import type { CircuitBreaker } from "../circuit-breaker/circuit-breaker.ts";
 import type { HlcClock } from "../hlc/hlc-clock.ts";
 import { encodeStamp } from "../hlc/stamp.ts";
 import { LockLostError, type HeldLock, type LockPort } from "../lock/lock-port.ts";
-import { OfdError, type OfdAcceptance, type OfdPort } from "../../system/ports/ofd.ts";
+import { OfdError, type OfdAcceptance, type OfdPort } from "../../ports/ofd.ts";
 import { BufferUnavailableError, StaleClaimError, type ReceiptBuffer, type Settlement } from "./receipt-buffer.ts";
 import type { Receipt } from "./receipt.ts";
 import { syncConfig, type SyncConfig } from "./sync-config.ts";

@@ -1,4 +1,4 @@
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import { isSamePosition, type Position, START } from "./position.ts";
 import { type EpochMark, positionBefore, type Transaction } from "./transaction.ts";
 

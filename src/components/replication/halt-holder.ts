@@ -1,8 +1,8 @@
-import { DatabaseError } from "../../system/ports/database-errors.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Message, Plain } from "../../system/ports/transport.ts";
+import { DatabaseError } from "../../ports/database-errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Message, Plain } from "../../ports/transport.ts";
 import type { HaltAnswer, HaltGrant, HaltMessage } from "./halt-messages.ts";
 import { formatPosition, isSamePosition, parsePosition, type Position } from "./position.ts";
 import type { ReplicatedDatabase } from "./replicated-database.ts";

@@ -1,4 +1,4 @@
-import type { Message, Plain } from "../../system/ports/transport.ts";
+import type { Message, Plain } from "../../ports/transport.ts";
 import type { StoredTransaction } from "./transaction.ts";
 
 /** A replica asks the primary of `epoch` for the halt lock. Repeated until it is answered. */

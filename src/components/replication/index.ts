@@ -32,18 +32,12 @@ export type { StateMachine, Transaction } from "./transaction.ts";
 export type { EpochMark } from "./chain.ts";
 export type { LogEntry } from "../raft/raft-log.ts";
 export type { Applied } from "../raft/replicated-log.ts";
-export type { Clock } from "../../system/ports/clock.ts";
-export { StaleEpochError } from "../../system/ports/database-errors.ts";
-export type { Disk } from "../../system/ports/disk.ts";
-export { FailStopError, FaultlineError } from "../../system/ports/errors.ts";
-export { nodeId, type NodeId } from "../../system/ports/node-id.ts";
-export { silentObserver, type Observer } from "../../system/ports/observer.ts";
-export {
-  SqlError,
-  type SqlEngine,
-  type SqlParameter,
-  type SqlRow,
-  type SqlValue,
-} from "../../system/ports/sql-engine.ts";
-export type { Timer, Timers } from "../../system/ports/timers.ts";
-export type { Message, Plain } from "../../system/ports/transport.ts";
+export type { Clock } from "../../ports/clock.ts";
+export { StaleEpochError } from "../../ports/database-errors.ts";
+export type { Disk } from "../../ports/disk.ts";
+export { FailStopError, FaultlineError } from "../../ports/errors.ts";
+export { nodeId, type NodeId } from "../../ports/node-id.ts";
+export { silentObserver, type Observer } from "../../ports/observer.ts";
+export { SqlError, type SqlEngine, type SqlParameter, type SqlRow, type SqlValue } from "../../ports/sql-engine.ts";
+export type { Timer, Timers } from "../../ports/timers.ts";
+export type { Message, Plain } from "../../ports/transport.ts";

@@ -1,5 +1,5 @@
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "../raft/raft-log.ts";
 import type { StateMachinePort } from "../raft/state-machine-port.ts";
 import { type Position, START } from "./position.ts";

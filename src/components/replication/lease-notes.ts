@@ -1,4 +1,4 @@
-import type { RedisPort } from "../../system/ports/redis.ts";
+import type { RedisPort } from "../../ports/redis.ts";
 import { isCrossSlot, keyBeside } from "../lock/lock-keys.ts";
 
 /** Data that a lease's store keeps beside the lease. Calls settle within the time limit of the store's client. */

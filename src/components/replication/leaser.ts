@@ -1,5 +1,5 @@
-import { NotPrimaryError } from "../../system/ports/database-errors.ts";
-import type { NodeId } from "../../system/ports/node-id.ts";
+import { NotPrimaryError } from "../../ports/database-errors.ts";
+import type { NodeId } from "../../ports/node-id.ts";
 
 export interface PrimaryInfo {
   readonly node: NodeId;

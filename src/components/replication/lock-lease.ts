@@ -1,6 +1,6 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeId } from "../../system/ports/node-id.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node-id.ts";
 import type { HeldLock } from "../lock/lock-port.ts";
 import type { Lease } from "./leaser.ts";
 import { formatPosition, isSamePosition, parsePosition, type Position } from "./position.ts";

@@ -1,6 +1,6 @@
-import { NotPrimaryError } from "../../system/ports/database-errors.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
+import { NotPrimaryError } from "../../ports/database-errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { Acquisition, HeldLock, TransferableLock } from "../lock/lock-port.ts";
 import type { LeaseNotes } from "./lease-notes.ts";
 import {

@@ -1,4 +1,4 @@
-import type { Disk } from "../../system/ports/disk.ts";
+import type { Disk } from "../../ports/disk.ts";
 import type { DiskRoom } from "../raft/disk-room.ts";
 import { FrameBuffer } from "../raft/frame-buffer.ts";
 import { readFrames } from "../raft/frame-reader.ts";

@@ -1,5 +1,5 @@
-import { assert, FaultlineError } from "../../system/ports/errors.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { assert, FaultlineError } from "../../ports/errors.ts";
+import type { Plain } from "../../ports/transport.ts";
 
 /**
  * Where a database stands: how many transactions it has, and the name of the history that they are.

@@ -1,5 +1,5 @@
-import { FailStopError } from "../../system/ports/errors.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { FailStopError } from "../../ports/errors.ts";
+import type { Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "../raft/raft-log.ts";
 import type { Applied, StateMachinePort } from "../raft/state-machine-port.ts";
 import { EpochMarks, marksOfBase, type EpochMark } from "./chain.ts";

@@ -1,8 +1,8 @@
-import { NotPrimaryError } from "../../system/ports/database-errors.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { Timers } from "../../system/ports/timers.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { NotPrimaryError } from "../../ports/database-errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { Timers } from "../../ports/timers.ts";
+import type { Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "../raft/raft-log.ts";
 import type { RaftNode } from "../raft/raft-node.ts";
 import type { StateMachinePort } from "../raft/state-machine-port.ts";

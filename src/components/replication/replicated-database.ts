@@ -1,8 +1,8 @@
-import { StaleEpochError } from "../../system/ports/database-errors.ts";
-import { assert, FailStopError, FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import type { Plain } from "../../system/ports/transport.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import { StaleEpochError } from "../../ports/database-errors.ts";
+import { assert, FailStopError, FaultlineError } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { Plain } from "../../ports/transport.ts";
+import type { Timers } from "../../ports/timers.ts";
 import { DiskRoom } from "../raft/disk-room.ts";
 import { Chain, type EpochMark } from "./chain.ts";
 import { writeTail } from "./lost-and-found.ts";

@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 import { formatPosition, type Position } from "./position.ts";
 
 /**

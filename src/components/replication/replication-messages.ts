@@ -1,4 +1,4 @@
-import type { Message, Plain } from "../../system/ports/transport.ts";
+import type { Message, Plain } from "../../ports/transport.ts";
 import { formatPosition, parsePosition } from "./position.ts";
 import type { DatabaseSnapshot } from "./replicated-database.ts";
 import type { StoredTransaction, Transaction } from "./transaction.ts";

@@ -1,8 +1,8 @@
-import { StaleEpochError } from "../../system/ports/database-errors.ts";
-import { SplitBrainDetectedError } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import { StaleEpochError } from "../../ports/database-errors.ts";
+import { SplitBrainDetectedError } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Message } from "../../ports/transport.ts";
 import { describeFork, lostRange, type Fork } from "./fork.ts";
 import { formatPosition, hex16, isSamePosition, parsePosition, type Position } from "./position.ts";
 import type { DatabaseSnapshot, ReplicatedDatabase } from "./replicated-database.ts";

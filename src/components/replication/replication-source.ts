@@ -1,7 +1,7 @@
-import { FailStopError } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import { FailStopError } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Message } from "../../ports/transport.ts";
 import { type Ack, fitting, type Hello, type ReplicationMessage, snapshotMessage } from "./replication-messages.ts";
 import { formatPosition, parsePosition, type Position } from "./position.ts";
 import type { ReplicatedDatabase } from "./replicated-database.ts";

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { More, Part, Snapshot } from "./replication-messages.ts";
 
 /** Longest snapshot that is sent in one message, and longest part of another; UTF-16 units of JSON. */

@@ -1,5 +1,5 @@
-import type { SqlParameter } from "../../system/ports/sql-engine.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import type { SqlParameter } from "../../ports/sql-engine.ts";
+import type { Plain } from "../../ports/transport.ts";
 
 /** Parameters that JSON has no type for: digits of an integer, bytes in hexadecimal. */
 type Tagged = { readonly integer: string } | { readonly blob: string };

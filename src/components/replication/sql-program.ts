@@ -1,4 +1,4 @@
-import { type SqlEngine, SqlError, type SqlRow } from "../../system/ports/sql-engine.ts";
+import { type SqlEngine, SqlError, type SqlRow } from "../../ports/sql-engine.ts";
 
 /** SQLite's own description of a statement: its compiled program, with those of its triggers, defaults and checks. */
 export interface SqlProgram {

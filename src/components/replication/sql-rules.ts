@@ -1,5 +1,5 @@
-import { READS_CLOCK, SqlError, type SqlEngine } from "../../system/ports/sql-engine.ts";
-import { depthsOf, isWord, sqlTokens, sqlVerb, statementEnd, type SqlToken } from "../../system/ports/sql-text.ts";
+import { READS_CLOCK, SqlError, type SqlEngine } from "../../ports/sql-engine.ts";
+import { depthsOf, isWord, sqlTokens, sqlVerb, statementEnd, type SqlToken } from "../../ports/sql-text.ts";
 import { compile, functionRefusal, isDateFunction, type SqlProgram } from "./sql-program.ts";
 import { POSITION_TABLE, quote, tablesOf } from "./sql-tables.ts";
 

@@ -1,4 +1,4 @@
-import type { SqlEngine, SqlRow } from "../../system/ports/sql-engine.ts";
+import type { SqlEngine, SqlRow } from "../../ports/sql-engine.ts";
 
 /** Table of the state machine itself. */
 export const POSITION_TABLE = "_replication_position";

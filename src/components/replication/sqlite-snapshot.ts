@@ -1,4 +1,4 @@
-import type { SqlEngine, SqlRow, SqlValue } from "../../system/ports/sql-engine.ts";
+import type { SqlEngine, SqlRow, SqlValue } from "../../ports/sql-engine.ts";
 import { POSITION_TABLE, quote, tablesOf, type SqlTable } from "./sql-tables.ts";
 
 /**

@@ -1,6 +1,6 @@
-import { FailStopError } from "../../system/ports/errors.ts";
-import { SqlError, type SqlEngine, type SqlParameter } from "../../system/ports/sql-engine.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { FailStopError } from "../../ports/errors.ts";
+import { SqlError, type SqlEngine, type SqlParameter } from "../../ports/sql-engine.ts";
+import type { Plain } from "../../ports/transport.ts";
 import { formatPosition, parsePosition, START, type Position } from "./position.ts";
 import { parameterRefusal, plainParameter, sqlParameter } from "./sql-parameters.ts";
 import { clockRefusal, isClockWord, SqlRules, type StatementFacts } from "./sql-rules.ts";

@@ -1,6 +1,6 @@
-import type { Disk } from "../../system/ports/disk.ts";
-import { FailStopError } from "../../system/ports/errors.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { FailStopError } from "../../ports/errors.ts";
+import type { Plain } from "../../ports/transport.ts";
 import { requireOwner } from "../raft/disk-owner.ts";
 import type { DiskRoom } from "../raft/disk-room.ts";
 import { FrameBuffer, HEADER_BYTES } from "../raft/frame-buffer.ts";

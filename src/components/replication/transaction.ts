@@ -1,6 +1,6 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { Plain } from "../../system/ports/transport.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { Plain } from "../../ports/transport.ts";
 import { formatPosition, hex16, nextPosition, parsePosition, readHex16, type Position } from "./position.ts";
 
 /** One transaction of a replicated database (LiteFS calls its file LTX). */

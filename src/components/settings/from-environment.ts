@@ -1,5 +1,5 @@
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
-import type { NodeIdResolverPort } from "../../system/ports/split-brain.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
+import type { NodeIdResolverPort } from "../../ports/split-brain.ts";
 import { nearName } from "./near-name.ts";
 import { settingsSchema } from "./settings-schema.ts";
 

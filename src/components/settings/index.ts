@@ -6,6 +6,6 @@ export { SETTINGS_DEFAULTS, settingsSchema, type LiteFSSettingsDict } from "./se
 export { LiteFSFiles, type LiteFSRole, type MountPort } from "./litefs-files.ts";
 export { PrimaryMarker, type MarkerSemantics, type PrimaryMarkerOptions } from "./primary-marker.ts";
 export { checkLiteFSAtStart, type StartUpCheckOptions, type StartUpReport } from "./start-up-check.ts";
-export { LiteFSConfigError } from "../../system/ports/errors.ts";
-export { silentLog, type Log, type LogLevel } from "../../system/ports/log.ts";
-export type { NodeIdResolverPort, PrimaryDetectorPort } from "../../system/ports/split-brain.ts";
+export { LiteFSConfigError } from "../../ports/errors.ts";
+export { silentLog, type Log, type LogLevel } from "../../ports/log.ts";
+export type { NodeIdResolverPort, PrimaryDetectorPort } from "../../ports/split-brain.ts";

@@ -1,4 +1,4 @@
-import type { MountPort } from "../../system/ports/mount.ts";
+import type { MountPort } from "../../ports/mount.ts";
 
 export type { MountPort };
 

@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
 import { asTyped } from "./as-typed.ts";
 import { parseDuration } from "./durations.ts";
 import { nearName } from "./near-name.ts";

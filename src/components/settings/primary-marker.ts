@@ -1,5 +1,5 @@
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
-import type { PrimaryDetectorPort } from "../../system/ports/split-brain.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
+import type { PrimaryDetectorPort } from "../../ports/split-brain.ts";
 import { isSameHost } from "./host-name.ts";
 import { LiteFSFiles, type MountPort } from "./litefs-files.ts";
 

@@ -1,4 +1,4 @@
-import { LiteFSConfigError } from "../../system/ports/errors.ts";
+import { LiteFSConfigError } from "../../ports/errors.ts";
 import { isSameHost, mayBeSameHost } from "./host-name.ts";
 import { NODE_NAME, type CheckedSettings } from "./settings-schema.ts";
 

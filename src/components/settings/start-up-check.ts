@@ -1,5 +1,5 @@
-import { silentLog, type Log } from "../../system/ports/log.ts";
-import type { NodeIdResolverPort } from "../../system/ports/split-brain.ts";
+import { silentLog, type Log } from "../../ports/log.ts";
+import type { NodeIdResolverPort } from "../../ports/split-brain.ts";
 import { getLiteFSSettings, type LiteFSSettings } from "./litefs-settings.ts";
 import { isSameHost, mayBeSameHost } from "./host-name.ts";
 import type { MountPort } from "./litefs-files.ts";

@@ -1,6 +1,6 @@
-import type { Caches } from "../../system/ports/caches.ts";
-import { NodeMap } from "../../system/ports/node-map.ts";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { Caches } from "../../ports/caches.ts";
+import { NodeMap } from "../../ports/node-map.ts";
+import type { NodeId } from "../../ports/node.ts";
 
 /** Claim of a node: its term, and if it leads that term. */
 export interface Claim {

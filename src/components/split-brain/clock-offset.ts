@@ -1,5 +1,5 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { NodeId } from "../../ports/node.ts";
 
 /** Offset of this node's wall clock from a peer's, with its maximum error. */
 interface Reading {

@@ -1,6 +1,6 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { HealthLevel, HealthStatePort, HealthStatus } from "../../system/ports/split-brain.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { HealthLevel, HealthStatePort, HealthStatus } from "../../ports/split-brain.ts";
 
 /** One thing that can be wrong with a node. */
 export interface HealthSource {

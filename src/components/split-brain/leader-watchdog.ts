@@ -1,6 +1,6 @@
-import type { Timer, Timers } from "../../system/ports/timers.ts";
-import type { WatchdogPort } from "../../system/ports/watchdog.ts";
-import { isCertain, requireBoolean } from "../../system/ports/port-answer.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
+import type { WatchdogPort } from "../../ports/watchdog.ts";
+import { isCertain, requireBoolean } from "../../ports/port-answer.ts";
 
 export interface LeaderWatchdogOptions {
   readonly watchdog: WatchdogPort;

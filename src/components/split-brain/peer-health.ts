@@ -1,8 +1,8 @@
-import type { Caches } from "../../system/ports/caches.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import { NodeMap } from "../../system/ports/node-map.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { HealthLevel } from "../../system/ports/split-brain.ts";
+import type { Caches } from "../../ports/caches.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { NodeMap } from "../../ports/node-map.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { HealthLevel } from "../../ports/split-brain.ts";
 
 /**
  * Health reports of peers. They decide about the transfer of leadership, but never about the quorum: an unhealthy

@@ -1,9 +1,5 @@
-import type {
-  ConflictResolutionPort,
-  ConflictResolutionStrategy,
-  FailoverPort,
-} from "../../system/ports/split-brain.ts";
-import { requireBoolean, requireRole } from "../../system/ports/port-answer.ts";
+import type { ConflictResolutionPort, ConflictResolutionStrategy, FailoverPort } from "../../ports/split-brain.ts";
+import { requireBoolean, requireRole } from "../../ports/port-answer.ts";
 
 export interface ResolutionOptions {
   readonly resolver: ConflictResolutionPort;

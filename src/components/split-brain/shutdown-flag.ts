@@ -1,4 +1,4 @@
-import type { Disk } from "../../system/ports/disk.ts";
+import type { Disk } from "../../ports/disk.ts";
 
 /** Note on the disk of a node that shut itself down. */
 export interface ShutdownNote {

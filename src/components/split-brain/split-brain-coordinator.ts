@@ -1,15 +1,15 @@
-import { addPorts } from "../../system/defaults/ports.ts";
-import type { Clock } from "../../system/ports/clock.ts";
-import { Listeners } from "../../system/ports/listeners.ts";
-import { observeAs, type Observer } from "../../system/ports/observer.ts";
+import { addPorts } from "../../ports/defaults/ports.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { Listeners } from "../../ports/listeners.ts";
+import { observeAs, type Observer } from "../../ports/observer.ts";
 import type {
   ConflictResolutionPort,
   ConflictResolutionStrategy,
   FailoverPort,
   SplitBrainDetectorPort,
-} from "../../system/ports/split-brain.ts";
-import type { Fields } from "../../system/ports/transport.ts";
-import { isCertain, requireBoolean, requireRole } from "../../system/ports/port-answer.ts";
+} from "../../ports/split-brain.ts";
+import type { Fields } from "../../ports/transport.ts";
+import { isCertain, requireBoolean, requireRole } from "../../ports/port-answer.ts";
 import { Reintegration } from "./reintegration.ts";
 import { resolveOnce } from "./resolution.ts";
 import { Rounds } from "./rounds.ts";

@@ -1,11 +1,11 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { Election, RaftLeaderElectionPort } from "../../system/ports/leader-election.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
-import type { SplitBrainDetectorPort } from "../../system/ports/split-brain.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { Election, RaftLeaderElectionPort } from "../../ports/leader-election.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
+import type { SplitBrainDetectorPort } from "../../ports/split-brain.ts";
 import type { FailureDetectorPort } from "../failure-detector/failure-detector-port.ts";
 import { RaftLeaderElection } from "../raft/raft-election-port.ts";
 import type { RaftNode } from "../raft/raft-node.ts";
-import { requireBoolean, requireNumber } from "../../system/ports/port-answer.ts";
+import { requireBoolean, requireNumber } from "../../ports/port-answer.ts";
 import { startWatch } from "./start-watch.ts";
 import type { WatchOptions } from "./watch-options.ts";
 import type { WriteFence } from "../write-fence/write-fence.ts";

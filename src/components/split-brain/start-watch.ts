@@ -1,8 +1,8 @@
 // The start of a watch. Its election campaigns already, so a node whose fence cannot start must not keep a leadership.
-import { DiskError, FaultlineError } from "../../system/ports/errors.ts";
-import type { Election } from "../../system/ports/leader-election.ts";
-import { Listeners } from "../../system/ports/listeners.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { DiskError, FaultlineError } from "../../ports/errors.ts";
+import type { Election } from "../../ports/leader-election.ts";
+import { Listeners } from "../../ports/listeners.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import { FenceWatch, type WatchParts } from "./fence-watch.ts";
 import { slowFenceError, toWatchSettings, type WatchOptions, type WatchSettings } from "./watch-options.ts";
 import type { WriteFence } from "../write-fence/write-fence.ts";

@@ -1,8 +1,8 @@
-import { FailStopError, SplitBrainDetectedError } from "../../system/ports/errors.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Observer } from "../../system/ports/observer.ts";
-import type { ConflictResolutionPort, ConflictResolutionStrategy } from "../../system/ports/split-brain.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import { FailStopError, SplitBrainDetectedError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { ConflictResolutionPort, ConflictResolutionStrategy } from "../../ports/split-brain.ts";
+import type { Timers } from "../../ports/timers.ts";
 import type { ShutdownFlag } from "./shutdown-flag.ts";
 
 /** Actions of a node that the strategies use. */

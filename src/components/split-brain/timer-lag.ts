@@ -1,5 +1,5 @@
-import type { Clock } from "../../system/ports/clock.ts";
-import type { HealthLevel } from "../../system/ports/split-brain.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { HealthLevel } from "../../ports/split-brain.ts";
 import type { HealthSource } from "./health-monitor.ts";
 
 /** So many late rounds in a row are no accident any more. */

@@ -1,8 +1,8 @@
-import { convertOptions, toDelay, toNumber } from "../../system/defaults/convert-options.ts";
-import { addPorts, type Ports } from "../../system/defaults/ports.ts";
-import { createWarner } from "../../system/defaults/warn.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
+import { convertOptions, toDelay, toNumber } from "../../ports/defaults/convert-options.ts";
+import { addPorts, type Ports } from "../../ports/defaults/ports.ts";
+import { createWarner } from "../../ports/defaults/warn.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import type { SplitBrainEvent } from "./split-brain-coordinator.ts";
 
 type WatchPorts = Pick<Ports, "clock" | "timers" | "observer">;

@@ -1,6 +1,6 @@
-import { writeDraft } from "../../system/defaults/replace-file.ts";
-import type { Disk } from "../../system/ports/disk.ts";
-import { DiskError, type DiskErrorCode } from "../../system/ports/errors.ts";
+import { writeDraft } from "../../ports/defaults/replace-file.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { DiskError, type DiskErrorCode } from "../../ports/errors.ts";
 
 /** Content of `.primary` and `.primary.blocked`. */
 export interface Marker {

@@ -1,5 +1,5 @@
-import type { Disk } from "../../system/ports/disk.ts";
-import { FenceFailedError } from "../../system/ports/errors.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { FenceFailedError } from "../../ports/errors.ts";
 import type { MarkerFolder } from "./marker-folder.ts";
 
 /**

@@ -1,17 +1,17 @@
-import { convertOptions, toDefault } from "../../system/defaults/convert-options.ts";
-import { locate } from "../../system/defaults/disk.ts";
-import { addPorts } from "../../system/defaults/ports.ts";
-import type { Disk } from "../../system/ports/disk.ts";
-import { FenceFailedError, LiteFSConfigError, SplitBrainDetectedError } from "../../system/ports/errors.ts";
-import { Listeners } from "../../system/ports/listeners.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import { nameInstance, observeAs, type Observer } from "../../system/ports/observer.ts";
-import { OptionChecks } from "../../system/ports/option-checks.ts";
-import type { ConflictResolutionPort, ConflictResolutionStrategy } from "../../system/ports/split-brain.ts";
+import { convertOptions, toDefault } from "../../ports/defaults/convert-options.ts";
+import { locate } from "../../ports/defaults/disk.ts";
+import { addPorts } from "../../ports/defaults/ports.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { FenceFailedError, LiteFSConfigError, SplitBrainDetectedError } from "../../ports/errors.ts";
+import { Listeners } from "../../ports/listeners.ts";
+import type { NodeId } from "../../ports/node.ts";
+import { nameInstance, observeAs, type Observer } from "../../ports/observer.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
+import type { ConflictResolutionPort, ConflictResolutionStrategy } from "../../ports/split-brain.ts";
 import { requireOwner } from "../raft/disk-owner.ts";
 import { epochOf, MarkerFolder, ownerOf, type Found } from "./marker-folder.ts";
 import { requireMarkerMount } from "./marker-mount.ts";
-import { isCertain } from "../../system/ports/port-answer.ts";
+import { isCertain } from "../../ports/port-answer.ts";
 
 const PRIMARY = ".primary";
 const BLOCKED = ".primary.blocked";

@@ -2,8 +2,8 @@
 //
 // Those are the decoded messages whose bodies have an id that the violation's own records have too. Such a message may have been lost
 // with its connection, sent again on the next one, or sent to some clients and not to others.
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { decodeRecords } from "../../lab/secrets/find-secrets.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
+import { decodeRecords } from "../../catalog/find-secrets.ts";
 import { MessageTracker, type SentMessage } from "../../trace/calls/message-tracker.ts";
 import { describeMessage } from "../../trace/calls/message.ts";
 import type { ClusterStep, EventMark, MessageMark } from "../../results/cluster-explanation.ts";

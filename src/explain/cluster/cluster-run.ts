@@ -1,5 +1,5 @@
 // The records of a run, sorted into what an explanation of a cluster asks for: its members, their states, disks and messages.
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { Moment } from "../../results/cluster-explanation.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";

@@ -1,5 +1,5 @@
 // Gives each sentence and mark the records that it rests on. A claim is a fact unless its author has called it an inference.
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import {
   isInference,
   listMoments,

@@ -1,5 +1,5 @@
 // The steps about faults, in the words of their definitions, and about the data that a rollback undid.
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { createNarration, list, startOfFault, withoutAbsent } from "../../sim/faults/words.ts";
 import { listNeededFaults } from "../../results/findings.ts";
 import type { ClusterStep, ContextLine, FaultMark, Moment, Period } from "../../results/cluster-explanation.ts";

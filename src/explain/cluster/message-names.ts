@@ -1,6 +1,6 @@
 // The name of a message in a step. The bytes of a connection are named by the call or message that they belong to.
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { decodeRecords } from "../../lab/secrets/find-secrets.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
+import { decodeRecords } from "../../catalog/find-secrets.ts";
 import type { Call } from "../../trace/calls/call.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import { decodeRecord, truncate, truncateWords } from "../../trace/decoder.ts";

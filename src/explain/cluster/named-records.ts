@@ -2,7 +2,7 @@
 import { formatEpoch } from "../../text/tokens.ts";
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { ClientOperation } from "../../history/client-operation.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ClusterStep, ConflictMark, EventMark, Mark, MessageMark } from "../../results/cluster-explanation.ts";
 import { withSignalName } from "../../trace/crash.ts";
 import { fitLine } from "../../trace/log-lines.ts";

@@ -1,4 +1,4 @@
-import type { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import type { findRunCatalog } from "../../catalog/catalog.ts";
 import { STEP_POINT } from "../../trace/script-records.ts";
 import { formatEpoch, formatToken } from "../../text/tokens.ts";
 import type { PointRecord } from "../../trace/record.ts";

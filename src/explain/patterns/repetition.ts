@@ -1,4 +1,4 @@
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import type { CallStep, LoggedRequest, RequestStep } from "../request-log.ts";
 import { RELEVANCE, type Relevance } from "../relevance.ts";
 import { findBest, findEffect, hasFailed, isRetry, listCalls, listIds, readWhole } from "../requests.ts";

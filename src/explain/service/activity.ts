@@ -8,7 +8,7 @@
 // 3. If they never do, `stall.ts` explains the failure. `changes.ts` and `connections.ts` find what differs from a run without faults.
 //
 // It only describes. Whether a service is back to normal is decided in `service/regular`.
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { SoloWorkers, type Stint } from "../../service/regular/solo-worker.ts";
 import { groupByCluster } from "../../topology/clusters.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";

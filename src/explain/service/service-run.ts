@@ -1,5 +1,5 @@
 // The processes, faults and error lines of a run with Node.js services.
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import type { Span } from "../../service/regular/tally.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { replayTrace } from "../../trace/listeners.ts";

@@ -1,7 +1,7 @@
 // The simulator's half of native/command/further.c: processes that `exec` starts beside the program of a guest.
 //
 // Set-up commands, health checks, the fault `exec` and the shell are all such processes.
-import type { Exec, ExecRequest, MachineAccess, StartChanges } from "../../system/ports/exec.ts";
+import type { Exec, ExecRequest, MachineAccess, StartChanges } from "../../ports/exec.ts";
 import { CHUNK, type Request, type Reply } from "../process/channel.ts";
 
 /** The id of a reply `logs` has the stream in its two low bits, and the number of an exec process above them. */

@@ -2,8 +2,8 @@
 // no turn of its own. This class keeps both within the buffers of the simulated connection.
 import { ERRNO as CONNECT_ERRNO } from "../process/turns.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { SocketReader } from "../../system/ports/socket-reader.ts";
-import { readHello } from "../../system/ports/tls-hello.ts";
+import { SocketReader } from "../../ports/socket-reader.ts";
+import { readHello } from "../../ports/tls-hello.ts";
 import { CHUNK, type Request } from "../process/channel.ts";
 
 /** The unread input that the kernel may hold. With the first window of the connection, that is Linux's default `tcp_rmem`. */

@@ -2,11 +2,11 @@
 import { stripVTControlCharacters } from "node:util";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
 import { abortRun, chargeCpu, failSetUp, onRealMachine, takeChildTurns } from "../../sim/real-processes.ts";
-import type { RealFiles } from "../../system/ports/disk.ts";
-import { ProcessExit } from "../../system/ports/errors.ts";
-import type { Machine } from "../../system/ports/machine.ts";
-import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
-import type { Timer } from "../../system/ports/timers.ts";
+import type { RealFiles } from "../../ports/disk.ts";
+import { ProcessExit } from "../../ports/errors.ts";
+import type { Machine } from "../../ports/machine.ts";
+import type { NodeEnv, RunningProgram } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { DISK_MARK, NodeDisk } from "../node-disk.ts";
 import { CHUNK, readCallHash, readTurnCpuMs, type Request, type Reply } from "../process/channel.ts";

@@ -13,8 +13,8 @@ import {
   type GroupNames,
 } from "../../sim/node/loader/environment.ts";
 import { Hosts } from "../../sim/tcp/hosts.ts";
-import type { ExecRequest, StartChanges } from "../../system/ports/exec.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
+import type { ExecRequest, StartChanges } from "../../ports/exec.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import { loadImage, type Image } from "../image/image.ts";
 import { switchImage } from "../image/switch-image.ts";
 import { LOG_LEVEL } from "../process/turns.ts";

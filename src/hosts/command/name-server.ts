@@ -3,7 +3,7 @@
 // Models: the addresses of nodes, groups and aliases, and the names of addresses. No answer may be cached.
 // Omits: other kinds of records, and DNS over TCP.
 import { Hosts } from "../../sim/tcp/hosts.ts";
-import type { LookUp, Machine } from "../../system/ports/machine.ts";
+import type { LookUp, Machine } from "../../ports/machine.ts";
 
 /** An address for documentation (RFC 5737), which no node has. */
 export const NAME_SERVER = "192.0.2.53";

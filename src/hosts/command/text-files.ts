@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import type { CommandSpec } from "../../lab/pack/program.ts";
 import { repeatWord, type EnvValue, type GroupNames } from "../../sim/node/loader/environment.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import type { RootEntry } from "./root-files.ts";
 import { createCommandError } from "./view.ts";
 

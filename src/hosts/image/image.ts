@@ -12,7 +12,7 @@ import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isImagePath, splitImagePath } from "../../lab/scenario/image-reference.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import { ImageError } from "./image-error.ts";
 import { readManifest } from "./manifest.ts";
 import { ImageStore, type Image } from "./store.ts";

@@ -2,8 +2,8 @@
 import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
-import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
+import { FailStopError, ProcessExit } from "../../ports/errors.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Command, LiveProcess, Stream } from "./boot.ts";
 import { SIGNAL_EXIT_BASE } from "./command-program.ts";

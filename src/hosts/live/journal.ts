@@ -1,6 +1,6 @@
 // The one file to which all Node.js processes of a run append their events. It therefore has every cause before its effect.
 import { closeSync, openSync, readSync } from "node:fs";
-import type { Message } from "../../system/ports/transport.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { RealTimePacer } from "./pacer.ts";
 import { Decoder, type AgentEvent, type JournalEntry } from "./protocol.ts";

@@ -10,7 +10,7 @@
 // appends its events to the run's *journal*. Clients keep their generator and their history in the run, so lag widens an operation, and
 // cannot reorder two.
 import type { SimWorld } from "../../sim/world.ts";
-import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
+import type { NodeEnv, NodeId, Program } from "../../ports/node.ts";
 import { Hosts } from "../../sim/tcp/hosts.ts";
 import type { StateRecord } from "../../trace/record.ts";
 import { Hub } from "./hub.ts";

@@ -8,7 +8,7 @@ import { KernelError } from "../../sim/kernel/kernel-error.ts";
 import type { SimNode } from "../../sim/process/sim-node.ts";
 import { Hosts } from "../../sim/tcp/hosts.ts";
 import type { SimWorld } from "../../sim/world.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import type { StateRecord } from "../../trace/record.ts";
 import { nameOnDisk } from "../command/file-names.ts";
 import type { RootEntry } from "../command/root-files.ts";

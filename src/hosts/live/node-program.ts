@@ -7,7 +7,7 @@ import { fillPlaceholders, type EnvValue } from "../../sim/node/loader/environme
 import type { ProcessOptions } from "../../sim/node/loader/start-process.ts";
 import type { Version, VersionedProgram } from "../../sim/process/node-world.ts";
 import { Hosts } from "../../sim/tcp/hosts.ts";
-import type { NodeEnv, NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
+import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import { DATA_FOLDER, type RootEntry } from "../command/root-files.ts";
 import { SYSTEM_PATH } from "../command/installed.ts";
 import { AgentProcess, type AgentLaunch } from "./agent-process.ts";

@@ -1,7 +1,7 @@
 // Turns the output of a real process into the records of its node.
 import { stripVTControlCharacters } from "node:util";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { decodeLog } from "../process/turns.ts";
 import type { Stream } from "./boot.ts";

@@ -1,7 +1,7 @@
 // What the run and its Node.js processes say to each other. Requests go through a pipe, and events through the journal.
 import { deserialize, serialize } from "node:v8";
-import type { OperationCall, Outcome } from "../../system/ports/observer.ts";
-import type { Fields, Message, Plain } from "../../system/ports/transport.ts";
+import type { OperationCall, Outcome } from "../../ports/observer.ts";
+import type { Fields, Message, Plain } from "../../ports/transport.ts";
 
 /** The descriptors of an agent, as in native/live/init.c. */
 export const REQUESTS_FD = 3;

@@ -5,14 +5,9 @@ import { Hosts } from "../../sim/tcp/hosts.ts";
 import type { Segment } from "../../sim/tcp/segment.ts";
 import type { WriteBarrier } from "../../sim/tcp/write-barrier.ts";
 import type { SimWorld } from "../../sim/world.ts";
-import {
-  UDP_DATAGRAM,
-  type MachineEnv,
-  type MachineService,
-  type ServiceDefinition,
-} from "../../system/ports/machine.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import { UDP_DATAGRAM, type MachineEnv, type MachineService, type ServiceDefinition } from "../../ports/machine.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Message } from "../../ports/transport.ts";
 import { FLAG, parsePacket, readAddresses, toReset, type TcpPacket } from "./frames.ts";
 import type { Hub } from "./hub.ts";
 import type { RealTimePacer } from "./pacer.ts";

@@ -1,6 +1,6 @@
 // Servers outside of any run, on a clock and with random numbers of their own. All seeds therefore start from the same state.
 import { hash } from "node:crypto";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import { BOOT_US, ERRNO, decodeLog } from "../process/turns.ts";
 import type { ThreadedForkServer } from "./fork-server.ts";
 import { LocalSession } from "./local-session.ts";

@@ -1,7 +1,7 @@
 import type { LoadContext } from "../../lab/pack/program.ts";
 import { onRealMachine } from "../../sim/real-processes.ts";
-import { assert } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
+import { assert } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId, Program } from "../../ports/node.ts";
 import { DISK_MARK, createDiskMark } from "../node-disk.ts";
 import { findInstallation } from "../installation.ts";
 import { BOOT_US } from "../process/turns.ts";

@@ -2,8 +2,8 @@
 import type { LoadContext } from "../../lab/pack/program.ts";
 import type { Store } from "../../lab/pack/store.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { Software } from "../installation.ts";
 
 export type { Software };

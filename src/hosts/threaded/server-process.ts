@@ -1,11 +1,11 @@
 // One process of a member in a run: it joins a stock server to the node's clocks, disk and TCP.
 import type { Store } from "../../lab/pack/store.ts";
 import { abortRun, takeChildTurns } from "../../sim/real-processes.ts";
-import { assert, FailStopError, FaultlineError, ProcessExit } from "../../system/ports/errors.ts";
-import type { Machine } from "../../system/ports/machine.ts";
-import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import { assert, FailStopError, FaultlineError, ProcessExit } from "../../ports/errors.ts";
+import type { Machine } from "../../ports/machine.ts";
+import type { NodeEnv, RunningProgram } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Message } from "../../ports/transport.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { HostFiles } from "../disk/host-files.ts";
 import { DISK_MARK, NodeDisk } from "../node-disk.ts";

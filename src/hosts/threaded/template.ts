@@ -1,6 +1,6 @@
 // The booted members of a group, paused. Each run forks them, and gets their files of that moment back.
 import { hash } from "node:crypto";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import { loadEmptyDatabase } from "../cache.ts";
 import type { Snapshot } from "../data-directory.ts";
 import { createInitError } from "../init-scripts.ts";

@@ -1,7 +1,7 @@
 import type { Redis } from "ioredis";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { addressText, redisAddresses, type RedisServerAddress } from "../../system/live/redis-connection.ts";
-import { wrongPackageText } from "../../system/live/wrong-package.ts";
+import { addressText, redisAddresses, type RedisServerAddress } from "../../live/redis-connection.ts";
+import { wrongPackageText } from "../../live/wrong-package.ts";
 import type { QueueEvent } from "./batch-queue.ts";
 
 /** The packages of a fleet, which only who has one installs. */

@@ -2,7 +2,7 @@
 // They shrink towards the first nodes, the simplest shape, and the shortest times.
 import { inspect } from "node:util";
 import * as fc from "fast-check";
-import type { UntimedFault } from "../../lab/catalog/define-scenario.ts";
+import type { UntimedFault } from "../../catalog/define-scenario.ts";
 import type { FaultInput } from "../../lab/scenario/model.ts";
 import { requireKnown, requireOptions, toMicros } from "../../runner/script/arguments.ts";
 import { ScriptError } from "../../runner/script/script-error.ts";

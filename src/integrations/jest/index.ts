@@ -1,6 +1,6 @@
 // `faultline/jest`: a scenario as a test of Jest, in an ES module or in CommonJS.
 import { findTestGlobal } from "../../sim/node/patches/main-realm.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 import type { Declare } from "../tests/declare-test.ts";
 import { simTestBy } from "../tests/sim-test.ts";
 

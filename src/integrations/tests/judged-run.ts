@@ -4,9 +4,9 @@ import { nearest } from "../../text/nearest.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Verdict } from "../../results/verdict.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import { formatWarning, listWarnings } from "../../results/warnings.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
 

@@ -1,7 +1,7 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { ignoreReports } from "../../report/ignore-reports.ts";
 import { writeRun } from "../../report/write-run.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { withCodeFiles } from "../../lab/scenario/code-files.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../results/result.ts";

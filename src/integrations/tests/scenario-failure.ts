@@ -11,7 +11,7 @@ import { findError } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
-import { createMask, maskRun } from "../../lab/secrets/find-secrets.ts";
+import { createMask, maskRun } from "../../catalog/find-secrets.ts";
 import { formatWarning, listRemarks, listWarnings } from "../../results/warnings.ts";
 
 export interface FailureNotes {

@@ -7,7 +7,7 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import { canNoteOrigins, explainExpiredWait, explainRun } from "../../runner/explain-run.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 import { runWithOrigins, runWritten } from "../../runner/run-scenario.ts";

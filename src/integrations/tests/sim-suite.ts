@@ -1,6 +1,6 @@
 // The rows of a suite as tests of a test runner.
 import { stripVTControlCharacters } from "node:util";
-import "../../lab/catalog/all-packs.ts";
+import "../../catalog/all-packs.ts";
 import { didFail } from "../../output/results/test-result.ts";
 import { listSuiteCases } from "../../output/results/suite-cases.ts";
 import { adviseOnUpdate } from "../../output/console/suite-lines.ts";

@@ -7,7 +7,7 @@
 // The test runs the scenario with each seed. A failure is thrown as a `ScenarioFailure`, with the story, the report and a *replay line*
 // that repeats only that seed. Each runner's folder adapts this to its own `test` function. A *fleet* is a set of workers that take
 // *batches* of seeds from a queue.
-import "../../lab/catalog/all-packs.ts";
+import "../../catalog/all-packs.ts";
 import { asNonDeterministic, firstDivergence } from "../../runner/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { explainRun } from "../../runner/explain-run.ts";

@@ -1,7 +1,7 @@
 // `simulate`: a test as a script. `runner/script` makes each run, and this file adds the seeds and the reporting of a test.
-import "../../lab/catalog/all-packs.ts";
+import "../../catalog/all-packs.ts";
 import { inspect } from "node:util";
-import { bindDefinition, type ScenarioDefinition } from "../../lab/catalog/define-scenario.ts";
+import { bindDefinition, type ScenarioDefinition } from "../../catalog/define-scenario.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";

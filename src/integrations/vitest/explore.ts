@@ -10,7 +10,7 @@ import { loadSource, type ScenarioSource } from "../tests/scenario-source.ts";
 import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
 import { saveScenario } from "../tests/saved-scenario.ts";
-import { findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { findSecrets } from "../../catalog/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 

@@ -5,7 +5,7 @@ import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../results/result.ts";
 import { failureText, failureTitle } from "../tests/scenario-failure.ts";
 import { finishedRun, verdictOf, verdictText, printWarnings } from "../tests/judged-run.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import { maskTexts } from "../../text/secrets/secrets.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 

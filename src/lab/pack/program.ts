@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { StartChanges, Word } from "../../system/ports/exec.ts";
-import type { NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
+import type { StartChanges, Word } from "../../ports/exec.ts";
+import type { NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
 import type { ListServers } from "../scenario/default-servers.ts";

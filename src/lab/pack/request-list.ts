@@ -1,5 +1,5 @@
 // One round of a workload as a list of requests, which the rules `serializable` and `atomic` send in orders of their own.
-import type { NodeEnv } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import type { Plain } from "../../data/plain.ts";
 
 /** A step as a scenario writes it. */

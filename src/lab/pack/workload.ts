@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { ConfigSchema, NodeId, Program } from "../../system/ports/node.ts";
-import type { Random } from "../../system/ports/random.ts";
+import type { ConfigSchema, NodeId, Program } from "../../ports/node.ts";
+import type { Random } from "../../ports/random.ts";
 import type { Checker } from "../checkers/checker.ts";
 import type { LoadFacts } from "../checkers/facts.ts";
 import type { HistoryKind } from "../checkers/history/history-kinds.ts";

@@ -15,7 +15,7 @@ import { createCluster, shimsFor } from "./create-cluster.ts";
 import { restoreStores, withoutSetUp, type Snapshot } from "./snapshot/snapshot.ts";
 import { Expectations } from "./expectations.ts";
 import { OutcomeCounter } from "./outcome.ts";
-import { sharesRecordsWithProject } from "../catalog/lookups.ts";
+import { sharesRecordsWithProject } from "../pack/lookups.ts";
 import { RunFiles } from "./files-of-run.ts";
 import { createStory, type Story } from "./story.ts";
 import { loadMachines, type Machines } from "./machines.ts";

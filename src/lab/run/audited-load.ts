@@ -1,5 +1,5 @@
 // Which workload of a scenario gets an auditor.
-import { findWorkload } from "../catalog/lookups.ts";
+import { findWorkload } from "../pack/lookups.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
 import { hasMarkedSteps } from "../scenario/workload-revision.ts";

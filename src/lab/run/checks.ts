@@ -9,7 +9,7 @@ import type { FaultFacts } from "../checkers/facts.ts";
 import { recordsAs } from "../checkers/history/history-kinds.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
-import { findDefinition, findWorkload, listedRules, projectCheckers } from "../catalog/lookups.ts";
+import { findDefinition, findWorkload, listedRules, projectCheckers } from "../pack/lookups.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";

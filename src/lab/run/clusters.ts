@@ -1,5 +1,5 @@
 import type { ClusterList } from "../../sim/clusters.ts";
-import { findDefinition } from "../catalog/lookups.ts";
+import { findDefinition } from "../pack/lookups.ts";
 import type { Scenario } from "../scenario/model.ts";
 
 /** Nodes that serve the clusters of a scenario and are members of none. */

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { HostedProgram } from "../../sim/node/loader/hosted.ts";
 import { lineReader } from "../../sim/node/loader/observe.ts";
-import { findOtherRuntime } from "../../system/ports/node-version.ts";
+import { findOtherRuntime } from "../../ports/node-version.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import type { HostedProgramOptions } from "../../sim/node/loader/start-process.ts";
 import type { Scenario } from "../scenario/model.ts";

@@ -1,6 +1,6 @@
 // Everything that may run on the nodes of a group beside its own command. Its program checks all of that before the run.
 import { toVariables, toWord } from "../../sim/faults/process/command-fields.ts";
-import type { StartChanges } from "../../system/ports/exec.ts";
+import type { StartChanges } from "../../ports/exec.ts";
 import type { CommandSpec } from "../pack/program.ts";
 import { isBuiltIn, listFinalNodes, listTargetGroups } from "../scenario/check-operator.ts";
 import { findKernelRevision } from "../scenario/kernel-revision.ts";

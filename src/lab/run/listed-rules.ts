@@ -3,7 +3,7 @@
 import { hasJudged } from "../../results/findings.ts";
 import { listWarnings } from "../../results/warnings.ts";
 import type { RunResult } from "../../results/result.ts";
-import { listedRules } from "../catalog/lookups.ts";
+import { listedRules } from "../pack/lookups.ts";
 import { NO_FAULT } from "../checkers/checker.ts";
 import { LIST_RULES } from "../scenario/list-rules.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";

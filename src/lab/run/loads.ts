@@ -1,6 +1,6 @@
 // The facts about each workload by which its requests are counted.
 import { parseDuration } from "../../text/units.ts";
-import { findWorkload } from "../catalog/lookups.ts";
+import { findWorkload } from "../pack/lookups.ts";
 import { isProber, type LoadFacts, type NodeFacts, type Reply } from "../checkers/facts.ts";
 import type { ClientConfig } from "../pack/workload.ts";
 import type { Scenario } from "../scenario/model.ts";

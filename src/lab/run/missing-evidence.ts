@@ -1,4 +1,4 @@
-import { listedRules } from "../catalog/lookups.ts";
+import { listedRules } from "../pack/lookups.ts";
 import { ALWAYS_JUDGED, hasJudged } from "../../results/findings.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";

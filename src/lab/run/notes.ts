@@ -2,7 +2,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import { nearest } from "../../text/nearest.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
-import { findDefinition } from "../catalog/lookups.ts";
+import { findDefinition } from "../pack/lookups.ts";
 import type { NoteWriter } from "../pack/pack.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { NodeGroup } from "../scenario/nodes.ts";

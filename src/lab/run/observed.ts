@@ -4,7 +4,7 @@ import type { StateRecord, TraceRecord, PointRecord } from "../../trace/record.t
 import type { LineStates } from "../checkers/states/state-rule.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
-import { projectCheckers } from "../catalog/lookups.ts";
+import { projectCheckers } from "../pack/lookups.ts";
 import { familyOf } from "../../trace/state-table.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { CRASH_RULES } from "../../results/findings.ts";

@@ -1,5 +1,5 @@
 // Which nodes the clients of a workload ask, and whether those need probers.
-import { findWorkload } from "../catalog/lookups.ts";
+import { findWorkload } from "../pack/lookups.ts";
 import type { ClientConfig } from "../pack/workload.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { WorkloadSpec } from "../scenario/nodes.ts";

@@ -24,7 +24,7 @@ import type { Fields } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { runsProjectCode } from "../catalog/lookups.ts";
+import { runsProjectCode } from "../pack/lookups.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { maskFindings } from "../secrets/mask-result.ts";

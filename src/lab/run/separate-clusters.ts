@@ -1,7 +1,7 @@
 import { list } from "../../sim/faults/words.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import { findDefinition } from "../catalog/lookups.ts";
+import { findDefinition } from "../pack/lookups.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
 

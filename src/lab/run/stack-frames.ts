@@ -7,9 +7,9 @@ import { relative, withSlashes } from "../../text/paths.ts";
 const OWN = ["dist", "src"].map((name) => withSlashes(fileURLToPath(new URL(`../../../${name}/`, import.meta.url))));
 /**
  * Files of those folders that hold programs and components. Their frames are shown, because a leak may be there. The
- * bundle keeps all other code in chunks named `engine-HASH.js`, or outside `components` and `system`.
+ * bundle keeps all other code in chunks named `engine-HASH.js`, or outside these folders.
  */
-const PROGRAM = /^(?:components|system)\/(?!programs\/define-program\.|(?:[\w-]+\/)*engine-[\da-f]{8}\.js)/;
+const PROGRAM = /^(?:components|ports|live|programs)\/(?!define-program\.|(?:[\w-]+\/)*engine-[\da-f]{8}\.js)/;
 
 /** True for a frame of the code that runs and watches programs. */
 function isEngineFrame(frame: string): boolean {

@@ -2,7 +2,7 @@
 import { getOrAdd } from "../../data/maps.ts";
 import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { findWorkload } from "../catalog/lookups.ts";
+import { findWorkload } from "../pack/lookups.ts";
 import { readFacts } from "../checkers/history/recorded-operations.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { addWarnings, type RunFindings, type RunHooks, type Steering } from "./extension.ts";

@@ -1,6 +1,6 @@
 import type { VersionedProgram } from "../../sim/process/node-world.ts";
-import type { NodeEnv, Program } from "../../system/ports/node.ts";
-import type { StandardStreams } from "../../system/ports/streams.ts";
+import type { NodeEnv, Program } from "../../ports/node.ts";
+import type { StandardStreams } from "../../ports/streams.ts";
 
 /** The same program, also after an upgrade, with new streams for each of its processes. */
 export function withStreams<Config>(

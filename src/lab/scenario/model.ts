@@ -354,7 +354,7 @@ export function scenarioSchemaOf({ all: kinds }: FaultKinds, keys = NO_KEYS): ty
     .meta(scenarioSchema.meta() ?? {});
 }
 
-/** Everything that one scenario can name. `lab/catalog` creates it, and declares the parts that come from packs. */
+/** Everything that one scenario can name. `catalog` creates it, and declares the parts that come from packs. */
 export interface Catalog {
   readonly faultKinds: FaultKinds;
   readonly code: ProjectCode;

@@ -1,6 +1,6 @@
 import { runOnNode, type ExecOptions } from "../../sim/process/exec.ts";
 import type { SimWorld } from "../../sim/world.ts";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, type LastLines } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";

@@ -1,7 +1,7 @@
 // Decides when each node first starts, and when the whole stack is ready. A fault with `since: ready` is scheduled only then, so take the
 // times of faults from their records, and not from the scenario.
 import type { SimWorld } from "../../sim/world.ts";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import {
   describeEnd,

@@ -1,5 +1,5 @@
 import type { SimWorld } from "../../sim/world.ts";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";

@@ -1,6 +1,6 @@
 import { readAccount } from "../../results/account.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
-import { assert } from "../../system/ports/errors.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
+import { assert } from "../../ports/errors.ts";
 import { replayLine } from "../../results/replay-line.ts";
 import type { RunResult } from "../../results/result.ts";
 import { labelWarning, listWarnings } from "../../results/warnings.ts";

@@ -1,5 +1,5 @@
 // Prints the metrics of one run.
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { describeCosts } from "../../results/cost-words.ts";
 import { formatMeasurement, listCostlyWork, nameWork, OUTAGE_TITLES, type Measurement } from "../../results/metrics.ts";
 import { selectOutageMetrics } from "../../results/metrics.ts";

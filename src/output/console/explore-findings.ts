@@ -30,7 +30,7 @@ import { RunIndex, type SweepPlan } from "../../search/sweep/plan.ts";
 import type { SweepResult } from "../../search/sweep/result.ts";
 import type { RunEvent } from "../../search/sweep/run-batch.ts";
 import type { WorkerPool } from "../../search/sweep/worker-pool.ts";
-import { maskRun } from "../../lab/secrets/find-secrets.ts";
+import { maskRun } from "../../catalog/find-secrets.ts";
 import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { pc } from "./output.ts";
 import type { Progress } from "./progress.ts";

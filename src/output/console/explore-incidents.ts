@@ -1,5 +1,5 @@
 // The incidents of `explore`: each row as it is played, and the table at the end.
-import { maskRun } from "../../lab/secrets/find-secrets.ts";
+import { maskRun } from "../../catalog/find-secrets.ts";
 import type { IncidentTable } from "../../report/suite/suite-model.ts";
 import { describeCost, describeOutcome, KNOWN_WORDS } from "../../suite/incidents/row-words.ts";
 import { nameTest } from "../../suite/suite.ts";

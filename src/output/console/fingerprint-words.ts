@@ -1,5 +1,5 @@
 // A fingerprint, such as `I29:point:delivered`, is for files and programs. People read the name of its rule.
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { RunResult } from "../../results/result.ts";
 
 /** The group is the rule, or its id. The kinds of one or two records follow. */

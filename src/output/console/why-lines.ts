@@ -1,5 +1,5 @@
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { decodeRecords, findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
+import { decodeRecords, findSecrets } from "../../catalog/find-secrets.ts";
 import { pc } from "./output.ts";
 import { recordText } from "../../report/text-trace.ts";
 import type { TraceRecord } from "../../trace/record.ts";

@@ -1,9 +1,9 @@
 // The client's side of HTTP/1.1 on simulated TCP, with or without simulated TLS. One request at a time.
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { SocketReader } from "../../system/ports/socket-reader.ts";
-import { encodeHello, readHello } from "../../system/ports/tls-hello.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
-import type { Timer } from "../../system/ports/timers.ts";
+import { SocketReader } from "../../ports/socket-reader.ts";
+import { encodeHello, readHello } from "../../ports/tls-hello.ts";
+import type { NodeEnv } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
 import { getHeader, ResponseParser, type ResponseHead } from "./parser.ts";
 
 /** Reason for a missing or broken response. */

@@ -1,7 +1,7 @@
 // The client of a test script. Each request has its own connection and no cookies, so no request depends on an earlier one.
 import type { ScriptAnswer, ScriptClient, ScriptRequest } from "../../lab/scenario/script-schema.ts";
 import { ANSWER_POINT } from "../../trace/script-records.ts";
-import type { Program, RunningProgram } from "../../system/ports/node.ts";
+import type { Program, RunningProgram } from "../../ports/node.ts";
 import { CookieJar } from "./workload/cookie-jar.ts";
 import { formatPath, UserAgent, type Result } from "./workload/user-agent.ts";
 

@@ -1,8 +1,8 @@
 // The server's side of HTTP/1.1 on simulated TCP, with or without simulated TLS.
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { SocketReader } from "../../system/ports/socket-reader.ts";
-import { OptionalTls } from "../../system/ports/tls-hello.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
+import { SocketReader } from "../../ports/socket-reader.ts";
+import { OptionalTls } from "../../ports/tls-hello.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import { getHeader, RequestParser, type RequestHead } from "./parser.ts";
 import { formatHead, formatStatusLine, hasNoBody, openTcp, type HeaderList } from "./wire.ts";
 

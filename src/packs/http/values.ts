@@ -3,7 +3,7 @@
 import { createHmac } from "node:crypto";
 import { z } from "zod";
 import { plainSchema } from "../../lab/scenario/config-schema.ts";
-import type { Random } from "../../system/ports/random.ts";
+import type { Random } from "../../ports/random.ts";
 import { formatExactJson, readDigits } from "../../data/exact-json.ts";
 import { nearest } from "../../text/nearest.ts";
 import { byCodeUnit, type Plain } from "../../data/plain.ts";

@@ -1,8 +1,8 @@
 // Bytes on a simulated connection are latin1 text, one character a byte.
 import { tcp, type TcpStack } from "../../sim/tcp/tcp-stack.ts";
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { Machine } from "../../system/ports/machine.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { Machine } from "../../ports/machine.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 
 export type HeaderList = readonly (readonly [name: string, value: string])[];
 

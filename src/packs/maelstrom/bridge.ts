@@ -1,9 +1,9 @@
 // Joins the standard streams of one process to the simulated network, and begins with the handshake: `init` and `topology`.
 import type { Scenario } from "../../lab/scenario/model.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import type { StandardStreams } from "../../system/ports/streams.ts";
-import type { Timer } from "../../system/ports/timers.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { StandardStreams } from "../../ports/streams.ts";
+import type { Timer } from "../../ports/timers.ts";
+import type { Message } from "../../ports/transport.ts";
 import { formatExactJson } from "../../data/exact-json.ts";
 import { listWords } from "../../text/words.ts";
 import { parseLine, quote, reportBreach, toEnvelope, toMessage, type Body, type Breach } from "./messages.ts";

@@ -1,5 +1,5 @@
 // Requests of one client, and the check of their answers.
-import type { NodeEnv } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import type { Plain } from "../../data/plain.ts";
 import { DEFINITE_CODES, quote, reportBreach, toEnvelope, toMessage, type Body } from "./messages.ts";
 

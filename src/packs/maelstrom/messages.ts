@@ -1,6 +1,6 @@
 // A line of the protocol, and the message of the simulated network that carries it.
-import type { Observer } from "../../system/ports/observer.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { Observer } from "../../ports/observer.ts";
+import type { Message } from "../../ports/transport.ts";
 import { formatExactJson, parseExactJson } from "../../data/exact-json.ts";
 import type { Plain } from "../../data/plain.ts";
 import { shorten } from "../../text/words.ts";

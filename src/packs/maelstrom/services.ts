@@ -1,7 +1,7 @@
 // The services that nodes may call. Each is as weak as Maelstrom's doc/services.md allows.
-import type { NodeEnv, Program } from "../../system/ports/node.ts";
-import type { Random } from "../../system/ports/random.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { NodeEnv, Program } from "../../ports/node.ts";
+import type { Random } from "../../ports/random.ts";
+import type { Message } from "../../ports/transport.ts";
 import { toCanonicalText } from "../../data/exact-json.ts";
 import type { Plain } from "../../data/plain.ts";
 import { ERRORS, quote, toEnvelope, toMessage, type Body } from "./messages.ts";

@@ -4,7 +4,7 @@ import { ISOLATION_LEVELS } from "../../history/anomaly.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
 import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import type { ClientModule } from "../../sim/client-module.ts";
-import type { NodeEnv, Program } from "../../system/ports/node.ts";
+import type { NodeEnv, Program } from "../../ports/node.ts";
 import { startClient } from "../workloads/client/client.ts";
 import type { ModuleClientConfig } from "../workloads/client/team.ts";
 import { durableReadsField, writeOnceKeysField } from "../workloads/fields.ts";

@@ -1,6 +1,6 @@
 // The program `smtp-stub`: a mail server that keeps each mail. A mail takes effect when its last line arrives.
 import type { Store } from "../../lab/pack/store.ts";
-import type { NodeEnv, Program, RunningProgram } from "../../system/ports/node.ts";
+import type { NodeEnv, Program, RunningProgram } from "../../ports/node.ts";
 import { serveHttp } from "../http/server-connection.ts";
 import { openTcp } from "../http/wire.ts";
 import { HTTP_PORT, SMTP_PORTS, TLS_PORT, type SmtpConfig } from "./config.ts";

@@ -1,7 +1,7 @@
 // The server's side of one SMTP connection. It accepts any credentials, senders and recipients.
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { SocketReader } from "../../system/ports/socket-reader.ts";
-import { OptionalTls } from "../../system/ports/tls-hello.ts";
+import { SocketReader } from "../../ports/socket-reader.ts";
+import { OptionalTls } from "../../ports/tls-hello.ts";
 import { CommandParser, countCredentials, parseAddress, type ClientPart } from "./command-parser.ts";
 import { parseMail, type Mail } from "./mail.ts";
 

@@ -1,6 +1,6 @@
 // The mails of a stub. They outlive its processes, since a mail that was sent cannot be taken back.
 import type { Store, StoreDump, StoredItem } from "../../lab/pack/store.ts";
-import type { NodeEnv } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import { requireMachine } from "../http/wire.ts";
 import type { SmtpConfig } from "./config.ts";
 import { MAIL, type Mail } from "./mail.ts";

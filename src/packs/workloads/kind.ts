@@ -3,8 +3,8 @@ import type { z } from "zod";
 import type { ClientOperation } from "../../history/client-operation.ts";
 import type { Checker } from "../../lab/checkers/checker.ts";
 import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
-import type { Observer, Outcome } from "../../system/ports/observer.ts";
-import type { Random } from "../../system/ports/random.ts";
+import type { Observer, Outcome } from "../../ports/observer.ts";
+import type { Random } from "../../ports/random.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Fields } from "./fields.ts";
 

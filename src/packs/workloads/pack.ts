@@ -18,7 +18,7 @@ import { recordsAs } from "../../lab/checkers/history/history-kinds.ts";
 import type { Caveat, Pack } from "../../lab/pack/pack.ts";
 import { noConfig } from "../../lab/pack/program.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
-import type { Program } from "../../system/ports/node.ts";
+import type { Program } from "../../ports/node.ts";
 import { sentence } from "../../text/words.ts";
 import { startClient } from "./client/client.ts";
 import type { ModuleClientConfig } from "./client/team.ts";

@@ -12,7 +12,7 @@ import type { ReportModel } from "../model/model.ts";
 import { recordText } from "../text-trace.ts";
 import { whoWords } from "../words.ts";
 import { shorten } from "../../text/words.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 
 /** Rows a list has of one mark and group. */

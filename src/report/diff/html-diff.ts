@@ -18,7 +18,7 @@ import { foldDetails } from "../model/fold-details.ts";
 import { pageHtml, viewsHtml } from "../page/html-page.ts";
 import { iconHtml } from "../page/icons.ts";
 import { formatCount, plural } from "../../text/words.ts";
-import { createMask, maskRecords } from "../../lab/secrets/find-secrets.ts";
+import { createMask, maskRecords } from "../../catalog/find-secrets.ts";
 import { maskTexts } from "../../text/secrets/secrets.ts";
 import { writeWhole } from "../write-whole.ts";
 import { join } from "../../text/paths.ts";

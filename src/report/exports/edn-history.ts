@@ -1,6 +1,6 @@
 import { writeEdn } from "../../history/files/write-edn.ts";
 import { RecordedOperations } from "../../lab/checkers/history/recorded-operations.ts";
-import { maskRecords } from "../../lab/secrets/find-secrets.ts";
+import { maskRecords } from "../../catalog/find-secrets.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";

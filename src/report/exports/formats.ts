@@ -1,6 +1,6 @@
 import type { Trace } from "../../trace/trace.ts";
 import { buildPageContent } from "../model/page-content.ts";
-import { findSecrets, maskRecords } from "../../lab/secrets/find-secrets.ts";
+import { findSecrets, maskRecords } from "../../catalog/find-secrets.ts";
 import { maskResult } from "../../lab/secrets/mask-result.ts";
 import { chromeTrace } from "./chrome-trace.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";

@@ -1,4 +1,4 @@
-import { maskRecords } from "../../lab/secrets/find-secrets.ts";
+import { maskRecords } from "../../catalog/find-secrets.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";

@@ -7,7 +7,7 @@ import type { RunResult } from "../../results/result.ts";
 import type { Disclosure } from "../../text/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { buildRequestLog } from "../../explain/request-log.ts";
-import { findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { findSecrets } from "../../catalog/find-secrets.ts";
 import type { Secrets } from "../../text/secrets/secrets.ts";
 import { eachRootSpan, type Span } from "../requests/spans.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";

@@ -10,7 +10,7 @@ import { foldWhy } from "./fold-why.ts";
 import type { ReportModel } from "./model.ts";
 import type { Fact, Finding, Rule, Status, StoryItem } from "./told-model.ts";
 import { formatCount } from "../../text/words.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { THE_LIVE_WORLD } from "../words.ts";
 import { formatMeasurement, selectAddedCosts, type Measurement } from "../../results/metrics.ts";
 import { describeExcess } from "../../results/cost-words.ts";

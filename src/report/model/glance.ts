@@ -1,7 +1,7 @@
 // The summary chart of a run with faults: those faults, the leaders, what reacted, and the work that was done, on one axis.
 import type { Activity } from "../../explain/service/activity.ts";
 import { overlaps } from "../../explain/service/work-series.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ComponentRow } from "../../lab/pack/page.ts";
 import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";

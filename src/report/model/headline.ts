@@ -4,7 +4,7 @@ import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { formatCount, listWords, plural, sentence, shorten } from "../../text/words.ts";
 import type { Headline, HeadlineFacts } from "../../lab/pack/page.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { formatWarning, isOnlyUnchecked, listWarnings } from "../../results/warnings.ts";
 import { describeExcess } from "../../results/cost-words.ts";
 

@@ -3,7 +3,7 @@ import { readActivity, type Activity } from "../../explain/service/activity.ts";
 import { nameLock } from "../../explain/service/lock-periods.ts";
 import { overlaps } from "../../explain/service/work-series.ts";
 import type { Interval } from "../../trace/annotations.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { labelMetric, listCostlyWork } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { GrownCost, Regression, RunSketch } from "../../results/regression.ts";

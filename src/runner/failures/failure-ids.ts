@@ -8,7 +8,7 @@
 // The last word there is a hash of the line's text, so the line may move, also to another file.
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import { runAlone } from "../run-alone.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { findDamageMetric } from "../../results/damage.ts";

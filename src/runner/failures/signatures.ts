@@ -17,7 +17,7 @@ import {
   type Failure,
 } from "./failure.ts";
 import type { JudgedFailure } from "./trial.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 
 export function hasCrashed({ verdicts }: RunResult): boolean {
   return verdicts.some(({ checker, violation }) => violation !== undefined && CRASH_RULES.includes(checker));

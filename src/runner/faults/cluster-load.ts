@@ -2,7 +2,7 @@
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../text/units.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";

@@ -5,7 +5,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatDuration } from "../../text/units.ts";
 import { NO_FAULT } from "../../lab/checkers/checker.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import { isServiceStack, runsFile } from "../survey/fault-permissions.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
 import type { Survey } from "../survey/survey.ts";

@@ -1,7 +1,7 @@
 // Loads a scenario file with the built-in packs, and with this package under its own name.
 import { readFileSync } from "node:fs";
-import { loadPacks } from "../../lab/catalog/built-in-packs.ts";
-import { findCatalog } from "../../lab/catalog/catalog.ts";
+import { loadPacks } from "../../catalog/built-in-packs.ts";
+import { findCatalog } from "../../catalog/catalog.ts";
 import { definesScenario, isScenarioLike } from "../../lab/scenario/file-as-program.ts";
 import { loadScenarioFile } from "../../lab/scenario/load.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";

@@ -1,6 +1,6 @@
 // Everything that keeps a scenario from running live, by name. A part of a scenario runs live only if its definition says so.
 import { probeLiveSupport } from "../../hosts/live/probe.ts";
-import { findDefinition, findWorkload } from "../../lab/catalog/lookups.ts";
+import { findDefinition, findWorkload } from "../../lab/pack/lookups.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { BUILT_IN_CLIENT } from "../../lab/scenario/client-modules.ts";
 import type { LoadedScenario, Scenario } from "../../lab/scenario/model.ts";

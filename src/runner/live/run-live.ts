@@ -4,7 +4,7 @@ import { loadavg, release } from "node:os";
 import { createLiveCommand } from "../../hosts/live/command-program.ts";
 import { LiveHost, type LiveNode, type LiveProgram } from "../../hosts/live/live-host.ts";
 import { createLiveNodeProgram } from "../../hosts/live/node-program.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { RunExtension } from "../../lab/run/extension.ts";
 import { describeProcess, RunFiles, type FileProgramSpec } from "../../lab/run/files-of-run.ts";
 import { describeCommands } from "../../lab/run/group-commands.ts";

@@ -2,7 +2,7 @@
 import { microsOf } from "../../sim/faults/drawing.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { Draft } from "../../lab/pack/incident.ts";
 import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { rhythmRulesOf } from "../../lab/scenario/check-schema.ts";

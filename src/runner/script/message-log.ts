@@ -2,7 +2,7 @@
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { SimWorld } from "../../sim/world.ts";
-import { UDP_DATAGRAM } from "../../system/ports/machine.ts";
+import { UDP_DATAGRAM } from "../../ports/machine.ts";
 import { MessageTracker } from "../../trace/calls/message-tracker.ts";
 import type { StreamMessage } from "../../trace/calls/message.ts";
 import { createNodeMatcher, createStepMatcher, parseCallPattern } from "../../trace/calls/pattern.ts";

@@ -1,5 +1,5 @@
 // What a script can do. `script-run.ts` says how it takes turns with the simulation.
-import type { UntimedFault } from "../../lab/catalog/define-scenario.ts";
+import type { UntimedFault } from "../../catalog/define-scenario.ts";
 import type { AtCall } from "../../sim/faults/trigger.ts";
 
 /** A simulated time with its unit, such as `"250ms"` or `"1.5s"`. */

@@ -1,4 +1,4 @@
-import { findDefinition } from "../../lab/catalog/lookups.ts";
+import { findDefinition } from "../../lab/pack/lookups.ts";
 import { listRefusals } from "../../lab/scenario/check-refusals.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../lab/scenario/nodes.ts";

@@ -10,7 +10,7 @@ import type { Machines } from "../../lab/run/machines.ts";
 import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
 import { endsWithWorkloads, hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { Survey } from "./survey.ts";
 import type { ClientConfig } from "../../lab/pack/workload.ts";
 

@@ -2,7 +2,7 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { isCheckedLive } from "../../runner/live.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import { CRASH_RULES, listOwnVerdicts } from "../../results/findings.ts";
 import { describeViolation } from "../../results/headline.ts";
 import type { RunResult } from "../../results/result.ts";

@@ -5,7 +5,7 @@ import { checkScenario } from "../../lab/scenario/validate.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import { CRASH_RULES } from "../../results/findings.ts";
 import type { Micros } from "../../trace/record.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { hasLostLock, isAboutLostLocks } from "./lost-locks.ts";
 import type { RunResult } from "../../results/result.ts";

@@ -2,7 +2,7 @@
 //
 // A variant must still pass once the bug is fixed. So its faults are stronger only where no rule or expectation has a time limit
 // that was written for the original ones.
-import { listedRules } from "../../lab/catalog/lookups.ts";
+import { listedRules } from "../../lab/pack/lookups.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isAtCall } from "../../sim/faults/trigger.ts";
 import type { Micros } from "../../trace/record.ts";

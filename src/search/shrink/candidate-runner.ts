@@ -1,5 +1,5 @@
 // Runs changed forms of a failed scenario, and recognises its failure in them.
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import { canonicalJson } from "../../data/plain.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -7,7 +7,7 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import { canNoteOrigins } from "../../runner/explain-run.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { runAlone } from "../../runner/run-alone.ts";

@@ -3,7 +3,7 @@ import type { RunResult } from "../../results/result.ts";
 import { isServiceStack } from "../../runner/survey/fault-permissions.ts";
 import { measureDisruption, withTimeToSettle } from "../../runner/plans/settling.ts";
 import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import { canonicalJson } from "../../data/plain.ts";
 import type { SearchedScenario } from "../../runner/faults/variations.ts";
 

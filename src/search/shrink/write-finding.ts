@@ -11,7 +11,7 @@ import type { Finding } from "./finding.ts";
 import { findExtension, findScenarioCode } from "../findings/shrunk-file.ts";
 import { findListWorkload, hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { findComparedStep } from "../../lab/scenario/list-rules.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import { recheck } from "../../runner/plans/generate-plan.ts";
 import { KEYS } from "../../lab/run/machines.ts";
 import { join, relative } from "../../text/paths.ts";

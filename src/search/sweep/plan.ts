@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../data/plain.ts";
-import { describeSoftware } from "../../lab/catalog/lookups.ts";
+import { describeSoftware } from "../../lab/pack/lookups.ts";
 import type { RunNumber } from "../../runner/failures/failure.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";

@@ -2,7 +2,7 @@
 // It follows from what was judged, so a search that has tested nothing cannot pass.
 import { adviseOnIdleRule, isJudgedBySearch, UNCHECKED_ADVICE } from "../../lab/run/listed-rules.ts";
 import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import { ALWAYS_JUDGED, isInconclusive } from "../../results/findings.ts";
 import { formatCount, plural } from "../../text/words.ts";
 import type { PairReport } from "../../races/pair-model.ts";

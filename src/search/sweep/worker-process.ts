@@ -10,7 +10,7 @@ import type { Failure, RunNumber } from "../../runner/failures/failure.ts";
 import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.ts";
 import type { ShrinkStep } from "../shrink/shrink.ts";
 import type { Surveyed } from "../../runner/run-scenario.ts";
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import { watchSimulations, type EndedSimulation, type Simulation } from "../../lab/run/simulations.ts";
 
 /** A failed run of a search that is to be shrunk, and the name of the result. */

@@ -1,6 +1,6 @@
 // Scenarios that a run is compared with: its baseline, the same one without some faults, and its controls.
 import { findKernelRevision } from "../../lab/scenario/kernel-revision.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL, workloadsEnd } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";

@@ -20,8 +20,8 @@ const LIBRARIES = new RegExp(
   ].join("|")})$`,
 );
 /** Our components, which are outside node_modules if Faultline is linked. */
-const COMPONENTS = ["dist/components", "dist/system", "src/components", "src/system"].map((folder) =>
-  fileURLToPath(new URL(`../../../${folder}/`, import.meta.url)),
+const COMPONENTS = ["components", "ports", "live", "programs"].flatMap((folder) =>
+  ["dist", "src"].map((root) => fileURLToPath(new URL(`../../../${root}/${folder}/`, import.meta.url))),
 );
 const ROOT = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*["'`]((?:@[\w.-]+\/)?\w[\w.-]*)/g;

@@ -4,7 +4,7 @@
 // at boot and does not count a suspension.
 // Omits: NTP, and random wander of the rate.
 
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import type { Micros } from "../../trace/record.ts";
 
 const MILLION = 1_000_000;

@@ -1,4 +1,4 @@
-import type { Clock } from "../../system/ports/clock.ts";
+import type { Clock } from "../../ports/clock.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { NodeClock } from "./node-clock.ts";
 

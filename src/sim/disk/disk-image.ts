@@ -1,4 +1,4 @@
-import { DiskError } from "../../system/ports/errors.ts";
+import { DiskError } from "../../ports/errors.ts";
 import { byCodeUnit } from "../../data/plain.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { Attributes } from "./attributes.ts";

@@ -1,5 +1,5 @@
-import type { DiskCall } from "../../system/ports/disk.ts";
-import { DiskError } from "../../system/ports/errors.ts";
+import type { DiskCall } from "../../ports/disk.ts";
+import { DiskError } from "../../ports/errors.ts";
 import type { Fields } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";

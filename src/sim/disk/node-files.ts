@@ -1,5 +1,5 @@
 // The files of a node as faults see them, whether they are simulated or real.
-import type { DiskCall } from "../../system/ports/disk.ts";
+import type { DiskCall } from "../../ports/disk.ts";
 import type { Fields } from "../../data/plain.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { Loss } from "./power-loss/losses.ts";

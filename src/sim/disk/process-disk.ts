@@ -1,5 +1,5 @@
-import type { Disk, DiskCall, DiskNow, RealFiles } from "../../system/ports/disk.ts";
-import { DiskError } from "../../system/ports/errors.ts";
+import type { Disk, DiskCall, DiskNow, RealFiles } from "../../ports/disk.ts";
+import { DiskError } from "../../ports/errors.ts";
 import type { RecordId } from "../../trace/record.ts";
 
 /** Process that requested an operation; it may have ended when the operation completes. */

@@ -6,10 +6,10 @@
 // A real process keeps its files elsewhere, and attaches them. `power-loss/survivors.ts` decides what a power loss leaves.
 // Omits: throughput limits.
 
-import type { LostBytes, RealFiles } from "../../system/ports/disk.ts";
-import type { Disk } from "../../system/ports/disk.ts";
-import { DiskError } from "../../system/ports/errors.ts";
-import type { Scheduler } from "../../system/ports/scheduler.ts";
+import type { LostBytes, RealFiles } from "../../ports/disk.ts";
+import type { Disk } from "../../ports/disk.ts";
+import { DiskError } from "../../ports/errors.ts";
+import type { Scheduler } from "../../ports/scheduler.ts";
 import type { Fields } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import { RngStream } from "../kernel/rng.ts";

@@ -1,6 +1,6 @@
-import type { Disk, DiskCall } from "../../system/ports/disk.ts";
-import { DiskError } from "../../system/ports/errors.ts";
-import type { Scheduler } from "../../system/ports/scheduler.ts";
+import type { Disk, DiskCall } from "../../ports/disk.ts";
+import { DiskError } from "../../ports/errors.ts";
+import type { Scheduler } from "../../ports/scheduler.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { ActiveEffects } from "./active-effects.ts";
 import type { Attributes } from "./attributes.ts";

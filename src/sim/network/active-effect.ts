@@ -1,4 +1,4 @@
-import { assert } from "../../system/ports/errors.ts";
+import { assert } from "../../ports/errors.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { LatencySampler } from "./distributions.ts";

@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { exactExp, exactLn, normalQuantile } from "./exact-math.ts";

@@ -1,4 +1,4 @@
-import type { Message } from "../../system/ports/transport.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 
 /** A message on a held link, with its original arrival time. */

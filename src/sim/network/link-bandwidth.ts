@@ -1,4 +1,4 @@
-import type { Message } from "../../system/ports/transport.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { Micros } from "../../trace/record.ts";
 
 /** Length and checksum of a frame. */

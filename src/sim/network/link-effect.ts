@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeId } from "../../ports/node.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { LatencySpec } from "./distributions.ts";

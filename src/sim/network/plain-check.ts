@@ -1,6 +1,6 @@
 import { findTestGlobal } from "../node/patches/main-realm.ts";
-import { assert, FaultlineError } from "../../system/ports/errors.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import { assert, FaultlineError } from "../../ports/errors.ts";
+import type { Message } from "../../ports/transport.ts";
 
 const DEPTH_MAX = 64;
 const RECENT = 8;

@@ -1,6 +1,6 @@
-import type { LookUp } from "../../system/ports/machine.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Random } from "../../system/ports/random.ts";
+import type { LookUp } from "../../ports/machine.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Random } from "../../ports/random.ts";
 import { LOOK_UP_RETRY } from "../../trace/retransmission.ts";
 import { compileLatency, type LatencySampler, type LatencySpec } from "./distributions.ts";
 

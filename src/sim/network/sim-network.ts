@@ -5,9 +5,9 @@
 // Omits: routers, shared links, MTU and fragmentation, and ICMP. Links do not affect each other, and loopback never
 // fails.
 
-import { FaultlineError } from "../../system/ports/errors.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { DropReason, Micros, RecordId } from "../../trace/record.ts";
 import { Interner } from "../../trace/interner.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";

@@ -3,7 +3,7 @@
 // Each leaves the points `exec.start`, `exec.output` for every line, and `exec.end`.
 import { stripVTControlCharacters } from "node:util";
 import { inSingleQuotes, isPlainWord } from "../../text/shell-words.ts";
-import type { Exec, ExecRequest, MachineAccess, Word } from "../../system/ports/exec.ts";
+import type { Exec, ExecRequest, MachineAccess, Word } from "../../ports/exec.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import { formatDuration } from "../../text/units.ts";

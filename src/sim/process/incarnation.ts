@@ -1,7 +1,7 @@
-import type { Caches } from "../../system/ports/caches.ts";
-import type { Disk } from "../../system/ports/disk.ts";
-import type { Machine } from "../../system/ports/machine.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
+import type { Caches } from "../../ports/caches.ts";
+import type { Disk } from "../../ports/disk.ts";
+import type { Machine } from "../../ports/machine.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import { SimClock } from "../clock/sim-clock.ts";
 import type { SimDisk } from "../disk/sim-disk.ts";
 import type { Kernel } from "../kernel/kernel.ts";

@@ -1,6 +1,6 @@
-import type { Caches } from "../../system/ports/caches.ts";
-import type { Word } from "../../system/ports/exec.ts";
-import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
+import type { Caches } from "../../ports/caches.ts";
+import type { Word } from "../../ports/exec.ts";
+import type { NodeEnv, NodeId, Program } from "../../ports/node.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Shims } from "../node/patches/calls.ts";
 import type { Kernel } from "../kernel/kernel.ts";
@@ -9,7 +9,7 @@ import type { ServiceRegistry } from "./sim-machine.ts";
 import type { NetworkInterface } from "./sim-transport.ts";
 import type { HostNames } from "../network/host-names.ts";
 import type { FaultActivity } from "../../trace/fault-activity.ts";
-import type { Aside } from "../../system/ports/machine.ts";
+import type { Aside } from "../../ports/machine.ts";
 
 /** Changes to a program that runs a file or a command. */
 export interface Version {

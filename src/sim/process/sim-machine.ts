@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../ports/errors.ts";
 import {
   UDP_DATAGRAM,
   type Machine,
@@ -6,9 +6,9 @@ import {
   type MachineService,
   type RealTls,
   type ServiceDefinition,
-} from "../../system/ports/machine.ts";
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Message } from "../../system/ports/transport.ts";
+} from "../../ports/machine.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Message } from "../../ports/transport.ts";
 import { findMessageShape } from "../../trace/calls/shape.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { NameId } from "../../trace/trace.ts";

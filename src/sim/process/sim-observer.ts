@@ -1,6 +1,6 @@
-import { assert } from "../../system/ports/errors.ts";
-import type { Observer, OperationCall, Outcome } from "../../system/ports/observer.ts";
-import type { Fields, Plain } from "../../system/ports/transport.ts";
+import { assert } from "../../ports/errors.ts";
+import type { Observer, OperationCall, Outcome } from "../../ports/observer.ts";
+import type { Fields, Plain } from "../../ports/transport.ts";
 import { OpenCalls } from "../../trace/open-calls.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { areSameFields } from "../../data/plain.ts";

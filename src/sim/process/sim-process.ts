@@ -1,7 +1,7 @@
 import { isErrorOfAnyRealm } from "../node/patches/main-realm.ts";
-import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
-import type { NodeId, RunningProgram } from "../../system/ports/node.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import { FailStopError, ProcessExit } from "../../ports/errors.ts";
+import type { NodeId, RunningProgram } from "../../ports/node.ts";
+import type { Message } from "../../ports/transport.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { ExecutionContext } from "../kernel/kernel.ts";
 import { EscapeError } from "../node/patches/calls.ts";

@@ -1,6 +1,6 @@
-import { assert } from "../../system/ports/errors.ts";
-import type { ProcessTimer } from "../../system/ports/scheduler.ts";
-import { DELAY_MS_MAX, type Timer, type Timers } from "../../system/ports/timers.ts";
+import { assert } from "../../ports/errors.ts";
+import type { ProcessTimer } from "../../ports/scheduler.ts";
+import { DELAY_MS_MAX, type Timer, type Timers } from "../../ports/timers.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { NameId } from "../../trace/trace.ts";
 import type { NodeClock } from "../clock/node-clock.ts";

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../system/ports/node.ts";
-import type { Message, MessageHandler, Transport } from "../../system/ports/transport.ts";
+import type { NodeId } from "../../ports/node.ts";
+import type { Message, MessageHandler, Transport } from "../../ports/transport.ts";
 import type { ResolverFaults } from "../network/resolver-faults.ts";
 
 /** The network, as a {@link SimTransport} sees it. */

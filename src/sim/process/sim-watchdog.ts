@@ -1,5 +1,5 @@
-import { assert } from "../../system/ports/errors.ts";
-import type { WatchdogPort } from "../../system/ports/watchdog.ts";
+import { assert } from "../../ports/errors.ts";
+import type { WatchdogPort } from "../../ports/watchdog.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 

@@ -1,6 +1,6 @@
-import type { MachineEnv } from "../../system/ports/machine.ts";
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { Timer } from "../../system/ports/timers.ts";
+import type { MachineEnv } from "../../ports/machine.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { Timer } from "../../ports/timers.ts";
 import { KeepAlive } from "./keep-alive.ts";
 import { ReceiveBuffer } from "./receive-buffer.ts";
 import { SendBuffer } from "./send-buffer.ts";

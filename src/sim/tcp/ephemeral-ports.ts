@@ -1,4 +1,4 @@
-import type { Random } from "../../system/ports/random.ts";
+import type { Random } from "../../ports/random.ts";
 
 /** Linux's `ip_local_port_range`. */
 const FIRST = 32_768;

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../system/ports/node-id.ts";
+import type { NodeId } from "../../ports/node-id.ts";
 
 /** Content of `/etc/hosts` on every machine, beside the machines' own names. */
 export const LOCAL = new Map([["localhost", "127.0.0.1"]]);

@@ -1,5 +1,5 @@
-import type { MachineEnv } from "../../system/ports/machine.ts";
-import type { Timer } from "../../system/ports/timers.ts";
+import type { MachineEnv } from "../../ports/machine.ts";
+import type { Timer } from "../../ports/timers.ts";
 
 export interface KeepAliveOptions {
   /** Time without a segment of the peer before the first probe. */

@@ -1,5 +1,5 @@
-import type { MachineEnv } from "../../system/ports/machine.ts";
-import type { TcpListener, TcpListenOptions } from "../../system/ports/tcp.ts";
+import type { MachineEnv } from "../../ports/machine.ts";
+import type { TcpListener, TcpListenOptions } from "../../ports/tcp.ts";
 import type { Connection } from "./connection.ts";
 
 /** Linux's limit on the backlog (`somaxconn`). */

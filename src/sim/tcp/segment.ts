@@ -1,4 +1,4 @@
-import type { Message } from "../../system/ports/transport.ts";
+import type { Message } from "../../ports/transport.ts";
 
 /** Maximum segment size. It is large, as with Linux's segmentation offload. */
 export const SEGMENT_MAX = 16_384;

@@ -6,10 +6,10 @@
 // Omits: a congestion window except after a timeout, Nagle's algorithm, SACK, urgent data, simultaneous open and random
 // initial sequence numbers. The states from ESTABLISHED to LAST_ACK are one state, with a FIN flag in each buffer.
 
-import type { MachineEnv, MachineService, ServiceDefinition } from "../../system/ports/machine.ts";
-import type { NodeId } from "../../system/ports/node-id.ts";
-import type { TcpListenOptions } from "../../system/ports/tcp.ts";
-import type { Message } from "../../system/ports/transport.ts";
+import type { MachineEnv, MachineService, ServiceDefinition } from "../../ports/machine.ts";
+import type { NodeId } from "../../ports/node-id.ts";
+import type { TcpListenOptions } from "../../ports/tcp.ts";
+import type { Message } from "../../ports/transport.ts";
 import { Connection, type ConnectionHost, type Endpoint } from "./connection.ts";
 import { EphemeralPorts } from "./ephemeral-ports.ts";
 import { Listener } from "./listener.ts";

@@ -1,4 +1,4 @@
-import type { MachineEnv, MachineService } from "../../system/ports/machine.ts";
+import type { MachineEnv, MachineService } from "../../ports/machine.ts";
 import type { Connection } from "./connection.ts";
 
 /** Sees each write of a process before its machine does. @returns the index from which the barrier is to withhold the data, if any. */

@@ -32,7 +32,7 @@ import { WatcherSpan, withProbes } from "./watcher-span.ts";
 import { isAudited, withAudit } from "./audited-table.ts";
 import type { Lesson } from "../../history/promises/learn.ts";
 import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import { createFollower } from "../../service/runs/following.ts";
 import { failsOver } from "../../service/serving/fails-over.ts";
 

@@ -2,7 +2,7 @@
 import { findMainVerdict } from "../../results/main-failure.ts";
 import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
-import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../catalog/find-secrets.ts";
 import { runWritten } from "../../runner/run-scenario.ts";
 import { formatMeasurement, INCIDENT_COUNTS, maskLabels, type Metrics } from "../../results/metrics.ts";
 import type { RunResult } from "../../results/result.ts";

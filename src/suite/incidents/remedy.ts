@@ -1,6 +1,6 @@
 // What a row that has failed or warned tells its reader to do.
 import { findMainVerdict } from "../../results/main-failure.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ClientLibrary, IncidentRemedies } from "../../lab/pack/incident-kind.ts";
 import type { RunResult } from "../../results/result.ts";
 import { listWarnings } from "../../results/warnings.ts";

@@ -1,6 +1,6 @@
 // The time in which probers or an auditor watch a cluster. It is decided while the run is under way, and then written down as the key
 // `probes` or `audit`.
-import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { Machines } from "../../lab/run/machines.ts";
 import type { ClientConfig } from "../../lab/pack/workload.ts";

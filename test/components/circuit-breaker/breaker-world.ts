@@ -1,6 +1,6 @@
 import { CircuitBreaker, type CircuitBreakerOptions } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
-import type { Observer } from "../../../src/system/ports/observer.ts";
-import type { Timer, Timers } from "../../../src/system/ports/timers.ts";
+import type { Observer } from "../../../src/ports/observer.ts";
+import type { Timer, Timers } from "../../../src/ports/timers.ts";
 
 /** A monotonic clock that is a number, with its timers. */
 export class ManualTime implements Timers {

@@ -7,9 +7,9 @@ import {
 } from "../../../src/components/guard/split-brain-guard.ts";
 import { SplitBrainCoordinator } from "../../../src/components/split-brain/split-brain-coordinator.ts";
 import { SplitBrainDetector } from "../../../src/components/split-brain/split-brain-detector.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import { silentObserver, type Observer } from "../../../src/system/ports/observer.ts";
-import type { ConflictResolutionPort } from "../../../src/system/ports/split-brain.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import { silentObserver, type Observer } from "../../../src/ports/observer.ts";
+import type { ConflictResolutionPort } from "../../../src/ports/split-brain.ts";
 import { ManualTime } from "../circuit-breaker/breaker-world.ts";
 
 /** Steps of a test: virtual time passes in them, so that timers fire when they are due and not all at the end. */

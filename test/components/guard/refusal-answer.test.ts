@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { answerRefusal, isRefusal } from "../../../src/components/guard/refusal-answer.ts";
-import { NotPrimaryError, SplitBrainError } from "../../../src/system/ports/database-errors.ts";
-import { FaultlineError } from "../../../src/system/ports/errors.ts";
+import { NotPrimaryError, SplitBrainError } from "../../../src/ports/database-errors.ts";
+import { FaultlineError } from "../../../src/ports/errors.ts";
 
 const request = { path: "/orders", isForwarded: false, hasBody: true };
 const unconfirmed = new FaultlineError("WRITE_UNCONFIRMED", "the transaction may be lost.");

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { FaultlineError } from "../../../src/system/ports/errors.ts";
+import { FaultlineError } from "../../../src/ports/errors.ts";
 import { settled } from "../circuit-breaker/breaker-world.ts";
 import { codesOf, GuardWorld } from "./guard-world.ts";
 

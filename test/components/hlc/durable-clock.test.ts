@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
 import { compareStamps, decodeStamp, HlcBoundError, type HlcStamp } from "../../../src/components/hlc/stamp.ts";
-import type { Disk } from "../../../src/system/ports/disk.ts";
-import { DiskError } from "../../../src/system/ports/errors.ts";
-import type { NodeEnv } from "../../../src/system/ports/node.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
+import type { Disk } from "../../../src/ports/disk.ts";
+import { DiskError } from "../../../src/ports/errors.ts";
+import type { NodeEnv } from "../../../src/ports/node.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
 import { TestWorld, type Body, type WorldOptions } from "../../sim/world.ts";
 import { EPOCH_MS } from "../../../src/text/units.ts";
 

@@ -8,7 +8,7 @@ import {
   HlcStampError,
 } from "../../../src/components/hlc/stamp.ts";
 import { HlcClock, type HlcClockOptions } from "../../../src/components/hlc/hlc-clock.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
 
 const T = 1_633_000_000_000;
 

@@ -8,9 +8,9 @@ import {
   HlcOffsetError,
   type HlcStamp,
 } from "../../../src/components/hlc/stamp.ts";
-import type { Clock } from "../../../src/system/ports/clock.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
+import type { Clock } from "../../../src/ports/clock.ts";
+import type { Message } from "../../../src/ports/transport.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
 import { TestWorld, type Body } from "../../sim/world.ts";
 
 const IDS = ["n1", "n2", "n3"] as const;

@@ -8,7 +8,7 @@ import {
   HlcStampError,
   STAMP_MS_MAX,
 } from "../../../src/components/hlc/stamp.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
 
 const stamps: fc.Arbitrary<HlcStamp> = fc.record({
   ms: fc.oneof(fc.nat(20), fc.integer({ min: 0, max: STAMP_MS_MAX })),

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
 import { EpochBook, LockElection, RedisLock, SplitBrainDetector, WriteFence } from "../../../src/components/index.ts";
 import type { LockPort } from "../../../src/components/index.ts";
-import type { NodeEnv } from "../../../src/system/ports/node.ts";
-import { redisOf } from "../../../src/system/programs/redis/client.ts";
+import type { NodeEnv } from "../../../src/ports/node.ts";
+import { redisOf } from "../../../src/programs/redis/client.ts";
 
 const sleep = (env: NodeEnv, ms: number) => new Promise<void>((done) => env.timers.create("sleep", done).arm(ms));
 

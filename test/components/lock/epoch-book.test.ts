@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DiskEpochBook, EpochBook } from "../../../src/components/lock/epoch-book.ts";
-import type { Disk } from "../../../src/system/ports/disk.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import type { Disk } from "../../../src/ports/disk.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";
 
 describe("an epoch book", () => {

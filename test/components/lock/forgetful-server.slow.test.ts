@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { LockWorld, type Holder } from "./lock-world.ts";
 
 const TTL_MS = 600;

@@ -5,8 +5,8 @@ import { LockLostError } from "../../../src/components/lock/lock-port.ts";
 import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
 import { fencingEpoch } from "../../../src/components/lock/server-epochs.ts";
 import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import type { Timers } from "../../../src/system/ports/timers.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import type { Timers } from "../../../src/ports/timers.ts";
 import { EPOCH_MS } from "../../../src/text/units.ts";
 import { granted, LockWorld } from "./lock-world.ts";
 

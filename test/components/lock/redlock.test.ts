@@ -3,9 +3,9 @@ import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
 import type { HeldLock, LockPort } from "../../../src/components/lock/lock-port.ts";
 import { RedisLock } from "../../../src/components/lock/redis-lock.ts";
 import { Redlock } from "../../../src/components/lock/redlock.ts";
-import { nodeId, type NodeEnv, type Program } from "../../../src/system/ports/node.ts";
-import { SimRedisClient } from "../../../src/system/programs/redis/client.ts";
-import { redisServer } from "../../../src/system/programs/redis/server.ts";
+import { nodeId, type NodeEnv, type Program } from "../../../src/ports/node.ts";
+import { SimRedisClient } from "../../../src/programs/redis/client.ts";
+import { redisServer } from "../../../src/programs/redis/server.ts";
 import { TestWorld } from "../../sim/world.ts";
 
 const SERVERS = ["r1", "r2", "r3", "r4", "r5"];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
 
 /** As in a container without a volume, every start looks like the first one. */

@@ -1,8 +1,8 @@
 import { declaredBy } from "../../lab/checkers/run-facts.ts";
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
+import type { Message } from "../../../src/ports/transport.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
 
 /** A group whose leader's entries are lost from now on: what is small still arrives. */

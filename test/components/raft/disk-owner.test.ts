@@ -4,9 +4,9 @@ import { KvStateMachine } from "../../../src/components/replication/kv-store.ts"
 import { ReplicatedDatabase } from "../../../src/components/replication/replicated-database.ts";
 import { ShutdownFlag } from "../../../src/components/split-brain/shutdown-flag.ts";
 import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
-import { FailStopError } from "../../../src/system/ports/errors.ts";
-import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
-import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
+import { FailStopError } from "../../../src/ports/errors.ts";
+import { nodeId, type NodeEnv } from "../../../src/ports/node.ts";
+import { haNode } from "../../../src/programs/ha-node/ha-node.ts";
 import { TestWorld } from "../../sim/world.ts";
 
 const n1 = nodeId("n1");

@@ -5,7 +5,7 @@ import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";
 import { foundingConfig } from "../../../src/components/raft/group-config.ts";
 import { ReplicatedLog } from "../../../src/components/raft/replicated-log.ts";
 import { snapshotOf } from "../../../src/components/raft/snapshot.ts";
-import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
+import { nodeId, type NodeEnv } from "../../../src/ports/node.ts";
 import { PLAIN_DISK, TestWorld } from "../../sim/world.ts";
 
 const n1 = nodeId("n1");

@@ -1,7 +1,7 @@
 // What §2.1 demands of quorum policies and of changes to the group (§6 of the Raft paper, joint consensus).
 import { describe, expect, it } from "vitest";
 import { foundingConfig, type FoundingGroup } from "../../../src/components/raft/group-config.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
 
 const ids = (...names: string[]) => names.map(nodeId);

@@ -2,10 +2,10 @@
 import { declaredBy } from "../../lab/checkers/run-facts.ts";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { GroupChange } from "../../../src/components/raft/group-config.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
 
 const NODES = 5;

@@ -1,8 +1,8 @@
 import { LockTable, type LockAnswer, type LockRequest } from "../../../src/components/raft/lock-table.ts";
 import { LockProposalError, proposeLock, RaftLock } from "../../../src/components/raft/raft-lock.ts";
 import { RaftNode } from "../../../src/components/raft/raft-node.ts";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
+import type { Message } from "../../../src/ports/transport.ts";
 
 const TIMEOUT_MS = 500;
 

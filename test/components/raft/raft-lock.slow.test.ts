@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { Acquisition, HeldLock } from "../../../src/components/lock/lock-port.ts";
 import { LockTable } from "../../../src/components/raft/lock-table.ts";
-import { nodeId, type NodeEnv, type Program } from "../../../src/system/ports/node.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
-import type { Plain } from "../../../src/system/ports/transport.ts";
+import { nodeId, type NodeEnv, type Program } from "../../../src/ports/node.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
+import type { Plain } from "../../../src/ports/transport.ts";
 import { TestWorld, type WorldOptions } from "../../sim/world.ts";
 import { LockMember } from "./raft-lock-world.ts";
 

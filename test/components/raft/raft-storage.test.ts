@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";
 import { RaftStorage } from "../../../src/components/raft/raft-storage.ts";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";
 
 const n1 = "n1" as NodeId;

@@ -4,7 +4,7 @@ import { ConfigHistory } from "../../../src/components/raft/config-history.ts";
 import { foundingConfig, toCommand, type GroupConfig } from "../../../src/components/raft/group-config.ts";
 import type { LogEntry } from "../../../src/components/raft/raft-log.ts";
 import { PIECE_UNITS } from "../../../src/components/raft/snapshot-sender.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
 
 async function elected(options: Parameters<typeof raftWorld>[0] = {}): Promise<RaftWorld> {

@@ -5,8 +5,8 @@ import type { LogEntry } from "../../../src/components/raft/raft-log.ts";
 import type { StateMachinePort } from "../../../src/components/raft/state-machine-port.ts";
 import { ReceiptMachine } from "../../../src/components/receipts/receipt-machine.ts";
 import { KvStore } from "../../../src/components/replication/kv-store.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
-import type { Plain } from "../../../src/system/ports/transport.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
+import type { Plain } from "../../../src/ports/transport.ts";
 
 const observer = silentObserver;
 const entry = (index: number, client: string, seq: number, command: object): LogEntry => ({

@@ -9,8 +9,8 @@ import {
   type ReceiptBuffer,
 } from "../../../src/components/receipts/receipt-buffer.ts";
 import { ReceiptDesk } from "../../../src/components/receipts/receipt-desk.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
 
 const POS = nodeId("pos-1");
 

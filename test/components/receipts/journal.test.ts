@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { JournalReceiptBuffer } from "../../../src/components/receipts/journal-receipt-buffer.ts";
-import type { Disk } from "../../../src/system/ports/disk.ts";
-import { DiskError, FailStopError } from "../../../src/system/ports/errors.ts";
+import type { Disk } from "../../../src/ports/disk.ts";
+import { DiskError, FailStopError } from "../../../src/ports/errors.ts";
 import { receiptOf } from "../../contract/receipt-buffer.contract.ts";
 import { bytes, DiskBench, LOSE, overSeeds } from "../../sim/disk/disk-bench.ts";
 import { TestWorld } from "../../sim/world.ts";

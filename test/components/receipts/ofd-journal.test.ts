@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DiskOfdJournal, type OfdEntry } from "../../../src/components/receipts/ofd-journal.ts";
-import { DiskError, FailStopError } from "../../../src/system/ports/errors.ts";
+import { DiskError, FailStopError } from "../../../src/ports/errors.ts";
 import { DiskBench, LOSE } from "../../sim/disk/disk-bench.ts";
 
 const FILE = "ofd/journal";

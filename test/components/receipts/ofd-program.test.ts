@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
 import { encodeStamp } from "../../../src/components/hlc/stamp.ts";
-import { SimOfdClient } from "../../../src/system/programs/ofd/client.ts";
-import { ofdServer } from "../../../src/system/programs/ofd/server.ts";
-import { StampedTransport } from "../../../src/system/programs/stamped-transport.ts";
-import type { NodeEnv, NodeId, Program } from "../../../src/system/ports/node.ts";
+import { SimOfdClient } from "../../../src/programs/ofd/client.ts";
+import { ofdServer } from "../../../src/programs/ofd/server.ts";
+import { StampedTransport } from "../../../src/programs/stamped-transport.ts";
+import type { NodeEnv, NodeId, Program } from "../../../src/ports/node.ts";
 import type { NetworkConfig } from "../../../src/sim/network/link-effect.ts";
 import { replayTrace } from "../../../src/trace/listeners.ts";
 import type { Trace } from "../../../src/trace/trace.ts";

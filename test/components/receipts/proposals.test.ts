@@ -7,9 +7,9 @@ import {
   type ReceiptCommand,
 } from "../../../src/components/receipts/receipt-command.ts";
 import { ReceiptMachine } from "../../../src/components/receipts/receipt-machine.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
-import type { Plain } from "../../../src/system/ports/transport.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
+import type { Plain } from "../../../src/ports/transport.ts";
 import { receiptOf } from "../../contract/receipt-buffer.contract.ts";
 
 /** A machine, and a way to apply the next entry of its log. */

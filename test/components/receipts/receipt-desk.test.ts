@@ -3,8 +3,8 @@ import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
 import { encodeStamp, HlcOffsetError } from "../../../src/components/hlc/stamp.ts";
 import { MemoryReceiptBuffer } from "../../../src/components/receipts/command-buffer.ts";
 import { ReceiptDesk } from "../../../src/components/receipts/receipt-desk.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
 
 const POS = nodeId("pos-1");
 const NOW_MS = 1_633_000_000_000;

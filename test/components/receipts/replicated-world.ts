@@ -1,7 +1,7 @@
 import { RaftNode } from "../../../src/components/raft/raft-node.ts";
 import { ReplicatedReceiptBuffer } from "../../../src/components/receipts/replicated-receipt-buffer.ts";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
+import type { Message } from "../../../src/ports/transport.ts";
 import type { NetworkConfig } from "../../../src/sim/network/link-effect.ts";
 import { TestWorld } from "../../sim/world.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { HlcOverflowError } from "../../../src/components/hlc/stamp.ts";
-import { OfdError } from "../../../src/system/ports/ofd.ts";
+import { OfdError } from "../../../src/ports/ofd.ts";
 import { BufferUnavailableError, StaleClaimError } from "../../../src/components/receipts/receipt-buffer.ts";
-import { FailStopError } from "../../../src/system/ports/errors.ts";
+import { FailStopError } from "../../../src/ports/errors.ts";
 import { SyncWorld, TILL, type OfdTurn } from "./sync-world.ts";
 
 const NOTHING = { synced: 0, failures: 0 };

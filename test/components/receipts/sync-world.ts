@@ -17,12 +17,12 @@ import {
   type OfdErrorCode,
   type OfdPort,
   type OfdRegistration,
-} from "../../../src/system/ports/ofd.ts";
+} from "../../../src/ports/ofd.ts";
 import { BufferUnavailableError, type ReceiptBuffer } from "../../../src/components/receipts/receipt-buffer.ts";
 import type { SyncConfig } from "../../../src/components/receipts/sync-config.ts";
 import { isNotOfdFault, SyncWorker, type SyncReport } from "../../../src/components/receipts/sync-worker.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
-import type { Observer } from "../../../src/system/ports/observer.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
+import type { Observer } from "../../../src/ports/observer.ts";
 import { ManualTime, settled } from "../circuit-breaker/breaker-world.ts";
 
 /** A grant whose end is in the test's hand. */

@@ -3,7 +3,7 @@ import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";
 import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
 import { readTail } from "../../../src/components/replication/lost-and-found.ts";
 import { ReplicatedDatabase, type Retention } from "../../../src/components/replication/replicated-database.ts";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
 import { TestWorld } from "../../sim/world.ts";
 import { kv } from "./replication-world.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { HaltPost } from "../../../src/components/replication/halt-messages.ts";
 import { encodeTransaction, makeTransaction } from "../../../src/components/replication/transaction.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import type { Message } from "../../../src/ports/transport.ts";
 import { HALT, HaltWorld } from "./halt-world.ts";
 import { kv } from "./replication-world.ts";
 

@@ -3,10 +3,10 @@ import { RedisLeaseNotes } from "../../../src/components/replication/lease-notes
 import type { DataStanding, LockLease } from "../../../src/components/replication/lock-lease.ts";
 import { LockLeaser } from "../../../src/components/replication/lock-leaser.ts";
 import { START } from "../../../src/components/replication/position.ts";
-import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
-import type { RedisPort } from "../../../src/system/ports/redis.ts";
-import { SimRedisClient } from "../../../src/system/programs/redis/client.ts";
-import { redisServer } from "../../../src/system/programs/redis/server.ts";
+import { nodeId, type NodeEnv } from "../../../src/ports/node.ts";
+import type { RedisPort } from "../../../src/ports/redis.ts";
+import { SimRedisClient } from "../../../src/programs/redis/client.ts";
+import { redisServer } from "../../../src/programs/redis/server.ts";
 import { TestWorld } from "../../sim/world.ts";
 
 export interface LeaseGroupOptions {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { mayBeNewest, parseLeaseRecord, formatLeaseRecord } from "../../../src/components/replication/lock-lease.ts";
 import { START, type Position } from "../../../src/components/replication/position.ts";
-import { NotPrimaryError } from "../../../src/system/ports/database-errors.ts";
-import { FaultlineError } from "../../../src/system/ports/errors.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { NotPrimaryError } from "../../../src/ports/database-errors.ts";
+import { FaultlineError } from "../../../src/ports/errors.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { LeaseGroup } from "./lease-world.ts";
 
 const at = (txid: number, checksum = txid): Position => ({ txid: BigInt(txid), checksum: BigInt(checksum) });

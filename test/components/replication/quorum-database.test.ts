@@ -5,8 +5,8 @@ import { KvStateMachine } from "../../../src/components/replication/kv-store.ts"
 import { formatPosition, START, type Position } from "../../../src/components/replication/position.ts";
 import { QuorumDatabase } from "../../../src/components/replication/quorum-database.ts";
 import type { StateMachine, Transaction } from "../../../src/components/replication/transaction.ts";
-import { FailStopError } from "../../../src/system/ports/errors.ts";
-import type { Plain } from "../../../src/system/ports/transport.ts";
+import { FailStopError } from "../../../src/ports/errors.ts";
+import type { Plain } from "../../../src/ports/transport.ts";
 import { kv } from "./replication-world.ts";
 
 /** A state that survives restarts, as a SQLite file does. */

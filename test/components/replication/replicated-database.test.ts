@@ -10,8 +10,8 @@ import {
   PositionMismatchError,
 } from "../../../src/components/replication/replication-errors.ts";
 import { decodeTransaction, encodeTransaction } from "../../../src/components/replication/transaction.ts";
-import { StaleEpochError } from "../../../src/system/ports/database-errors.ts";
-import { FailStopError } from "../../../src/system/ports/errors.ts";
+import { StaleEpochError } from "../../../src/ports/database-errors.ts";
+import { FailStopError } from "../../../src/ports/errors.ts";
 import { DiskBench, LOSE } from "../../sim/disk/disk-bench.ts";
 import { kv } from "./replication-world.ts";
 

@@ -3,8 +3,8 @@ import { formatPosition } from "../../../src/components/replication/position.ts"
 import { ReplicatedDatabase, type Retention } from "../../../src/components/replication/replicated-database.ts";
 import { ReplicationReplica } from "../../../src/components/replication/replication-replica.ts";
 import { ReplicationSource } from "../../../src/components/replication/replication-source.ts";
-import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
-import type { Plain } from "../../../src/system/ports/transport.ts";
+import { nodeId, type NodeEnv } from "../../../src/ports/node.ts";
+import type { Plain } from "../../../src/ports/transport.ts";
 import { TestWorld, type WorldOptions } from "../../sim/world.ts";
 
 /** One node of a replicated database in the simulator: the test sets its primary. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { readTail } from "../../../src/components/replication/lost-and-found.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { ReplicationWorld } from "./replication-world.ts";
 
 /** n1 leads epoch 1 and has written `count` values; n2 and n3 follow. */

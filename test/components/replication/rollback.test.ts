@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readTail } from "../../../src/components/replication/lost-and-found.ts";
 import { formatPosition } from "../../../src/components/replication/position.ts";
-import { SplitBrainDetectedError } from "../../../src/system/ports/errors.ts";
+import { SplitBrainDetectedError } from "../../../src/ports/errors.ts";
 import { ReplicationWorld, type ReplicationWorldOptions } from "./replication-world.ts";
 
 /**

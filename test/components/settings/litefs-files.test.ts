@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { LiteFSFiles } from "../../../src/components/settings/litefs-files.ts";
 import { PrimaryMarker } from "../../../src/components/settings/primary-marker.ts";
 import { parsePosition } from "../../../src/components/replication/position.ts";
-import { fsMount, fsMountPoint } from "../../../src/system/defaults/fs-mount.ts";
+import { fsMount, fsMountPoint } from "../../../src/ports/defaults/fs-mount.ts";
 
 let mountPath: string;
 beforeEach(() => {

@@ -6,10 +6,10 @@ import { EnvironmentNodeIdResolver } from "../../../src/components/settings/from
 import { PrimaryMarker, type MarkerSemantics } from "../../../src/components/settings/primary-marker.ts";
 import { checkLiteFSAtStart, type StartUpReport } from "../../../src/components/settings/start-up-check.ts";
 import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
-import { FsDisk } from "../../../src/system/defaults/fs-disk.ts";
-import { fsMount } from "../../../src/system/defaults/fs-mount.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
+import { FsDisk } from "../../../src/ports/defaults/fs-disk.ts";
+import { fsMount } from "../../../src/ports/defaults/fs-mount.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
 
 let root: string;
 let mountPath: string;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { ClaimBook } from "../../../src/components/split-brain/claim-book.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 
 it("ignores a late claim of an older term", () => {
   const book = new ClaimBook();

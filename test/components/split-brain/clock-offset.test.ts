@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ClockOffset } from "../../../src/components/split-brain/clock-offset.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
 
 /** A node's offset against peers whose clocks are these much before true time, as this node's own clock is. */
 function judge(own: number, peers: readonly number[], options: { count?: number; roundTripMs?: number } = {}): number {

@@ -8,9 +8,9 @@ import {
 } from "../../../src/components/split-brain/health-monitor.ts";
 import { claimedHealth, PeerHealth } from "../../../src/components/split-brain/peer-health.ts";
 import { TimerLag } from "../../../src/components/split-brain/timer-lag.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
-import { isHealthStatePort } from "../../../src/system/ports/split-brain.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
+import { isHealthStatePort } from "../../../src/ports/split-brain.ts";
 
 function clockAt(start = 0): { now: number; wall(): number; monotonic(): number } {
   const clock = { now: start, wall: () => 5_000 + clock.now, monotonic: () => clock.now };

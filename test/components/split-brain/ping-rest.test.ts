@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { PingFailureDetector } from "../../../src/components/failure-detector/index.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
-import type { NodeId } from "../../../src/system/ports/node.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
+import type { NodeId } from "../../../src/ports/node.ts";
+import type { Message } from "../../../src/ports/transport.ts";
 
 const [a, b] = ["a", "b"] as unknown as [NodeId, NodeId];
 

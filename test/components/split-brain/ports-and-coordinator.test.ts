@@ -22,19 +22,19 @@ import { RaftLeaderElection } from "../../../src/components/raft/raft-election-p
 import { claimedHealth, PeerHealth } from "../../../src/components/split-brain/peer-health.ts";
 import { SplitBrainDetector } from "../../../src/components/split-brain/split-brain-detector.ts";
 import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
-import { FsDisk } from "../../../src/system/defaults/fs-disk.ts";
-import { openWasmSqlite } from "../../../src/system/live/wasm-sqlite.ts";
-import { DatabaseError, NotPrimaryError, SplitBrainError } from "../../../src/system/ports/database-errors.ts";
-import { LiteFSConfigError, SplitBrainDetectedError } from "../../../src/system/ports/errors.ts";
-import type { RaftLeaderElectionPort } from "../../../src/system/ports/leader-election.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
+import { FsDisk } from "../../../src/ports/defaults/fs-disk.ts";
+import { openWasmSqlite } from "../../../src/live/wasm-sqlite.ts";
+import { DatabaseError, NotPrimaryError, SplitBrainError } from "../../../src/ports/database-errors.ts";
+import { LiteFSConfigError, SplitBrainDetectedError } from "../../../src/ports/errors.ts";
+import type { RaftLeaderElectionPort } from "../../../src/ports/leader-election.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
 import {
   isConflictResolutionPort,
   isHealthStatePort,
   isSplitBrainDetectorPort,
   type ConflictResolutionPort,
-} from "../../../src/system/ports/split-brain.ts";
+} from "../../../src/ports/split-brain.ts";
 import { raftWorld } from "../raft/raft-world.ts";
 
 /** Implements every method of the election port, with answers that the test sets. */

@@ -5,10 +5,10 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ShutdownFlag } from "../../../src/components/split-brain/shutdown-flag.ts";
 import { ResolutionStrategies, type StrategyActions } from "../../../src/components/split-brain/strategies.ts";
 import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
-import { FsDisk } from "../../../src/system/defaults/fs-disk.ts";
-import { FailStopError, SplitBrainDetectedError } from "../../../src/system/ports/errors.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
+import { FsDisk } from "../../../src/ports/defaults/fs-disk.ts";
+import { FailStopError, SplitBrainDetectedError } from "../../../src/ports/errors.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
 import { ManualTime } from "../circuit-breaker/breaker-world.ts";
 
 let directory: string;

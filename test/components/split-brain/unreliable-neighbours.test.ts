@@ -7,8 +7,8 @@ import { createSplitBrainGuard } from "../../../src/components/guard/split-brain
 import { HealthMonitor, type HealthSource } from "../../../src/components/split-brain/health-monitor.ts";
 import { SplitBrainCoordinator } from "../../../src/components/split-brain/split-brain-coordinator.ts";
 import { SplitBrainDetector } from "../../../src/components/split-brain/split-brain-detector.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
-import type { ConflictResolutionStrategy } from "../../../src/system/ports/split-brain.ts";
+import { silentObserver } from "../../../src/ports/observer.ts";
+import type { ConflictResolutionStrategy } from "../../../src/ports/split-brain.ts";
 import { ManualTime, settled } from "../circuit-breaker/breaker-world.ts";
 
 /** How a neighbour behaves. `odd`: a promise where a value is expected, and a value where a promise is. `lost`: no answer until all is over. */

@@ -2,10 +2,10 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
-import type { Disk } from "../../../src/system/ports/disk.ts";
-import { DiskError } from "../../../src/system/ports/errors.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
-import { type Observer, silentObserver } from "../../../src/system/ports/observer.ts";
+import type { Disk } from "../../../src/ports/disk.ts";
+import { DiskError } from "../../../src/ports/errors.ts";
+import { nodeId } from "../../../src/ports/node.ts";
+import { type Observer, silentObserver } from "../../../src/ports/observer.ts";
 import { settled } from "../circuit-breaker/breaker-world.ts";
 
 /** Files in memory. Each operation takes the next behaviour. */

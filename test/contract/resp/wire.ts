@@ -1,6 +1,6 @@
 import { connect } from "node:net";
-import { Engine } from "../../../src/system/programs/redis/engine/engine.ts";
-import { Session } from "../../../src/system/programs/redis/engine/session.ts";
+import { Engine } from "../../../src/programs/redis/engine/engine.ts";
+import { Session } from "../../../src/programs/redis/engine/session.ts";
 import { simWorld } from "../sim-world.ts";
 
 /** A command as clients send it. */

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../../src/output/console/console-report.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
 import { clientsSucceed } from "../../../src/service/failures/clients-succeed.ts";
 import { finallyHolds } from "../../../src/lab/checkers/stack/finally-holds.ts";

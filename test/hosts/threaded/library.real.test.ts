@@ -9,7 +9,7 @@ import { findInstallation } from "../../../src/hosts/installation.ts";
 import { RootFolder } from "../../../src/hosts/threaded/root-folder.ts";
 import type { Software } from "../../../src/hosts/threaded/server-kind.ts";
 import { nameSystemCall } from "../../../src/hosts/process/system-calls.ts";
-import { nodeId } from "../../../src/system/ports/node.ts";
+import { nodeId } from "../../../src/ports/node.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "./installed.ts";
 import { buildProbe } from "./probes.ts";

@@ -1,8 +1,8 @@
 import { defineInvariant } from "../../../src/lab/checkers/define-invariant.ts";
-import { at, defineScenario } from "../../../src/lab/catalog/define-scenario.ts";
+import { at, defineScenario } from "../../../src/catalog/define-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { partition } from "../../../src/sim/faults/kinds.ts";
-import { defineProgram, every } from "../../../src/system/programs/define-program.ts";
+import { defineProgram, every } from "../../../src/programs/define-program.ts";
 
 /** Leads when it has received no smaller name for 300 ms. It never checks for a majority. */
 const bully = defineProgram("test-bully", ({ id, peers, clock, timers, transport, observer }) => {

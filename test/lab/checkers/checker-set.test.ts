@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet, UnknownCheckerError } from "../../../src/lab/checkers/checker-set.ts";
 import type { RunFacts } from "../../../src/lab/checkers/facts.ts";

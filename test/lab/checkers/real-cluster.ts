@@ -1,12 +1,12 @@
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { kvClient, type KvClientConfig } from "../../../src/packs/component-rules/ha/workloads/kv.ts";
 import { SimWorld } from "../../../src/sim/world.ts";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
-import { nodeId, type NodeId } from "../../../src/system/ports/node.ts";
-import type { HaNodeConfig } from "../../../src/system/programs/ha-node/config.ts";
-import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
+import { nodeId, type NodeId } from "../../../src/ports/node.ts";
+import type { HaNodeConfig } from "../../../src/programs/ha-node/config.ts";
+import { haNode } from "../../../src/programs/ha-node/ha-node.ts";
 import type { Plain } from "../../../src/data/plain.ts";
 import type { Micros } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";

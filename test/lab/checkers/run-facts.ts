@@ -1,12 +1,12 @@
 import type { FaultFacts } from "../../../src/lab/checkers/facts.ts";
 import { faultFacts } from "../../../src/lab/run/checks.ts";
-import type { Program } from "../../../src/system/ports/node.ts";
-import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
-import { posAdapter } from "../../../src/system/programs/pos-adapter/pos-adapter.ts";
-import { rywProxy } from "../../../src/system/programs/ryw-proxy/ryw-proxy.ts";
+import type { Program } from "../../../src/ports/node.ts";
+import { haNode } from "../../../src/programs/ha-node/ha-node.ts";
+import { posAdapter } from "../../../src/programs/pos-adapter/pos-adapter.ts";
+import { rywProxy } from "../../../src/programs/ryw-proxy/ryw-proxy.ts";
 import type { Plain } from "../../../src/data/plain.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const PROGRAMS: readonly Program<never>[] = [haNode, rywProxy, posAdapter];
 

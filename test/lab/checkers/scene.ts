@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import type { Checker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { FaultFacts, RunFacts } from "../../../src/lab/checkers/facts.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { defineProgram, runScenario } from "../../../src/index.ts";
-import { buildCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { buildCatalog } from "../../../src/catalog/catalog.ts";
 import { findLargest, IDLE } from "../../../src/lab/checkers/meter.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { PACKS } from "../../../src/packs/list.ts";

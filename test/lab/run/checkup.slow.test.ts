@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { checkUp, installSandbox, type Leak } from "../../../src/runner/checkup.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
-import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { findCatalog } from "../../../src/catalog/catalog.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-leaks-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,10 +3,10 @@ import { z } from "zod";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import type { Program } from "../../../src/system/ports/node.ts";
-import { defineProgram } from "../../../src/system/programs/define-program.ts";
-import { registerProgram, registerWorkload, registerChecker } from "../../../src/lab/catalog/register.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import type { Program } from "../../../src/ports/node.ts";
+import { defineProgram } from "../../../src/programs/define-program.ts";
+import { registerProgram, registerWorkload, registerChecker } from "../../../src/catalog/register.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const started: unknown[] = [];
 registerProgram(

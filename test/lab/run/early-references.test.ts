@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
-import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { findCatalog } from "../../../src/catalog/catalog.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-early-"));
 afterAll(() => rmSync(folder, { recursive: true }));

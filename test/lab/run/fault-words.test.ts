@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { beginning, ending } from "../../../src/lab/run/story.ts";
 import type { RecordedFault } from "../../../src/sim/faults/words.ts";
 import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
 
 const told = (kind: string, groups: readonly (readonly string[])[], spec: object = {}): RecordedFault => ({
   id: "f",

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { defineProgram } from "../../../src/system/programs/define-program.ts";
-import { registerProgram } from "../../../src/lab/catalog/register.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { defineProgram } from "../../../src/programs/define-program.ts";
+import { registerProgram } from "../../../src/catalog/register.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 registerProgram(defineProgram("moody", ({ observer }) => observer.state("mood", "Good")));
 

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeId } from "../../../src/ports/node.ts";
 import { defineProgram } from "../../../src/index.ts";
 
 const SERVER = "s1" as NodeId;

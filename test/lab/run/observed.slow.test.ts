@@ -5,7 +5,7 @@ import { lineProbes } from "../../../src/search/sweep/probes.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { at, defineScenario, hosted, partition, pause, runScenario, type ScenarioInput } from "../../../src/index.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 /** Grants one lock for 1.5 s at a time, over TCP. */
 const LOCK = `

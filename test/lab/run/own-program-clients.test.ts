@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ClientConfig } from "../../../src/lab/pack/workload.ts";
-import type { NodeEnv } from "../../../src/system/ports/node.ts";
-import type { Message, Plain } from "../../../src/system/ports/transport.ts";
-import { defineProgram, every } from "../../../src/system/programs/define-program.ts";
-import { rpc } from "../../../src/system/programs/rpc/rpc.ts";
-import { registerProgram, registerWorkload } from "../../../src/lab/catalog/register.ts";
+import type { NodeEnv } from "../../../src/ports/node.ts";
+import type { Message, Plain } from "../../../src/ports/transport.ts";
+import { defineProgram, every } from "../../../src/programs/define-program.ts";
+import { rpc } from "../../../src/programs/rpc/rpc.ts";
+import { registerProgram, registerWorkload } from "../../../src/catalog/register.ts";
 
 /** A store whose every node answers for itself: one copy of the data only where it is one node. */
 registerProgram(

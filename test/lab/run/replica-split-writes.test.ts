@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
-import type { KvReply, KvRequest } from "../../../src/system/programs/kv/protocol.ts";
+import type { KvReply, KvRequest } from "../../../src/programs/kv/protocol.ts";
 import type { RunResult } from "../../../src/results/result.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 

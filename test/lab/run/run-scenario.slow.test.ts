@@ -5,8 +5,8 @@ import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { patchScenario } from "../../../src/lab/scenario/patch.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import type { NodeEnv, RunningProgram } from "../../../src/system/ports/node.ts";
-import { registerProgram } from "../../../src/lab/catalog/register.ts";
+import type { NodeEnv, RunningProgram } from "../../../src/ports/node.ts";
+import { registerProgram } from "../../../src/catalog/register.ts";
 
 const split: ScenarioInput = {
   name: "short-split",

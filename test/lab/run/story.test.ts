@@ -3,7 +3,7 @@ import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import { LeaderStory } from "../../../src/packs/component-rules/ha/story/story.ts";
 import { StoryLog } from "../../../src/lab/pack/story-log.ts";
 import { Story } from "../../../src/lab/run/story.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
 import { LockStory } from "../../../src/packs/component-rules/lock/story.ts";
 
 const SECOND = 1_000_000;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { consoleReport } from "../../../src/output/console/console-report.ts";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
-import { registerWorkload } from "../../../src/lab/catalog/register.ts";
+import { registerWorkload } from "../../../src/catalog/register.ts";
 
 const silent = defineProgram("silent", () => {});
 

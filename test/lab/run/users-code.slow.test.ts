@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { defineChecker, defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
-import { registerChecker } from "../../../src/lab/catalog/register.ts";
+import { registerChecker } from "../../../src/catalog/register.ts";
 
 describe("code of a user", () => {
   it("is judged by the fields that it recorded, although it uses their object again", async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import type { NodeEnv, RunningProgram } from "../../../src/system/ports/node.ts";
-import { registerProgram, registerWorkload } from "../../../src/lab/catalog/register.ts";
+import type { NodeEnv, RunningProgram } from "../../../src/ports/node.ts";
+import { registerProgram, registerWorkload } from "../../../src/catalog/register.ts";
 
 /** A program that says who its peers are. */
 const tells = (name: string) =>

@@ -3,9 +3,9 @@ import { z } from "zod";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ClientConfig } from "../../../src/lab/pack/workload.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { defineProgram } from "../../../src/system/programs/define-program.ts";
-import { registerWorkload } from "../../../src/lab/catalog/register.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { defineProgram } from "../../../src/programs/define-program.ts";
+import { registerWorkload } from "../../../src/catalog/register.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const scenario = (kind: string, config: Readonly<Record<string, unknown>>) => ({
   name: "options",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 
 const CLUSTER = { prefix: "n", count: 3, program: "ha-node" };

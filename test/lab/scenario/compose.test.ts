@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { splitWords } from "../../../src/text/shell-words.ts";
-import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { findCatalog } from "../../../src/catalog/catalog.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { Program } from "../../../src/system/ports/node.ts";
+import type { Program } from "../../../src/ports/node.ts";
 import * as faultline from "../../../src/index.ts";
-import { at, defineScenario } from "../../../src/lab/catalog/define-scenario.ts";
+import { at, defineScenario } from "../../../src/catalog/define-scenario.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { crash, flap, partition, skew } from "../../../src/sim/faults/kinds.ts";
 import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
-import { registerProgram } from "../../../src/lab/catalog/register.ts";
+import { registerProgram } from "../../../src/catalog/register.ts";
 
 const program = (name: string): Program => ({ name, start: () => ({}) });
 

@@ -6,7 +6,7 @@ import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import type { KnownNames } from "../../../src/lab/scenario/validate.ts";
 import { z } from "zod";
-import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { findCatalog } from "../../../src/catalog/catalog.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-load-"));
 afterAll(() => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { formatProblem } from "../../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { listVariants } from "../../../src/runner/plans/matrix-variants.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import { verdictsOf } from "../../../src/lab/scenario/check-schema.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const BASE = `name: rules
 nodes: [{ program: ha-node, count: 3 }]

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const names = { programs: new Map([["p", {}]]), workloads: new Map([["kv", { waits: true }]]), checks: new Map() };
 const known = { ...createCatalog(), names };

@@ -4,7 +4,7 @@ import { assertHolds } from "../../../src/integrations/tests/assert-holds.ts";
 import { matchers } from "../../../src/integrations/vitest/matchers.ts";
 import { replayRun } from "../../../src/runner/replay.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
-import { maskRun } from "../../../src/lab/secrets/find-secrets.ts";
+import { maskRun } from "../../../src/catalog/find-secrets.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 
 const folder = testFolder();

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, rpc } from "../../../src/index.ts";
-import { findSecrets } from "../../../src/lab/secrets/find-secrets.ts";
+import { findSecrets } from "../../../src/catalog/find-secrets.ts";
 import { maskTrace } from "../../../src/lab/secrets/mask-records.ts";
 import { EXPORT_FORMATS } from "../../../src/report/exports/formats.ts";
 import { writeRun } from "../../../src/report/write-run.ts";

@@ -16,7 +16,7 @@ export const clocks = [
     rule: "hlc-strict",
     scenario: "pos-till",
     change: [
-      "system/defaults/replace-file.ts",
+      "ports/defaults/replace-file.ts",
       "    await disk.sync(draft);",
       '    if (!bug(path.startsWith("hlc/"))) await disk.sync(draft);',
     ],
@@ -27,7 +27,7 @@ export const clocks = [
     rule: "hlc-strict",
     scenario: "pos-till",
     change: [
-      "system/defaults/replace-file.ts",
+      "ports/defaults/replace-file.ts",
       "  await disk.syncDirectory(",
       '  if (!bug(path.startsWith("hlc/"))) await disk.syncDirectory(',
     ],
@@ -105,7 +105,7 @@ export const clocks = [
     rule: "hlc-causal",
     scenario: "pos-redis",
     change: [
-      "system/programs/stamped-transport.ts",
+      "programs/stamped-transport.ts",
       'const hlc = typeof stamp === "string" ?',
       'const hlc = typeof stamp === "string" && !bug(message.type === "ofd.reply") ?',
     ],

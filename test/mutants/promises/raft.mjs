@@ -123,7 +123,7 @@ export const raft = [
     rule: "stable-leadership",
     scenario: "ha-quorum",
     change: [
-      "system/programs/ha-node/ha-node.ts",
+      "programs/ha-node/ha-node.ts",
       "() => this.#peers.health.isHealthy &&",
       "() => (this.#peers.health.isHealthy || bug(true)) &&",
     ],
@@ -134,7 +134,7 @@ export const raft = [
     rule: "stable-leadership",
     scenario: "ha-quorum",
     change: [
-      "system/programs/ha-node/ha-node.ts",
+      "programs/ha-node/ha-node.ts",
       "&& this.#election.isLeader) this.#giveUpLead();",
       "&& this.#election.isLeader && !bug(true)) this.#giveUpLead();",
     ],
@@ -198,7 +198,7 @@ export const raft = [
     rule: "no-stale-read",
     scenario: "ha-quorum",
     change: [
-      "system/programs/ha-node/quorum-store.ts",
+      "programs/ha-node/quorum-store.ts",
       "return this.#raft.hasLease && this.#raft.isReady;",
       "return (this.#raft.hasLease || bug(this.#raft.isReady)) && this.#raft.isReady;",
     ],

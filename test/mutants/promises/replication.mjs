@@ -27,7 +27,7 @@ export const replication = [
     rule: "halt-exclusive",
     scenario: "ha-async",
     change: [
-      "system/programs/ha-node/async-store.ts",
+      "programs/ha-node/async-store.ts",
       "    if (this.#halt?.isHalted === true) {",
       "    if (this.#halt?.isHalted === true && !bug(true)) {",
     ],
@@ -263,7 +263,7 @@ export const replication = [
     rule: "replica-lineage",
     scenario: "ha-lease",
     change: [
-      "system/programs/ha-node/lease-handoff.ts",
+      "programs/ha-node/lease-handoff.ts",
       "&& position === this.#options.position())",
       "&& (position === this.#options.position() || bug(true)))",
     ],
@@ -274,7 +274,7 @@ export const replication = [
     rule: "ack-implies-commit",
     scenario: "ha-quorum",
     change: [
-      "system/programs/ha-node/kv-server.ts",
+      "programs/ha-node/kv-server.ts",
       "(this.#attempts.get(request.client) ?? 0)) return;",
       '(this.#attempts.get(request.client) ?? 0) && !bug(request.operation === "write" && request.id === this.#attempts.get(request.client))) return;',
     ],

@@ -78,7 +78,7 @@ export const splitBrain = [
     rule: "single-primary",
     scenario: "ha-quorum",
     change: [
-      "system/programs/ha-node/kv-server.ts",
+      "programs/ha-node/kv-server.ts",
       "    const refusal = this.#access.refusal();",
       '    const refusal = bug(this.#access.refusal() === "no-lease") ? undefined : this.#access.refusal();',
     ],
@@ -111,7 +111,7 @@ export const splitBrain = [
     rule: "single-primary",
     scenario: "ha-async",
     change: [
-      "system/programs/ha-node/kv-server.ts",
+      "programs/ha-node/kv-server.ts",
       "    const refusal = this.#access.refusalSince(epoch);",
       "    const found = this.#access.refusalSince(epoch);\n    const refusal = bug(found !== undefined) ? undefined : found;",
     ],
@@ -278,7 +278,7 @@ export const splitBrain = [
     rule: "detector-truth",
     scenario: "ha-quorum",
     change: [
-      "system/programs/ha-node/ha-node.ts",
+      "programs/ha-node/ha-node.ts",
       "else if (this.#election.isLeader) this.#check();",
       "else if (this.#election.isLeader && !bug(!this.#election.isTransferring)) this.#check();",
     ],
@@ -302,7 +302,7 @@ export const splitBrain = [
     rule: "fence-effective",
     scenario: "ha-quorum",
     change: [
-      "system/defaults/replace-file.ts",
+      "ports/defaults/replace-file.ts",
       "    await disk.write(draft, bytes);",
       '    await disk.write(draft, bytes);\n    if (bug(path.includes(".primary"))) return draft;',
     ],

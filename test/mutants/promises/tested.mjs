@@ -1,7 +1,7 @@
 // Promises of code that only a live node runs, or whose breach random plans do not reach or no record shows. A test catches the bug of each: see ../judges.mjs.
 const GUARDED = "test/contract/guarded-database.live.test.ts";
 const GUARD = "test/components/guard/split-brain-guard.test.ts";
-const VOTE = "test/system/programs/copy-vote.test.ts";
+const VOTE = "test/programs/copy-vote.test.ts";
 
 export const tested = [
   {
@@ -52,25 +52,25 @@ export const tested = [
   {
     id: "L6",
     promise: "A damaged frame is never delivered.",
-    file: "system/live/frames.ts",
+    file: "live/frames.ts",
     find: "crc32(payload) !== checksum",
     replace: "false",
-    test: "test/system/live/frames.test.ts",
+    test: "test/live/frames.test.ts",
     name: "are never altered by a changed bit",
   },
   {
     id: "L7",
     promise: "A lock's deadline also counts the time for which its machine was suspended.",
-    file: "system/defaults/system-clock.ts",
+    file: "ports/defaults/system-clock.ts",
     find: "ranMs + this.#sleptMs",
     replace: "ranMs",
-    test: "test/system/live/system-clock.test.ts",
+    test: "test/live/system-clock.test.ts",
     name: "is not held any more when its time went by",
   },
   {
     id: "L8",
     promise: "A copy of the database is replaced only by that of a majority.",
-    file: "system/programs/sql-node/vote.ts",
+    file: "programs/sql-node/vote.ts",
     find: "2 * nodes.length > copiesCount",
     replace: "2 * nodes.length >= copiesCount",
     test: VOTE,
@@ -79,7 +79,7 @@ export const tested = [
   {
     id: "L9",
     promise: "A copy of an unverified copy never counts as a second vote.",
-    file: "system/programs/sql-node/vote.ts",
+    file: "programs/sql-node/vote.ts",
     find: "!isBorrowed",
     replace: "true",
     test: VOTE,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { findCatalog } from "../../../src/catalog/catalog.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { copyPrograms, writeLayout } from "../../hosts/image/build-image.ts";

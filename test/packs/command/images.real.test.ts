@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { loadImage } from "../../../src/hosts/image/image.ts";
-import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { findCatalog } from "../../../src/catalog/catalog.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import {

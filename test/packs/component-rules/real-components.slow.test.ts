@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { CircuitBreaker } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
 import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
 import { decodeStamp, encodeStamp, HlcOffsetError } from "../../../src/components/hlc/stamp.ts";
-import type { NodeEnv } from "../../../src/system/ports/node.ts";
-import { nodeId } from "../../../src/system/ports/node-id.ts";
+import type { NodeEnv } from "../../../src/ports/node.ts";
+import { nodeId } from "../../../src/ports/node-id.ts";
 import { replayTrace } from "../../../src/trace/listeners.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 import type { Verdict } from "../../../src/results/verdict.ts";

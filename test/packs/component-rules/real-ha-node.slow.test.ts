@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeId } from "../../../src/ports/node.ts";
 import { runReal, type Chaos, type RealRun } from "../../lab/checkers/real-cluster.ts";
 
 const SECOND = 1_000_000;

@@ -104,10 +104,7 @@ import * as programs from "faultline/programs";
 const about = [typeof receiptId, Object.keys(programs).length > 0].join();
 export default defineScenario({ name: "far", about, nodes: [{ program: "ha-node" }], duration: "1s" });`;
     // The test runner makes its first copy of them for each process, which may take long.
-    await Promise.all([
-      import("../../../src/components/receipts/index.ts"),
-      import("../../../src/system/programs/index.ts"),
-    ]);
+    await Promise.all([import("../../../src/components/receipts/index.ts"), import("../../../src/programs/index.ts")]);
     const [loaded] = await loadScenarios([join(folderOf({ "far.ts": text }), "far.ts")]);
     expect(loaded?.scenario.about).toMatch(/^\w+,true$/);
   });

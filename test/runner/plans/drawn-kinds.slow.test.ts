@@ -4,8 +4,8 @@ import { drawing, findGeneratedKind, listGeneratedKinds } from "../../../src/run
 import type { FaultInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const namesOf = (kinds: readonly { readonly kind: string }[]): string[] => kinds.map(({ kind }) => kind);
 

@@ -7,8 +7,8 @@ import type { Cost } from "../../../src/lab/pack/incident.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { BUILT_IN_FAULTS as FAULTS } from "../../../src/lab/catalog/all-packs.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { BUILT_IN_FAULTS as FAULTS } from "../../../src/catalog/all-packs.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 function loaded(raw: ScenarioInput): LoadedScenario {
   const checked = checkScenario(raw, createCatalog());

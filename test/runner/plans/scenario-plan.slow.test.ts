@@ -3,13 +3,13 @@ import { stringify } from "yaml";
 import { withoutPlan } from "../../../src/runner/plans/generate-plan.ts";
 import { drawPlan } from "../../../src/runner/plans/random-plan.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
-import { at, defineScenario, type ScenarioDefinition } from "../../../src/lab/catalog/define-scenario.ts";
+import { at, defineScenario, type ScenarioDefinition } from "../../../src/catalog/define-scenario.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { formatProblem } from "../../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { crash } from "../../../src/sim/faults/kinds.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 type Plan = NonNullable<ScenarioDefinition["plan"]>;
 

@@ -2,13 +2,13 @@ import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { drawPlan } from "../../../src/runner/plans/random-plan.ts";
 import { shrinkScenario } from "../../../src/search/shrink/shrink-scenario.ts";
-import { defineScenario, type ScenarioDefinition } from "../../../src/lab/catalog/define-scenario.ts";
+import { defineScenario, type ScenarioDefinition } from "../../../src/catalog/define-scenario.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { formatProblem } from "../../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 type Vary = NonNullable<NonNullable<ScenarioDefinition["plan"]>["vary"]>;
 

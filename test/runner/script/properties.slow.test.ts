@@ -6,7 +6,7 @@ import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { runScenario, type FinishedRun, type RunResult, type ScenarioInput, type Sim } from "../../../src/index.ts";
 import { faultPlans, flaps, partitions, simulateProperty, skews } from "../../../src/integrations/fast-check/index.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { attempt, CLUSTER, SERVICE } from "./helpers.ts";
 

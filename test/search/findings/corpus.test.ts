@@ -4,7 +4,7 @@ import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { casesOf } from "../../../src/output/results/run-cases.ts";
 import { didFail } from "../../../src/output/results/test-result.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const found = { seed: "3", fingerprint: "expect:n1 role=leader", version: "0.1.0" };
 const fixed = { ...found, fixedBy: "elections begin in time" };

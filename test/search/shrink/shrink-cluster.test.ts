@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { asFound } from "../../../src/search/findings/shrunk-file.ts";

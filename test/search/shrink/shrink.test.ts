@@ -8,7 +8,7 @@ import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { parseDuration } from "../../../src/text/units.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { formatScenarioYaml, writeScenario } from "../../../src/search/shrink/write-finding.ts";
 
 const crash = (id: string, at: string): FaultInput => ({ id, kind: "crash", node: "n1", at, for: "900ms" });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { ProbeSet } from "../../../src/search/sweep/probes.ts";
-import { defineScenario, type ScenarioDefinition } from "../../../src/lab/catalog/define-scenario.ts";
+import { defineScenario, type ScenarioDefinition } from "../../../src/catalog/define-scenario.ts";
 import { formatProblem } from "../../../src/lab/scenario/problems.ts";
 import { sometimes } from "../../../src/lab/scenario/sometimes.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 const twoLed = sometimes("two nodes led at once", (nodes) => {
   return nodes.filter((node) => node["role"] === "leader").length > 1;

@@ -9,7 +9,7 @@ import { splitIntoBatches } from "../../../src/search/sweep/plan.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { somePart, somePlan } from "../some-parts.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 
 /** Some seeds fail: the expectation is that two particular nodes lead. */
 const input: ScenarioInput = {

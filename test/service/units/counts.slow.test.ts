@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { judgeSuite } from "../../../src/suite/judge-suite.ts";
 import { runRows } from "../../../src/suite/run-rows.ts";
 import { openSuite } from "../../../src/suite/suite-run.ts";

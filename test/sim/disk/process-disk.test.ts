@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
 import { TestWorld } from "../world.ts";
 import { bytes, textOf } from "./disk-bench.ts";
 

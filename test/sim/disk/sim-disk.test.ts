@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DiskError } from "../../../src/system/ports/errors.ts";
+import { DiskError } from "../../../src/ports/errors.ts";
 import { bytes, DiskBench, textOf } from "./disk-bench.ts";
 
 describe("latencies of a disk", () => {

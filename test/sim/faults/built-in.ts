@@ -1,4 +1,4 @@
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
 import { createFaultSchema } from "../../../src/sim/faults/registry.ts";
 
 /** The kinds of the engine and of the built-in packs. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import { faultSchema } from "./built-in.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
 
 const found = (...faults: FaultText[]): string[] =>
   BUILT_IN_FAULTS.findContradictions(faults.map((fault) => faultSchema.parse(fault))).map(

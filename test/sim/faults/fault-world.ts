@@ -1,10 +1,10 @@
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import { scheduleFaults, type FaultRun } from "../../../src/sim/faults/schedule.ts";
-import type { NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeId } from "../../../src/ports/node.ts";
 import type { FaultOutcome } from "../../../src/results/result.ts";
 import { TestWorld, type Body, type WorldOptions } from "../world.ts";
 import { faultSchema } from "./built-in.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
 
 export const id = (name: string): NodeId => name;
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { withFaultIds, type FaultText } from "../../../src/sim/faults/registry.ts";
 import { faultSchema, FAULT_KINDS } from "./built-in.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../../src/catalog/all-packs.ts";
 
 /** One of each kind and shape, in every spelling. */
 const ALL: FaultText[] = [

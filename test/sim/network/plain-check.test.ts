@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { PlainCheck } from "../../../src/sim/network/plain-check.ts";
-import type { Message, Plain } from "../../../src/system/ports/transport.ts";
+import type { Message, Plain } from "../../../src/ports/transport.ts";
 
 describe("PlainCheck", () => {
   it("freezes every part of a message", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
 import type { LinkEffect } from "../../../src/sim/network/link-effect.ts";
 import { idle, TestWorld, type Body, type WorldOptions } from "../world.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeId, type NodeEnv, type Program } from "../../../src/system/ports/node.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
+import { nodeId, type NodeEnv, type Program } from "../../../src/ports/node.ts";
+import type { Message } from "../../../src/ports/transport.ts";
 import type { SimNode } from "../../../src/sim/process/sim-node.ts";
 import { TestWorld } from "../world.ts";
 

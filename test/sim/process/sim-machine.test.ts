@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Machine, MachineEnv, MachineService, ServiceDefinition } from "../../../src/system/ports/machine.ts";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
-import type { Message } from "../../../src/system/ports/transport.ts";
+import type { Machine, MachineEnv, MachineService, ServiceDefinition } from "../../../src/ports/machine.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
+import type { Message } from "../../../src/ports/transport.ts";
 import { idle, TestWorld } from "../world.ts";
 
 const n2 = "n2" as NodeId;

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { FailStopError } from "../../../src/system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
+import { FailStopError } from "../../../src/ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
 import { idle, TestWorld, type Body } from "../world.ts";
 import { EPOCH_MS } from "../../../src/text/units.ts";
 

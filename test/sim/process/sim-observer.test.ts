@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NodeId } from "../../../src/system/ports/node.ts";
+import type { NodeId } from "../../../src/ports/node.ts";
 import { TestWorld } from "../world.ts";
 
 const n1 = "n1" as NodeId;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
-import type { Timer } from "../../../src/system/ports/timers.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
+import type { Timer } from "../../../src/ports/timers.ts";
 import { TestWorld } from "../world.ts";
 
 const n1 = "n1" as NodeId;

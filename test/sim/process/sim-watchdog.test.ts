@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { NodeEnv } from "../../../src/system/ports/node.ts";
-import type { WatchdogPort } from "../../../src/system/ports/watchdog.ts";
+import type { NodeEnv } from "../../../src/ports/node.ts";
+import type { WatchdogPort } from "../../../src/ports/watchdog.ts";
 import { TestWorld, type Body } from "../world.ts";
 
 function withWatchdog(body: (watchdog: WatchdogPort, env: NodeEnv) => void): Body {

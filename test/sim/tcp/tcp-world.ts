@@ -3,8 +3,8 @@ import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import type { Connection } from "../../../src/sim/tcp/connection.ts";
 import { Listener } from "../../../src/sim/tcp/listener.ts";
 import { tcp, type TcpStack } from "../../../src/sim/tcp/tcp-stack.ts";
-import type { Machine } from "../../../src/system/ports/machine.ts";
-import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
+import type { Machine } from "../../../src/ports/machine.ts";
+import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
 import { TestWorld, type WorldOptions } from "../world.ts";
 import { faultSchema } from "../faults/built-in.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/catalog/catalog.ts";
 import type { CallRequest } from "../../../src/trace/calls/call.ts";
 import { Conversation } from "../../../src/trace/calls/conversation.ts";
 import { createCallMatcher, parseCallPattern } from "../../../src/trace/calls/pattern.ts";

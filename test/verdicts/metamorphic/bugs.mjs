@@ -48,7 +48,7 @@ export const ownBugs = {
     '      case "resolved":\n        if (!bug(true)) this.#reintegrate();',
   ],
   "always-a-quorum": [
-    "system/programs/ha-node/peer-watch.ts",
+    "programs/ha-node/peer-watch.ts",
     'this.hasQuorum() ? "yes" : "no"',
     'this.hasQuorum() || bug(true) ? "yes" : "no"',
   ],

@@ -16,13 +16,7 @@ const WITH_COMPONENTS = ["ha-node", "ryw-proxy", "pos-adapter"];
 /** Loads the package with the switches of the bugs, and adds what the pairs and the changes need. */
 export async function loadApi() {
   const from = withBug(PAIRED);
-  const modules = [
-    "index.js",
-    "components/index.js",
-    "system/programs/index.js",
-    "lab/catalog/catalog.js",
-    "text/units.js",
-  ];
+  const modules = ["index.js", "components/index.js", "programs/index.js", "catalog/catalog.js", "text/units.js"];
   const api = {};
   for (const path of modules) Object.assign(api, await from(path));
   const builtIn = new Map();

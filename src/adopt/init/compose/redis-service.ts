@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { splitLine } from "../../../system/programs/redis/resp/command-parser.ts";
-import { findSettingProblem } from "../../../system/programs/redis/settings/validation.ts";
+import { splitLine } from "../../../programs/redis/resp/command-parser.ts";
+import { findSettingProblem } from "../../../programs/redis/settings/validation.ts";
 import { listCopiedPaths, type Copy } from "../commands/shell-context.ts";
 import { splitCommands } from "../../../text/shell-words.ts";
 import { isFile, readText } from "../files.ts";

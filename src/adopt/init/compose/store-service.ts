@@ -1,7 +1,7 @@
 // The parts that the images of stores have in common: commands, options, mounted config files, and groups of replicas.
 import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { createCatalog } from "../../../lab/catalog/catalog.ts";
+import { createCatalog } from "../../../catalog/catalog.ts";
 import { splitCommands } from "../../../text/shell-words.ts";
 import { isFolder, readText } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";

@@ -9,9 +9,9 @@
 // which we cannot take them back. So each such statement first looks whether an earlier one is stuck waiting for a standby.
 //
 // Cancelling would not do: a function offers no way to send the request, and a backend that waits for its disk ignores it.
-import type { Clock } from "../../../system/ports/clock.ts";
-import { toError } from "../../../system/ports/errors.ts";
-import type { Timers } from "../../../system/ports/timers.ts";
+import type { Clock } from "../../../ports/clock.ts";
+import { toError } from "../../../ports/errors.ts";
+import type { Timers } from "../../../ports/timers.ts";
 import type { Query } from "../sql/sql-client.ts";
 import { isAnswer } from "./postgres-errors.ts";
 

@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../../system/ports/errors.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
 import type { Query } from "../sql/sql-client.ts";
 
 export interface Notice {

@@ -1,6 +1,6 @@
 // Borrows a connection from the user's pool for one request, and gets rid of it if that request is given up.
-import type { Clock } from "../../../system/ports/clock.ts";
-import { OptionChecks } from "../../../system/ports/option-checks.ts";
+import type { Clock } from "../../../ports/clock.ts";
+import { OptionChecks } from "../../../ports/option-checks.ts";
 import { toQuery, type Query, type SqlClient } from "../sql/sql-client.ts";
 import { CancelledCommits, type Notice } from "./cancelled-commits.ts";
 import { COMPONENT } from "./lock-statements.ts";

@@ -1,5 +1,5 @@
 // Tells the errors that pass by themselves from those that need an operator.
-import { FaultlineError } from "../../../system/ports/errors.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
 import { findReason, findSqlState, listErrorCodes } from "../sql/sql-errors.ts";
 import type { SqlTable } from "../sql/sql-table.ts";
 

@@ -1,7 +1,7 @@
-import type { Clock } from "../../../system/ports/clock.ts";
-import { toError } from "../../../system/ports/errors.ts";
-import { withinLimit } from "../../../system/ports/time-limit.ts";
-import type { Timers } from "../../../system/ports/timers.ts";
+import type { Clock } from "../../../ports/clock.ts";
+import { toError } from "../../../ports/errors.ts";
+import { withinLimit } from "../../../ports/time-limit.ts";
+import type { Timers } from "../../../ports/timers.ts";
 import type { Asked, Granter } from "../granter.ts";
 import { lateError } from "../lock-server.ts";
 import { DIGITS, readRow, type Query } from "../sql/sql-client.ts";

@@ -1,5 +1,5 @@
-import { addPorts, ALL_PORTS } from "../../../system/defaults/ports.ts";
-import { OptionChecks } from "../../../system/ports/option-checks.ts";
+import { addPorts, ALL_PORTS } from "../../../ports/defaults/ports.ts";
+import { OptionChecks } from "../../../ports/option-checks.ts";
 import { LockClient, readHolder, type LockClientPorts } from "../lock-client.ts";
 import { acquireOptions, type LockHolder, type TransferableLock } from "../lock-port.ts";
 import type { SqlClient } from "../sql/sql-client.ts";

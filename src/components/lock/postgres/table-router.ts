@@ -3,8 +3,8 @@
 // The router guesses that a connection has the scope of the last one. The statement checks that guess, and does nothing if it is wrong.
 // Where the path cannot matter, it checks only that the connection's path leads to the same table.
 // After a new table has replaced another, a key stays in the former table for as long as it is held there, and then moves with its token.
-import { warnOnce } from "../../../system/defaults/warn.ts";
-import { FaultlineError } from "../../../system/ports/errors.ts";
+import { warnOnce } from "../../../ports/defaults/warn.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
 import { readRow, type Query } from "../sql/sql-client.ts";
 import type { Placement, SqlTable } from "../sql/sql-table.ts";
 import { SCOPE, waitForWriters } from "../sql/table-catalog.ts";

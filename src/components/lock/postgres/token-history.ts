@@ -1,4 +1,4 @@
-import { createWarner } from "../../../system/defaults/warn.ts";
+import { createWarner } from "../../../ports/defaults/warn.ts";
 
 /** A program may lock each of its orders once, so only the latest keys are kept. */
 const KEYS_MAX = 1_000;

@@ -1,6 +1,6 @@
 // The user's own client of PostgreSQL, behind one function.
-import { FaultlineError } from "../../../system/ports/errors.ts";
-import { describe, OptionChecks } from "../../../system/ports/option-checks.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
+import { describe, OptionChecks } from "../../../ports/option-checks.ts";
 
 /**
  * Runs a statement, and gives its rows unchecked. {@link readRow} checks them.

@@ -1,4 +1,4 @@
-import { FaultlineError } from "../../../system/ports/errors.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
 import { DIGITS, readOptionalRow, toQuery, type Query, type SqlClient } from "./sql-client.ts";
 import { SqlTable, type Placement } from "./sql-table.ts";
 

@@ -1,7 +1,7 @@
-import { addPorts } from "../../../system/defaults/ports.ts";
-import { FaultlineError } from "../../../system/ports/errors.ts";
-import type { Observer } from "../../../system/ports/observer.ts";
-import { OptionChecks } from "../../../system/ports/option-checks.ts";
+import { addPorts } from "../../../ports/defaults/ports.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
+import type { Observer } from "../../../ports/observer.ts";
+import { OptionChecks } from "../../../ports/option-checks.ts";
 import { parseToken, type FencingToken } from "../fencing-guard.ts";
 import { DIGITS, readOptionalRow, readRow, toQuery, type Query, type SqlClient } from "./sql-client.ts";
 import { findSqlState } from "./sql-errors.ts";

@@ -1,6 +1,6 @@
-import { warnOnce } from "../../../system/defaults/warn.ts";
-import { FaultlineError } from "../../../system/ports/errors.ts";
-import { OptionChecks } from "../../../system/ports/option-checks.ts";
+import { warnOnce } from "../../../ports/defaults/warn.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
+import { OptionChecks } from "../../../ports/option-checks.ts";
 import type { Query } from "./sql-client.ts";
 import { findSqlState } from "./sql-errors.ts";
 import {

@@ -1,7 +1,7 @@
 // Runs inside each real Node.js process of a live run. It takes the run's requests, and appends its events to the journal.
 import { writeSync } from "node:fs";
 import { Socket } from "node:net";
-import type { Message } from "../../../system/ports/transport.ts";
+import type { Message } from "../../../ports/transport.ts";
 import {
   Decoder,
   encode,

@@ -1,12 +1,12 @@
 // Runs a built-in program in a real process, on the adapters that it has in production: TCP, files, and the system's clocks and timers.
-import { FsDisk } from "../../../system/defaults/fs-disk.ts";
-import { SystemClock } from "../../../system/defaults/system-clock.ts";
-import { SystemRandom } from "../../../system/defaults/system-random.ts";
-import { SystemTimers } from "../../../system/defaults/system-timers.ts";
-import { TcpTransport } from "../../../system/live/tcp-transport.ts";
-import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
-import type { Timers } from "../../../system/ports/timers.ts";
-import type { Message, MessageHandler, Transport } from "../../../system/ports/transport.ts";
+import { FsDisk } from "../../../ports/defaults/fs-disk.ts";
+import { SystemClock } from "../../../ports/defaults/system-clock.ts";
+import { SystemRandom } from "../../../ports/defaults/system-random.ts";
+import { SystemTimers } from "../../../ports/defaults/system-timers.ts";
+import { TcpTransport } from "../../../live/tcp-transport.ts";
+import type { NodeEnv, Program, RunningProgram } from "../../../ports/node.ts";
+import type { Timers } from "../../../ports/timers.ts";
+import type { Message, MessageHandler, Transport } from "../../../ports/transport.ts";
 import { toErrorFacts, type ProgramStart } from "../protocol.ts";
 import type { Agent, PreparedTask } from "./agent.ts";
 import { createObserver } from "./observer.ts";

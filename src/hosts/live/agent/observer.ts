@@ -1,4 +1,4 @@
-import type { Observer } from "../../../system/ports/observer.ts";
+import type { Observer } from "../../../ports/observer.ts";
 import type { Agent } from "./agent.ts";
 
 /** The {@link Observer} of a real process, whose observations become records of the run. */

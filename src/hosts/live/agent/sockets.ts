@@ -1,8 +1,8 @@
 // The port `Machine` on real sockets, as far as a built-in server needs it to answer unmodified clients.
 import { createServer, type Socket } from "node:net";
-import type { Machine } from "../../../system/ports/machine.ts";
-import type { NodeId } from "../../../system/ports/node.ts";
-import type { TcpConnection, TcpListener, TcpListenOptions } from "../../../system/ports/tcp.ts";
+import type { Machine } from "../../../ports/machine.ts";
+import type { NodeId } from "../../../ports/node.ts";
+import type { TcpConnection, TcpListener, TcpListenOptions } from "../../../ports/tcp.ts";
 
 /** @param addresses  Of all machines, by name. */
 export function createSocketMachine(addresses: Readonly<Record<string, string>>): Machine {

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { createRequire, Module, syncBuiltinESMExports } from "node:module";
 import { pathToFileURL } from "node:url";
 import { isOwnChannel, PublishedEvents } from "../../../sim/node/api/published.ts";
-import { EVENT_CHANNEL, INSTANCE_CHANNEL } from "../../../system/ports/events.ts";
+import { EVENT_CHANNEL, INSTANCE_CHANNEL } from "../../../ports/events.ts";
 import { toErrorFacts } from "../protocol.ts";
 import { throwUncaught, type Agent, type PreparedTask } from "./agent.ts";
 import { createObserver } from "./observer.ts";

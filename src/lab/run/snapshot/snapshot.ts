@@ -5,8 +5,8 @@
 // Omits: the memory of all other processes, and faults during the set-up.
 import type { SimWorld } from "../../../sim/world.ts";
 import type { DiskCopy } from "../../../sim/disk/disk-image.ts";
-import { ProcessExit } from "../../../system/ports/errors.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import { ProcessExit } from "../../../ports/errors.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import type { Machines } from "../machines.ts";
 
 export interface Snapshot {

@@ -4,7 +4,7 @@ import { Kernel, type KernelOptions } from "../../../sim/kernel/kernel.ts";
 import { isCleanExit, isProcessRecord, LastLines } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord } from "../../../trace/record.ts";
 import { TraceWriter } from "../../../trace/trace-writer.ts";
-import { findDefinition } from "../../catalog/lookups.ts";
+import { findDefinition } from "../../pack/lookups.ts";
 import { toKernelLimits } from "../../scenario/limits-schema.ts";
 import type { Scenario } from "../../scenario/model.ts";
 import { OVERTIME } from "../../scenario/timeline.ts";

@@ -7,7 +7,7 @@ import {
   type ExecResult,
 } from "../../../sim/process/exec.ts";
 import type { SimWorld } from "../../../sim/world.ts";
-import type { StartChanges, Word } from "../../../system/ports/exec.ts";
+import type { StartChanges, Word } from "../../../ports/exec.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { OperatorKeys } from "../../scenario/operator-schema.ts";
 import type { StartRule } from "../start-order.ts";

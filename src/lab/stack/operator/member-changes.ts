@@ -2,7 +2,7 @@
 // `topology/membership.ts` has the standings through which a node goes.
 import type { MemberChange } from "../../../sim/operator.ts";
 import { formatCommand } from "../../../sim/process/exec.ts";
-import type { Word } from "../../../system/ports/exec.ts";
+import type { Word } from "../../../ports/exec.ts";
 import { MEMBERSHIP, type Standing } from "../../../topology/membership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Group } from "./group.ts";

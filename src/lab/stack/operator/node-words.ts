@@ -1,6 +1,6 @@
 // The placeholders for the node that an operation concerns, as opposed to the one on which its command runs.
 import { Hosts } from "../../../sim/tcp/hosts.ts";
-import type { Word } from "../../../system/ports/exec.ts";
+import type { Word } from "../../../ports/exec.ts";
 
 export interface Subject {
   readonly node: string;

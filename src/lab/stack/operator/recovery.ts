@@ -1,7 +1,7 @@
 // The start of a group after all of it was down. Such a cluster does not form by itself: its operator finds the member with the latest
 // data, starts that one as a new cluster, and lets the others join it.
 import { formatCommand, type ExecResult } from "../../../sim/process/exec.ts";
-import type { Word } from "../../../system/ports/exec.ts";
+import type { Word } from "../../../ports/exec.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Group, GroupPlan } from "./group.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../../system/ports/node.ts";
+import type { NodeId } from "../../../ports/node.ts";
 import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { SimWorld } from "../../../sim/world.ts";

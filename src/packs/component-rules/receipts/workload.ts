@@ -1,8 +1,8 @@
 import { z } from "zod";
-import type { NodeEnv, NodeId, Program, RunningProgram } from "../../../system/ports/node.ts";
-import type { Timer } from "../../../system/ports/timers.ts";
-import type { Message } from "../../../system/ports/transport.ts";
-import type { PosCreated, PosSynced } from "../../../system/programs/pos-adapter/protocol.ts";
+import type { NodeEnv, NodeId, Program, RunningProgram } from "../../../ports/node.ts";
+import type { Timer } from "../../../ports/timers.ts";
+import type { Message } from "../../../ports/transport.ts";
+import type { PosCreated, PosSynced } from "../../../programs/pos-adapter/protocol.ts";
 import { findUntilMs, nodeFor, type ClientConfig, type Workload } from "../../../lab/pack/workload.ts";
 
 const moments = z.array(z.int().min(0), { error: "a list of times, such as [5s, 10s]" });

@@ -9,8 +9,8 @@ import { listBreaches, listReadsOf, type Breach } from "../../../history/promise
 import { guessReading } from "../../../history/promises/learn.ts";
 import { AUDIT_END_POINT, type AuditEnd } from "../../../lab/checkers/history/audit-log.ts";
 import { findUntilMs, type AuditorConfig, type ClientConfig } from "../../../lab/pack/workload.ts";
-import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
-import type { Message } from "../../../system/ports/transport.ts";
+import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
+import type { Message } from "../../../ports/transport.ts";
 import { listMembers } from "../../workloads/client/members.ts";
 import { isPath } from "../content.ts";
 import { createUuid, listPlaceholders } from "../values.ts";

@@ -2,8 +2,8 @@
 import { getOrAdd } from "../../../data/maps.ts";
 import type { AuditedStep, Exchange } from "../../../history/promises/audit.ts";
 import { toExchange } from "../../../lab/checkers/history/audit-log.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
-import type { Message } from "../../../system/ports/transport.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
+import type { Message } from "../../../ports/transport.ts";
 import { createUuid } from "../values.ts";
 import type { KeptNames, Users } from "../workload/session.ts";
 import { StepRunner, type Exchange as Sent, type StepEnd } from "../workload/step-runner.ts";

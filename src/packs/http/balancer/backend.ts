@@ -1,6 +1,6 @@
 // One server behind the balancer: its health as the balancer knows it, and the kept connections to it.
-import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
-import { SocketReader } from "../../../system/ports/socket-reader.ts";
+import type { NodeEnv, NodeId } from "../../../ports/node.ts";
+import { SocketReader } from "../../../ports/socket-reader.ts";
 import { ClientConnection } from "../client-connection.ts";
 import { formatHead, openTcp } from "../wire.ts";
 import { BALANCER_DEFAULTS, IDLE_POINT, type BalancerConfig } from "./config.ts";

@@ -1,9 +1,9 @@
 // The program `load-balancer`: a reverse proxy with round robin. It buffers requests, and streams responses.
 import type { Connection } from "../../../sim/tcp/connection.ts";
 import { Hosts } from "../../../sim/tcp/hosts.ts";
-import type { NodeEnv, Program } from "../../../system/ports/node.ts";
-import { SocketReader } from "../../../system/ports/socket-reader.ts";
-import type { Timer } from "../../../system/ports/timers.ts";
+import type { NodeEnv, Program } from "../../../ports/node.ts";
+import { SocketReader } from "../../../ports/socket-reader.ts";
+import type { Timer } from "../../../ports/timers.ts";
 import { byCodeUnit } from "../../../data/plain.ts";
 import { CLOSED, type ClientConnection, type NoAnswer } from "../client-connection.ts";
 import { getHeader, type Head, type ResponseHead } from "../parser.ts";

@@ -1,6 +1,6 @@
 // Gives a round fixed values, so that each order of its requests sends the same bytes. Only names from answers remain.
 import type { ListStep, PinnedRound } from "../../../lab/pack/request-list.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { isPath } from "../content.ts";
 import { createUuid, isList, isObject, ONLY_PLACEHOLDER, PLACEHOLDER, sortedEntries, toText } from "../values.ts";

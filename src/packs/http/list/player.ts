@@ -1,6 +1,6 @@
 // Sends the steps of a list in any order, each on a connection of its own.
 import type { ListAnswer, ListPlayer, ListStep, SendOptions } from "../../../lab/pack/request-list.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { getHeader } from "../parser.ts";
 import { toText, listPlaceholders } from "../values.ts";
 import type { HttpClientConfig } from "../workload/client.ts";

@@ -1,7 +1,7 @@
 // The `received` entry of `finally`: the requests that took effect at a route of a stub.
 import { z } from "zod";
 import type { FinalConfig, FinalKind } from "../../../lab/pack/pack.ts";
-import type { Program } from "../../../system/ports/node.ts";
+import type { Program } from "../../../ports/node.ts";
 import { toCanonicalText } from "../../../data/exact-json.ts";
 import { isRowPath, selectRows } from "../content.ts";
 import { reportTo } from "../values.ts";

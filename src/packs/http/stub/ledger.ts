@@ -1,6 +1,6 @@
 // The database of an outside API. It outlives the processes of its stub: an API that forgot its keys at a restart would
 // cause double effects by itself.
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { Content } from "../content.ts";
 import type { Request, Response } from "../server-connection.ts";

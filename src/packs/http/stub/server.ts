@@ -1,7 +1,7 @@
 // The program `http-stub`: an outside API with fixed routes. A request takes effect when it arrives.
-import { FaultlineError } from "../../../system/ports/errors.ts";
-import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
-import type { Message } from "../../../system/ports/transport.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
+import type { NodeEnv, Program, RunningProgram } from "../../../ports/node.ts";
+import type { Message } from "../../../ports/transport.ts";
 import { formatExactJson } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { getHeader } from "../parser.ts";

@@ -1,7 +1,7 @@
 // The extra requests of the fault `abandon`. They are no operations of the workload, so nobody judges or counts their answers.
 //
 // A few hundred whole POST requests would sell out a shop, or repeat an order. So a request with a body is never completed.
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import type { Sending } from "./request.ts";
 import { splitRequest, TIMEOUT_MS, type Step, type WrittenStep } from "./steps.ts";
 import { UserAgent } from "./user-agent.ts";

@@ -1,8 +1,8 @@
 // A client of the workload `http`: the steps of `setup` if it is the first, and then rounds of steps at a rate.
 import { findUntilMs, type ClientConfig } from "../../../lab/pack/workload.ts";
-import { crc32 } from "../../../system/ports/crc32.ts";
-import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
-import type { Timer } from "../../../system/ports/timers.ts";
+import { crc32 } from "../../../ports/crc32.ts";
+import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
+import type { Timer } from "../../../ports/timers.ts";
 import { toCanonicalText } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { requireMachine } from "../wire.ts";

@@ -1,7 +1,7 @@
 // Clients that collide: they wait for each other, so that their requests reach the service at one moment.
 import type { Workload } from "../../../lab/pack/workload.ts";
-import type { Random } from "../../../system/ports/random.ts";
-import type { Timer } from "../../../system/ports/timers.ts";
+import type { Random } from "../../../ports/random.ts";
+import type { Timer } from "../../../ports/timers.ts";
 import { hashText } from "../../../data/hash.ts";
 
 export const COLLISIONS = ["same-step", "same-values", "neighbours"] as const;

@@ -1,7 +1,7 @@
 import type { FinalKind } from "../../../lab/pack/pack.ts";
 import { noConfig } from "../../../lab/pack/program.ts";
 import type { Workload } from "../../../lab/pack/workload.ts";
-import type { Program } from "../../../system/ports/node.ts";
+import type { Program } from "../../../ports/node.ts";
 import { ROUND_TIMER, startClient, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
 import { readReply } from "./operations.ts";

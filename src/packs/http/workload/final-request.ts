@@ -1,6 +1,6 @@
 // The `request` entry of `finally`.
 import type { FinalConfig } from "../../../lab/pack/pack.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { toCanonicalText } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { selectRows } from "../content.ts";

@@ -1,6 +1,6 @@
 // Attempts as operations of the run. With `as`, they are reads and writes of a history.
 import type { Workload } from "../../../lab/pack/workload.ts";
-import type { OperationCall, Outcome } from "../../../system/ports/observer.ts";
+import type { OperationCall, Outcome } from "../../../ports/observer.ts";
 import { parseExactJson, readDigits, toCanonicalText } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { isJsonPath, selectJson, type Content } from "../content.ts";

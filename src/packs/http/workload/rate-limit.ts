@@ -1,5 +1,5 @@
 // A service may pass on the 429 of an outside API, as it may pass on a 503. Any other 429 is the service's own answer.
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { parseDuration } from "../../../text/units.ts";
 import { requireMachine } from "../wire.ts";
 

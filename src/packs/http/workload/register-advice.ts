@@ -1,6 +1,6 @@
 // Steps without `as` check no data. If they look like a write and a read of one key, this file finds the `as` that would mark them.
 import type { Plain } from "../../../data/plain.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { listPlaceholders, toText } from "../values.ts";
 import { isReadRequest } from "./operations.ts";
 import type { KeptNames } from "./session.ts";

@@ -1,7 +1,7 @@
 // `generator: register`: the steps stand in for the module of the workload `register`, whose client then does all else.
 import type { ClientModule } from "../../../sim/client-module.ts";
-import type { NodeEnv, NodeId, RunningProgram } from "../../../system/ports/node.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { NodeEnv, NodeId, RunningProgram } from "../../../ports/node.ts";
+import type { Random } from "../../../ports/random.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { startClient } from "../../workloads/client/client.ts";
 import { TIMEOUT_MS } from "../../workloads/fields.ts";

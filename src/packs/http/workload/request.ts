@@ -1,8 +1,8 @@
 // One request of a step or of `finally`: its bytes, its attempts, and the test of its status.
-import type { NodeEnv } from "../../../system/ports/node.ts";
-import type { Timer } from "../../../system/ports/timers.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
+import type { Timer } from "../../../ports/timers.ts";
 import { toCanonicalText } from "../../../data/exact-json.ts";
-import type { Message } from "../../../system/ports/transport.ts";
+import type { Message } from "../../../ports/transport.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { parseDuration } from "../../../text/units.ts";
 import type { Content } from "../content.ts";

@@ -1,12 +1,12 @@
 // The steps of `setup`, which the first client of a workload sends once, before any round.
-import type { NodeEnv } from "../../../system/ports/node.ts";
-import type { Timer } from "../../../system/ports/timers.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
+import type { Timer } from "../../../ports/timers.ts";
 import { formatKey, Prepared } from "./session.ts";
 import type { StepRunner } from "./step-runner.ts";
 import type { StepVerdicts } from "./step-verdicts.ts";
 import { findStepsForKeys } from "./step-names.ts";
 import type { Step } from "./steps.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 
 /** Time for which a server that refuses connections may still be starting. */
 export const START_WAIT_MS = 30_000;

@@ -1,6 +1,6 @@
 // A note for a workload that sent fewer requests than its scenario asks for.
 import type { ClientConfig } from "../../../lab/pack/workload.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { formatDuration } from "../../../text/units.ts";
 import type { WorkloadFields } from "./steps.ts";
 import type { Team } from "./team.ts";

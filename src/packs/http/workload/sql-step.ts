@@ -1,5 +1,5 @@
 // A step with `sql`: a statement by which a test prepares or reads the database. Its rows are the JSON of its answer.
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { formatExactJson, parseExactNumber } from "../../../data/exact-json.ts";
 import { findUrlClient } from "../../stores/queries/clients.ts";

@@ -1,7 +1,7 @@
 // The prober of the workload `http`. A probe is a round up to its last write, since the earlier steps may keep values for that one.
 import type { Plain } from "../../../data/plain.ts";
 import type { ClientConfig, ProberConfig } from "../../../lab/pack/workload.ts";
-import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
+import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
 import { Prober, type ProbeConnection } from "../../workloads/client/prober.ts";
 import { recordWrites } from "../audit/exchanges.ts";
 import { isReadRequest } from "./operations.ts";

@@ -1,7 +1,7 @@
 // Runs one step: builds its request, sends it, records each attempt as an operation, and keeps values of the answer.
 // The caller chooses the steps and their order, and decides what a failure means.
-import type { NodeEnv } from "../../../system/ports/node.ts";
-import type { Message } from "../../../system/ports/transport.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
+import type { Message } from "../../../ports/transport.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { isPath, type Content } from "../content.ts";
 import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../values.ts";
@@ -11,7 +11,7 @@ import type { KeptNames, Users } from "./session.ts";
 import { fillStatement, parseDatabaseUrl } from "./sql-step.ts";
 import { WITHIN_MS, type Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import { Abandoner } from "./abandoner.ts";
 
 /** A request after its last attempt. */

@@ -1,5 +1,5 @@
 // Turns the ends of a client's steps into records for the rules: violations, and reasons why the run proves nothing.
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { formatDuration } from "../../../text/units.ts";
 import { requireMachine } from "../wire.ts";
 import {

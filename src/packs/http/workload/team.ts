@@ -1,5 +1,5 @@
 // The state that the clients of one workload share in a run, outside their machines.
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { requireMachine } from "../wire.ts";
 import type { RoundGuard } from "./round-guard.ts";
 import type { Prepared } from "./session.ts";

@@ -1,13 +1,13 @@
 // One client's way to a response: name resolution, kept connections, cookies, redirects and a time limit.
-import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
-import type { Timer } from "../../../system/ports/timers.ts";
+import type { NodeEnv, NodeId } from "../../../ports/node.ts";
+import type { Timer } from "../../../ports/timers.ts";
 import { byCodeUnit } from "../../../data/plain.ts";
 import { formatDuration } from "../../../text/units.ts";
 import { ClientConnection, CLOSED, type NoAnswer } from "../client-connection.ts";
 import { Content } from "../content.ts";
 import { getHeader, type ResponseHead } from "../parser.ts";
 import { encodeUtf8, formatHead, openTcp, requireMachine, type HeaderList } from "../wire.ts";
-import type { Message } from "../../../system/ports/transport.ts";
+import type { Message } from "../../../ports/transport.ts";
 import { listMembers } from "../../workloads/client/members.ts";
 import type { CookieJar } from "./cookie-jar.ts";
 import { isLimitInjected, TOO_MANY_REQUESTS } from "./rate-limit.ts";

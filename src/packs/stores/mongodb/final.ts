@@ -1,9 +1,9 @@
 // The entry `mongosh` of `finally`: a script that runs against the primary, from a client of its own.
 import type { FinalConfig } from "../../../lab/pack/pack.ts";
 import { onRealMachine } from "../../../sim/real-processes.ts";
-import { assert } from "../../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
-import { SocketReader } from "../../../system/ports/socket-reader.ts";
+import { assert } from "../../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../../ports/node.ts";
+import { SocketReader } from "../../../ports/socket-reader.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { formatExactJson, readDigits, toCanonicalText } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";

@@ -15,8 +15,8 @@
 import { z } from "zod";
 import type { FinalKind, Pack } from "../../../lab/pack/pack.ts";
 import { plainSchema } from "../../../lab/scenario/config-schema.ts";
-import { assert } from "../../../system/ports/errors.ts";
-import type { Program } from "../../../system/ports/node.ts";
+import { assert } from "../../../ports/errors.ts";
+import type { Program } from "../../../ports/node.ts";
 import { defineServer } from "../../../hosts/threaded/define-server.ts";
 import { isInitPath, MONGODB, mongodbConfig, type MongodbConfig } from "./config.ts";
 import { mongodbStalls, mongodbStepDown } from "./faults.ts";

@@ -1,4 +1,4 @@
-import { assert } from "../../../system/ports/errors.ts";
+import { assert } from "../../../ports/errors.ts";
 import { mysqlClient } from "../mysql/client.ts";
 import { postgresClient } from "../postgres/client.ts";
 import type { SqlClient } from "../sql/client.ts";

@@ -1,6 +1,6 @@
 // The `sql` entry of `finally`.
 import type { FinalConfig } from "../../../lab/pack/pack.ts";
-import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
+import type { NodeEnv, NodeId } from "../../../ports/node.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import {
   formatExactJson,

@@ -10,7 +10,7 @@
 import { z } from "zod";
 import type { FinalKind, Pack } from "../../../lab/pack/pack.ts";
 import { plainSchema } from "../../../lab/scenario/config-schema.ts";
-import type { Program } from "../../../system/ports/node.ts";
+import type { Program } from "../../../ports/node.ts";
 import { SQL_CLIENTS } from "./clients.ts";
 import { sendFinalSql, type FinalSqlConfig } from "./final-sql.ts";
 

@@ -1,7 +1,7 @@
 // One statement from a simulated client, on a connection of its own.
-import { assert } from "../../../system/ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
-import { SocketReader } from "../../../system/ports/socket-reader.ts";
+import { assert } from "../../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../../ports/node.ts";
+import { SocketReader } from "../../../ports/socket-reader.ts";
 import type { Login, SqlClient, SqlResult } from "../sql/client.ts";
 
 /** Time after which a statement that still waits, as for a lock, has failed. */

@@ -1,10 +1,6 @@
 import { z } from "zod";
-import {
-  SETTING_NAMES,
-  type SettingName,
-  type WrittenValue,
-} from "../../../system/programs/redis/settings/settings.ts";
-import { findSettingProblem } from "../../../system/programs/redis/settings/validation.ts";
+import { SETTING_NAMES, type SettingName, type WrittenValue } from "../../../programs/redis/settings/settings.ts";
+import { findSettingProblem } from "../../../programs/redis/settings/validation.ts";
 
 const EXPECTED: Readonly<Record<SettingName | "user", string>> = {
   appendfsync: "everysec, always or no",

@@ -1,8 +1,8 @@
 import type { ProgramDefinition } from "../../../lab/pack/program.ts";
 import { redisConfig } from "./config.ts";
 import { openRedisStore } from "./store.ts";
-import type { RedisData } from "../../../system/programs/redis/server.ts";
-import type { RedisConfig } from "../../../system/programs/redis/settings/settings.ts";
+import type { RedisData } from "../../../programs/redis/server.ts";
+import type { RedisConfig } from "../../../programs/redis/settings/settings.ts";
 
 export const redis: ProgramDefinition = {
   name: "redis",
@@ -20,7 +20,7 @@ export const redis: ProgramDefinition = {
   openStore: (running) => openRedisStore(running as RedisData),
   paths: { keys: ["init"], isPath: () => true },
   async load({ config, nodes, onFile }) {
-    const server = (await import("../../../system/programs/redis/server.ts")).createRedisServer();
+    const server = (await import("../../../programs/redis/server.ts")).createRedisServer();
     const { init, ...settings } = (config ?? {}) as RedisConfig & { readonly init?: string | readonly string[] };
     if (init === undefined) return server;
     const image = JSON.stringify((await import("./host/init-image.ts")).readInitImage(init, onFile));

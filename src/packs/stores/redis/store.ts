@@ -1,7 +1,7 @@
 // The keys of a Redis server as a store. A text or a hash is one item, and so is each member of another collection.
 import type { Store, StoreDump, StoredItem } from "../../../lab/pack/store.ts";
-import type { Image } from "../../../system/programs/redis/persistence/image.ts";
-import type { RedisData } from "../../../system/programs/redis/server.ts";
+import type { Image } from "../../../programs/redis/persistence/image.ts";
+import type { RedisData } from "../../../programs/redis/server.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { decodeUtf8 } from "./call-reader.ts";
 import { findKeyShape } from "./keys.ts";

@@ -1,7 +1,7 @@
 // One client of a workload. The first prepares the system; all then make operations; and one makes the final reads.
 import type { WorkloadRevision } from "../../../lab/scenario/client-schema.ts";
-import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
-import type { Message } from "../../../system/ports/transport.ts";
+import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
+import type { Message } from "../../../ports/transport.ts";
 import { REFUSAL_MS, SETTLE_MS, TIMEOUT_MS, toMilliseconds } from "../fields.ts";
 import { drawWrite, type Completion, type Generator, type Kind, type Request, type Turn } from "../kind.ts";
 import { POINTS } from "../points.ts";

@@ -1,5 +1,5 @@
 // After the faults, one client reads all data at every node, round after round, until the nodes agree or a time limit passes.
-import type { Clock } from "../../../system/ports/clock.ts";
+import type { Clock } from "../../../ports/clock.ts";
 import type { Generator } from "../kind.ts";
 import type { Recorder } from "./recorder.ts";
 import { isConnectionError, TIMED_OUT, type Session } from "./session.ts";

@@ -1,5 +1,5 @@
 // Clients follow an operator's changes of membership, as they would a load balancer.
-import type { Message } from "../../../system/ports/transport.ts";
+import type { Message } from "../../../ports/transport.ts";
 import type { Team } from "./team.ts";
 
 interface MembersOrder {

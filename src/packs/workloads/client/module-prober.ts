@@ -1,6 +1,6 @@
 // The prober of a workload with a `client`. Each of its connections is a session with its own copy of the user's module.
 import type { ProberConfig } from "../../../lab/pack/workload.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { TIMEOUT_MS, toMilliseconds } from "../fields.ts";
 import { drawWrite, type Kind, type Request, type Turn } from "../kind.ts";
 import { ClientError } from "../results.ts";

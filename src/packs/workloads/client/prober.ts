@@ -4,8 +4,8 @@
 // Once another node has begun to acknowledge writes, a prober also reads what was written there. A deposed leader that still serves
 // then returns an old value, whether or not a client of the workload happens to ask it.
 import { findUntilMs, type ClientConfig, type ProberConfig } from "../../../lab/pack/workload.ts";
-import { assert } from "../../../system/ports/errors.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import { assert } from "../../../ports/errors.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 
 const PERIOD_MS = 250;
 const READ_PERIOD_MS = 1_000;

@@ -1,6 +1,6 @@
 import type { OperationFacts } from "../../../lab/checkers/history/recorded-operations.ts";
-import type { Clock } from "../../../system/ports/clock.ts";
-import type { Observer } from "../../../system/ports/observer.ts";
+import type { Clock } from "../../../ports/clock.ts";
+import type { Observer } from "../../../ports/observer.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { needsWritableSystem } from "../../../lab/checkers/history/writes.ts";
 import { OK, type Caller, type Completion, type Request } from "../kind.ts";

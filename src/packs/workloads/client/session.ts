@@ -1,7 +1,7 @@
 // The user's client, opened at one node: calls its functions, and decides whether each ended `ok`, `fail` or `info`.
 import type { ClientModule, OpenedConnections } from "../../../sim/client-module.ts";
-import { assert } from "../../../system/ports/errors.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import { assert } from "../../../ports/errors.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { formatDuration } from "../../../text/units.ts";
 import { shorten } from "../../../text/words.ts";
 import { OK, ONLY_KEY, type Completion, type Kind, type Request } from "../kind.ts";

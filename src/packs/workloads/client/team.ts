@@ -1,6 +1,6 @@
 // The settings of a client, and the state that the clients of one workload share in a run, outside their machines.
-import { assert } from "../../../system/ports/errors.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import { assert } from "../../../ports/errors.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import type { Generator } from "../kind.ts";
 import { Ownership } from "./ownership.ts";
 import type { ClientConfig } from "../../../lab/pack/workload.ts";

@@ -1,4 +1,4 @@
-import type { Timer, Timers } from "../../../system/ports/timers.ts";
+import type { Timer, Timers } from "../../../ports/timers.ts";
 
 /** The end of a call of the user's code. */
 export type CallEnd =

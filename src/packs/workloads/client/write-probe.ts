@@ -1,6 +1,6 @@
 // The load may end before the system has recovered. One client then goes on trying writes, so that `majority-serves` can tell a
 // slow recovery from none. These *write probes* follow the final reads and stay outside the history, so no other rule sees them.
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import type { Request } from "../kind.ts";
 import { POINTS } from "../points.ts";
 import type { Recorder } from "./recorder.ts";

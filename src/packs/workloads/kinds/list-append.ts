@@ -3,7 +3,7 @@ import type { IsolationLevel } from "../../../history/anomaly.ts";
 import type { ClientOperation, Datum } from "../../../history/client-operation.ts";
 import { checkIsolation } from "../../../history/isolation/isolation.ts";
 import { listWords } from "../../../text/words.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { chance, REFUSED } from "../kind.ts";
 import type { Caller, Generator, GeneratorOptions, Kind, Request, Turn } from "../kind.ts";

@@ -1,7 +1,7 @@
 import type { ClientOperation } from "../../../history/client-operation.ts";
 import { checkLock } from "../../../history/models/lock.ts";
 import type { RecordedOperation } from "../../../lab/checkers/history/recorded-operations.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import { durationText, TIMEOUT_MS, toMilliseconds } from "../fields.ts";
 import { OK, REFUSED, type Generator, type GeneratorOptions, type Kind, type Request, type Turn } from "../kind.ts";
 import { isAbsent, isResponse, refuseResult, toScalar } from "../results.ts";

@@ -1,7 +1,7 @@
 import { groupBy } from "../../../data/maps.ts";
 import { type ClientHistory, type ClientOperation } from "../../../history/client-operation.ts";
 import { checkLog } from "../../../history/models/log.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import { durableReadsField } from "../fields.ts";
 import {
   chance,

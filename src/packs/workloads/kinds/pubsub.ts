@@ -7,7 +7,7 @@ import {
   type RecordedOperations,
 } from "../../../lab/checkers/history/recorded-operations.ts";
 import type { Violation } from "../../../results/verdict.ts";
-import type { Observer } from "../../../system/ports/observer.ts";
+import type { Observer } from "../../../ports/observer.ts";
 import { formatSeconds } from "../../../text/units.ts";
 import { listWords, plural } from "../../../text/words.ts";
 import type { Micros, PointRecord, TraceRecord } from "../../../trace/record.ts";

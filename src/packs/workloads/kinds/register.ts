@@ -1,5 +1,5 @@
 import { splitByKey, type ClientHistory } from "../../../history/client-operation.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { writeOnceKeysField } from "../fields.ts";
 import { chance, hasFailedToWrite, OK, REFUSED } from "../kind.ts";

@@ -4,7 +4,7 @@
 // Not every client can create keys: its `write` may be an UPDATE of rows that `setup` inserted. So one new key is first written
 // and read outside the history, and new keys are used only if that *trial* returned the value.
 import { identityOf } from "../../../history/client-operation.ts";
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { chance, type Attempt, type Caller, type Request, type Turn } from "../kind.ts";
 import { toScalar } from "../results.ts";

@@ -7,7 +7,7 @@
 // were seen to be back, the repetition therefore gives them time first.
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../text/units.ts";
-import { findWorkload, listedRules } from "../../../lab/catalog/lookups.ts";
+import { findWorkload, listedRules } from "../../../lab/pack/lookups.ts";
 import type { RunFindings, RunHooks } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
 import { recheck } from "../../../runner/plans/generate-plan.ts";

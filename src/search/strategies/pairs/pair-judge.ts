@@ -18,7 +18,7 @@ import type {
   SurveyedStep,
   ListSurvey,
 } from "../../../races/pair-model.ts";
-import { assert } from "../../../system/ports/errors.ts";
+import { assert } from "../../../ports/errors.ts";
 
 /** An observation that no order has, before a run of its own has confirmed it. */
 export interface Alarm {

@@ -25,7 +25,7 @@ import { PairJudge, type Alarm } from "./pair-judge.ts";
 import { TestCases } from "./test-cases.ts";
 import type { ExperimentRef, PairTask, ListSurvey, PairReport } from "../../../races/pair-model.ts";
 import { maskTexts } from "../../../text/secrets/secrets.ts";
-import { createMask } from "../../../lab/secrets/find-secrets.ts";
+import { createMask } from "../../../catalog/find-secrets.ts";
 import { exitCodeOf } from "../../../lab/run/outcome.ts";
 import { asChecked } from "../../../lab/run/warnings.ts";
 import { listRunWarnings } from "../../../results/warnings.ts";

@@ -1,6 +1,6 @@
 // Commands and variables in the fields of faults. A fault is written back as it was read, so these schemas convert nothing.
 import { z } from "zod";
-import type { Word } from "../../../system/ports/exec.ts";
+import type { Word } from "../../../ports/exec.ts";
 
 /** The program of nodes with `command`. Its pack runs them. */
 export const COMMAND_PROGRAM = "command";

@@ -1,5 +1,5 @@
-import type { ProcessTimer } from "../../../system/ports/scheduler.ts";
-import type { Timer, Timers } from "../../../system/ports/timers.ts";
+import type { ProcessTimer } from "../../../ports/scheduler.ts";
+import type { Timer, Timers } from "../../../ports/timers.ts";
 
 /** A handle or request, in the sense of libuv. */
 export interface LoopSource {

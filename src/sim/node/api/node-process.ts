@@ -1,9 +1,9 @@
 import type { ChildProcess } from "node:child_process";
 import type { Server } from "node:net";
-import type { Clock } from "../../../system/ports/clock.ts";
-import { assert } from "../../../system/ports/errors.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
-import type { Scheduler } from "../../../system/ports/scheduler.ts";
+import type { Clock } from "../../../ports/clock.ts";
+import { assert } from "../../../ports/errors.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
+import type { Scheduler } from "../../../ports/scheduler.ts";
 import { AsyncContexts } from "./async-contexts.ts";
 import { Border } from "./border.ts";
 import { ProcessTimers } from "./clock/process-timers.ts";

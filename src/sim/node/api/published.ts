@@ -1,8 +1,8 @@
 // The meaning of what a program publishes on Faultline's channels of `node:diagnostics_channel`, in a simulated or a live process.
 import { inspect } from "node:util";
-import { EVENT_CHANNEL, INSTANCE_CHANNEL, type InstanceRequest } from "../../../system/ports/events.ts";
-import type { Observer } from "../../../system/ports/observer.ts";
-import type { Fields } from "../../../system/ports/transport.ts";
+import { EVENT_CHANNEL, INSTANCE_CHANNEL, type InstanceRequest } from "../../../ports/events.ts";
+import type { Observer } from "../../../ports/observer.ts";
+import type { Fields } from "../../../ports/transport.ts";
 import { EventCheck, isValue } from "./event-check.ts";
 
 /** `faultline:lock` is the channel of the state `lock`. */

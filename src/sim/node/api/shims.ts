@@ -1,4 +1,4 @@
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import type { Storage } from "./async-contexts.ts";
 import { shortenPaths } from "./border.ts";
 import { dates, readings } from "./clock/dates.ts";

@@ -1,4 +1,4 @@
-import type { Random } from "../../../system/ports/random.ts";
+import type { Random } from "../../../ports/random.ts";
 import type { AsyncContexts } from "./async-contexts.ts";
 import type { EventLoop } from "./event-loop.ts";
 

@@ -1,6 +1,6 @@
 // A process whose main program is ours, and which loads the user's file as a module.
 import { basename } from "node:path";
-import type { Program } from "../../../system/ports/node.ts";
+import type { Program } from "../../../ports/node.ts";
 import type { ClientModule, OpenedConnections } from "../../client-module.ts";
 import { toFileUrl } from "../api/border.ts";
 import { Network } from "../api/net/network.ts";

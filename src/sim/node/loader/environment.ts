@@ -1,5 +1,5 @@
-import type { Word } from "../../../system/ports/exec.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { Word } from "../../../ports/exec.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 
 /** A text with placeholders, or one that is repeated for several nodes of the group. */
 export type EnvValue = Word;

@@ -1,7 +1,7 @@
 import { basename, dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FaultlineError } from "../../../system/ports/errors.ts";
-import type { NodeEnv, Program } from "../../../system/ports/node.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
+import type { NodeEnv, Program } from "../../../ports/node.ts";
 import { callerFile } from "./caller-file.ts";
 import type { FileListener } from "./code-file.ts";
 import { hostedProgram, type HostedProgramOptions } from "./start-process.ts";

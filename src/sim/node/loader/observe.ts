@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import type { Fields } from "../../../system/ports/transport.ts";
+import type { Fields } from "../../../ports/transport.ts";
 import { matchSafely } from "./safe-match.ts";
 import type { LineListener } from "./start-process.ts";
 

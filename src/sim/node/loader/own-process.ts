@@ -6,8 +6,8 @@ import { invalidType } from "../api/argument-errors.ts";
 import { USER_CALLS } from "../api/facts.ts";
 import { PLATFORM } from "../api/linux.ts";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
-import { ProcessExit } from "../../../system/ports/errors.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import { ProcessExit } from "../../../ports/errors.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
 import { sandbox } from "../patches/sandbox.ts";
 import { mainProcess } from "../patches/main-realm.ts";
 

@@ -1,5 +1,5 @@
 import { PassThrough } from "node:stream";
-import type { StandardStreams } from "../../../system/ports/streams.ts";
+import type { StandardStreams } from "../../../ports/streams.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 
 /** Creates a `process.stdin` that is a pipe from `streams`. As in Node.js, it keeps the process alive only while the program listens. */

@@ -7,8 +7,8 @@ import { inspect, isDeepStrictEqual, stripVTControlCharacters } from "node:util"
 import { Border } from "../api/border.ts";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessShims } from "../api/shims.ts";
-import { FaultlineError } from "../../../system/ports/errors.ts";
-import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
+import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
 import type { VersionedProgram } from "../../process/node-world.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";

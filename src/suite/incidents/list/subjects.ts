@@ -1,5 +1,5 @@
 // Finds the subjects of incidents in the survey of a scenario: its services, the nodes that those call, and its clusters.
-import { findDefinition, findWorkload } from "../../../lab/catalog/lookups.ts";
+import { findDefinition, findWorkload } from "../../../lab/pack/lookups.ts";
 import type { ProgramDefinition } from "../../../lab/pack/program.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../../lab/scenario/nodes.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { kvClient, type KvClientConfig } from "../../../../src/packs/component-rules/ha/workloads/kv.ts";
-import { nodeId, type NodeEnv } from "../../../../src/system/ports/node.ts";
-import type { Message } from "../../../../src/system/ports/transport.ts";
+import { nodeId, type NodeEnv } from "../../../../src/ports/node.ts";
+import type { Message } from "../../../../src/ports/transport.ts";
 import { TestWorld, type Body } from "../../../sim/world.ts";
 
 /** What a node answers to a request, beside its type and id. */

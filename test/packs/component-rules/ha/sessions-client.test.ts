@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { sessionsClient } from "../../../../src/packs/component-rules/ha/workloads/sessions.ts";
-import type { NodeEnv } from "../../../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../../../src/ports/node.ts";
 import { TestWorld } from "../../../sim/world.ts";
 
 const application = ({ transport }: NodeEnv): void => {

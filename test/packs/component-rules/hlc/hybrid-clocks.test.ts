@@ -275,7 +275,7 @@ describe("without hybrid clocks", () => {
 
   // The checkers do not follow the messages of these programs: none of them may keep a clock unseen.
   it("ha-node and the programs beside it are what they are taken for", () => {
-    const rooms = ["ha-node", "isolation-device", "redis"].map((name) => `src/system/programs/${name}`);
+    const rooms = ["ha-node", "isolation-device", "redis"].map((name) => `src/programs/${name}`);
     const files = rooms.flatMap((room) =>
       readdirSync(room, { recursive: true, encoding: "utf8" })
         .filter((file) => file.endsWith(".ts"))

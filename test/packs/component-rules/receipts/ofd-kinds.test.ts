@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../../src/sim/faults/registry.ts";
-import { SimOfdClient } from "../../../../src/system/programs/ofd/client.ts";
-import { ofdServer } from "../../../../src/system/programs/ofd/server.ts";
-import type { NodeEnv, Program } from "../../../../src/system/ports/node.ts";
+import { SimOfdClient } from "../../../../src/programs/ofd/client.ts";
+import { ofdServer } from "../../../../src/programs/ofd/server.ts";
+import type { NodeEnv, Program } from "../../../../src/ports/node.ts";
 import { FaultWorld, id } from "../../../sim/faults/fault-world.ts";
 import { faultSchema } from "../../../sim/faults/built-in.ts";
 

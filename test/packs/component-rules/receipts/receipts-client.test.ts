@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { receiptsClient, type ReceiptsClientConfig } from "../../../../src/packs/component-rules/receipts/workload.ts";
-import { nodeId, type NodeEnv } from "../../../../src/system/ports/node.ts";
-import type { Message } from "../../../../src/system/ports/transport.ts";
+import { nodeId, type NodeEnv } from "../../../../src/ports/node.ts";
+import type { Message } from "../../../../src/ports/transport.ts";
 import { TestWorld } from "../../../sim/world.ts";
 
 /** What a till answers to its nth question, from 1; `undefined` for nothing. */

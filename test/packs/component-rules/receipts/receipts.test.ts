@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FaultFacts, RunFacts } from "../../../../src/lab/checkers/facts.ts";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../../src/lab/checkers/checker-set.ts";
 import type { Message, Plain } from "../../../../src/data/plain.ts";
 import type { RecordId } from "../../../../src/trace/record.ts";

@@ -3,7 +3,7 @@ import type { Writable } from "node:stream";
 import { constants, deflateRawSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { FrameParser, MESSAGE_BYTES_MAX } from "../../../../src/packs/http/websocket/frames.ts";
 import { Conversation } from "../../../../src/trace/calls/conversation.ts";
 import { describeMessage } from "../../../../src/trace/calls/message.ts";

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, beforeEach, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../../src/lab/scenario/model.ts";
-import { maskRecords } from "../../../../src/lab/secrets/find-secrets.ts";
+import { maskRecords } from "../../../../src/catalog/find-secrets.ts";
 import { buildPageContent } from "../../../../src/report/model/page-content.ts";
 import { isHeartbeatType } from "../../../../src/report/words.ts";
 import { runScenario } from "../../../../src/runner/run-scenario.ts";

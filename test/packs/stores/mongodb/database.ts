@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { runScenario } from "../../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../../src/lab/scenario/model.ts";
 import type { Call } from "../../../../src/trace/calls/call.ts";

@@ -1,7 +1,7 @@
 import { Long, ObjectId, serialize } from "bson";
 import { describe, expect, it } from "vitest";
 import { checkScenario } from "../../../../src/lab/scenario/validate.ts";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { isInitPath } from "../../../../src/packs/stores/mongodb/config.ts";
 import type { Document } from "../../../../src/packs/stores/mongodb/protocol/bson.ts";
 import { toPlain } from "../../../../src/packs/stores/mongodb/protocol/values.ts";

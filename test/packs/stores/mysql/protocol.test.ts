@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { mysqlConfig } from "../../../../src/packs/stores/mysql/config.ts";
 import { MysqlCallReader } from "../../../../src/packs/stores/mysql/protocol/call-reader.ts";
 import { mysqlDecoder } from "../../../../src/packs/stores/mysql/protocol/decoder.ts";
@@ -14,7 +14,7 @@ import { splitScript } from "../../../../src/packs/stores/mysql/protocol/split-s
 import { Statement } from "../../../../src/packs/stores/mysql/protocol/statement.ts";
 import { isCommitDurable } from "../../../../src/packs/stores/mysql/settings.ts";
 import { encodeMessage } from "../../../../src/packs/stores/postgres/protocol/messages.ts";
-import { encodeHello } from "../../../../src/system/ports/tls-hello.ts";
+import { encodeHello } from "../../../../src/ports/tls-hello.ts";
 import { Conversation } from "../../../../src/trace/calls/conversation.ts";
 import { decodeMessage } from "../../../../src/trace/decoder.ts";
 

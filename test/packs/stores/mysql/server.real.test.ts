@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { loadScenarios } from "../../../../src/cli/scenario-files.ts";
 import { decodeRecord } from "../../../../src/trace/decoder.ts";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { allRight, BURST, explain, grade } from "../../../service/tasks/explain.ts";
 import { runStack, server } from "../../http/stack.ts";
 import {

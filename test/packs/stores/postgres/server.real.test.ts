@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { decodeRecord } from "../../../../src/trace/decoder.ts";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { testFolder } from "../../../e2e/run-cli.ts";
 import { createScenario, runWithDatabase, TABLE } from "./database.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { Conversation } from "../../../../src/trace/calls/conversation.ts";
 
 it.each([

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../../src/sim/faults/registry.ts";
-import { SimRedisClient } from "../../../../src/system/programs/redis/client.ts";
-import { redisServer } from "../../../../src/system/programs/redis/server.ts";
-import type { NodeEnv, Program } from "../../../../src/system/ports/node.ts";
+import { SimRedisClient } from "../../../../src/programs/redis/client.ts";
+import { redisServer } from "../../../../src/programs/redis/server.ts";
+import type { NodeEnv, Program } from "../../../../src/ports/node.ts";
 import { FaultWorld, id } from "../../../sim/faults/fault-world.ts";
 import { faultSchema } from "../../../sim/faults/built-in.ts";
 

@@ -3,9 +3,9 @@ import { redisConfig } from "../../../../src/packs/stores/redis/config.ts";
 import { REDIS_NOTES } from "../../../../src/packs/stores/redis/notes.ts";
 import type { FaultText } from "../../../../src/sim/faults/registry.ts";
 import { tcp } from "../../../../src/sim/tcp/tcp-stack.ts";
-import type { NodeEnv, Program } from "../../../../src/system/ports/node.ts";
-import { redisServer } from "../../../../src/system/programs/redis/server.ts";
-import type { RedisConfig } from "../../../../src/system/programs/redis/settings/settings.ts";
+import type { NodeEnv, Program } from "../../../../src/ports/node.ts";
+import { redisServer } from "../../../../src/programs/redis/server.ts";
+import type { RedisConfig } from "../../../../src/programs/redis/settings/settings.ts";
 import { FaultWorld, id } from "../../../sim/faults/fault-world.ts";
 
 /** Inline commands by their time in ms. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Disk } from "../../../../src/system/ports/disk.ts";
-import { DiskError } from "../../../../src/system/ports/errors.ts";
+import type { Disk } from "../../../../src/ports/disk.ts";
+import { DiskError } from "../../../../src/ports/errors.ts";
 import type { FaultText } from "../../../../src/sim/faults/registry.ts";
 import { PLAIN_DISK, type Body } from "../../world.ts";
 import { FaultWorld, id } from "../fault-world.ts";

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { FailStopError } from "../../../../src/system/ports/errors.ts";
-import type { NodeEnv } from "../../../../src/system/ports/node.ts";
+import { FailStopError } from "../../../../src/ports/errors.ts";
+import type { NodeEnv } from "../../../../src/ports/node.ts";
 import type { Body } from "../../world.ts";
 import { FaultWorld, id, nodes } from "../fault-world.ts";
 import { faultSchema } from "../built-in.ts";
-import { BUILT_IN_FAULTS } from "../../../../src/lab/catalog/all-packs.ts";
+import { BUILT_IN_FAULTS } from "../../../../src/catalog/all-packs.ts";
 
 const text = new TextEncoder();
 const read = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);

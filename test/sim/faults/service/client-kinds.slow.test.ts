@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { FaultInput, ScenarioInput } from "../../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../../src/lab/scenario/validate.ts";
-import { createCatalog } from "../../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { runScenario } from "../../../../src/runner/run-scenario.ts";
 
 const run = join(import.meta.dirname, "programs/ends.cjs");

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import type { NodeEnv } from "../../../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../../../src/ports/node.ts";
 import { notesOf } from "./everyday-node.ts";
 import { hostedWorld } from "./hosts.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeEnv } from "../../../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../../../src/ports/node.ts";
 import type { WorldOptions } from "../../world.ts";
 import { hostedWorld } from "./hosts.ts";
 

@@ -5,7 +5,7 @@ import { onTestFinished } from "vitest";
 import { hostedProgram, type HostedProgramOptions } from "../../../../src/sim/node/loader/start-process.ts";
 import { ProcessShims } from "../../../../src/sim/node/api/shims.ts";
 import { outsideNodes } from "../../../../src/sim/node/patches/sandbox.ts";
-import type { NodeEnv } from "../../../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../../../src/ports/node.ts";
 import { TestWorld, type WorldOptions } from "../../world.ts";
 
 /** Writes files of a program, by path, to a folder that is gone after the test. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { lineReader, type Observe } from "../../../../src/sim/node/loader/observe.ts";
-import { silentObserver } from "../../../../src/system/ports/observer.ts";
-import type { NodeEnv } from "../../../../src/system/ports/node.ts";
+import { silentObserver } from "../../../../src/ports/observer.ts";
+import type { NodeEnv } from "../../../../src/ports/node.ts";
 
 /** States that lines give, as `key=value` and their fields. */
 function statesOf(observe: Observe, ...lines: string[]): string[] {

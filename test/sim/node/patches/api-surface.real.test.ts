@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { ProcessShims } from "../../../../src/sim/node/api/shims.ts";
 import { sandbox } from "../../../../src/sim/node/patches/sandbox.ts";
-import type { NodeEnv } from "../../../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../../../src/ports/node.ts";
 import { TestWorld } from "../../world.ts";
 import { surface, type Member } from "./surface.ts";
 

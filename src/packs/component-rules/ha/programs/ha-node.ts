@@ -3,8 +3,8 @@ import type { NodeState } from "../../../../components/failover/failover-coordin
 import type { GuardState } from "../../../../components/guard/guard-state.ts";
 import type { ReplicaState } from "../../../../components/replication/replication-replica.ts";
 import type { SplitBrainState } from "../../../../components/split-brain/split-brain-coordinator.ts";
-import type { HealthLevel } from "../../../../system/ports/split-brain.ts";
-import { contradictions, type CombinedSettings } from "../../../../system/programs/ha-node/combinations.ts";
+import type { HealthLevel } from "../../../../ports/split-brain.ts";
+import { contradictions, type CombinedSettings } from "../../../../programs/ha-node/combinations.ts";
 import type { KnownStates } from "../../../../lab/scenario/check-states.ts";
 import { allOf, count, ms, peer, server, YES_NO, type ProgramDefinition } from "../../../../lab/pack/program.ts";
 import { RAFT_STATES } from "./raft-states.ts";
@@ -182,5 +182,5 @@ export const haNode: ProgramDefinition = {
   states: HA_NODE_STATES,
   records: DATABASE,
   components: DATABASE_COMPONENTS,
-  load: async () => (await import("../../../../system/programs/ha-node/ha-node.ts")).haNode,
+  load: async () => (await import("../../../../programs/ha-node/ha-node.ts")).haNode,
 };

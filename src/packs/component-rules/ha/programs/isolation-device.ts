@@ -6,5 +6,5 @@ export const isolationDevice: ProgramDefinition = {
   components: [],
   config: noConfig,
   states: { "isolates>": YES_NO },
-  load: async () => (await import("../../../../system/programs/isolation-device/isolation-device.ts")).isolationDevice,
+  load: async () => (await import("../../../../programs/isolation-device/isolation-device.ts")).isolationDevice,
 };

@@ -48,5 +48,5 @@ export const rywProxy: ProgramDefinition = {
   states: HA_NODE_STATES,
   records: DATABASE,
   components: [...DATABASE_COMPONENTS, "proxy"],
-  load: async () => (await import("../../../../system/programs/ryw-proxy/ryw-proxy.ts")).rywProxy,
+  load: async () => (await import("../../../../programs/ryw-proxy/ryw-proxy.ts")).rywProxy,
 };

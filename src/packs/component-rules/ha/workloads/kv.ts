@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { FaultlineError } from "../../../../system/ports/errors.ts";
-import type { NodeEnv, NodeId, Program, RunningProgram } from "../../../../system/ports/node.ts";
-import type { Outcome } from "../../../../system/ports/observer.ts";
-import type { Timer } from "../../../../system/ports/timers.ts";
-import type { Message, Plain } from "../../../../system/ports/transport.ts";
-import type { KvReply } from "../../../../system/programs/kv/protocol.ts";
+import { FaultlineError } from "../../../../ports/errors.ts";
+import type { NodeEnv, NodeId, Program, RunningProgram } from "../../../../ports/node.ts";
+import type { Outcome } from "../../../../ports/observer.ts";
+import type { Timer } from "../../../../ports/timers.ts";
+import type { Message, Plain } from "../../../../ports/transport.ts";
+import type { KvReply } from "../../../../programs/kv/protocol.ts";
 import { findUntilMs, nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
 import { formatMilliseconds } from "../../../../text/units.ts";
 

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import type { NodeEnv, NodeId, Program, RunningProgram } from "../../../../system/ports/node.ts";
-import type { Outcome } from "../../../../system/ports/observer.ts";
-import type { Timer } from "../../../../system/ports/timers.ts";
-import type { Message, Plain } from "../../../../system/ports/transport.ts";
-import type { HttpHeader, HttpRequest, HttpResponse } from "../../../../system/programs/ryw-proxy/protocol.ts";
+import type { NodeEnv, NodeId, Program, RunningProgram } from "../../../../ports/node.ts";
+import type { Outcome } from "../../../../ports/observer.ts";
+import type { Timer } from "../../../../ports/timers.ts";
+import type { Message, Plain } from "../../../../ports/transport.ts";
+import type { HttpHeader, HttpRequest, HttpResponse } from "../../../../programs/ryw-proxy/protocol.ts";
 import { findUntilMs, nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
 import { formatMilliseconds } from "../../../../text/units.ts";
 

@@ -10,5 +10,5 @@ export const ofd: ProgramDefinition = {
     checksTokens: z.boolean().optional().describe("Refuse fencing tokens below the largest one seen. Default true."),
   }),
   states: { ofd: "any" },
-  load: async () => (await import("../../../../system/programs/ofd/server.ts")).ofdServer,
+  load: async () => (await import("../../../../programs/ofd/server.ts")).ofdServer,
 };

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { BreakerState } from "../../../../components/circuit-breaker/circuit-breaker.ts";
-import { POS_SERVICES } from "../../../../system/programs/pos-adapter/config.ts";
+import { POS_SERVICES } from "../../../../programs/pos-adapter/config.ts";
 import { allOf, count, ms, server, type ProgramDefinition } from "../../../../lab/pack/program.ts";
 import { RAFT_STATES } from "../../ha/programs/raft-states.ts";
 import { LOCK_RECORDS } from "../../lock/lock-view.ts";
@@ -81,5 +81,5 @@ export const posAdapter: ProgramDefinition = {
   },
   components: ["receipts", "raft", "lock", "breaker", "hlc"],
   records: [...RECEIPT_RECORDS, ...LOCK_RECORDS, ...BREAKER_RECORDS, ...HLC_RECORDS],
-  load: async () => (await import("../../../../system/programs/pos-adapter/pos-adapter.ts")).posAdapter,
+  load: async () => (await import("../../../../programs/pos-adapter/pos-adapter.ts")).posAdapter,
 };

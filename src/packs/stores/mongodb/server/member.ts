@@ -1,7 +1,7 @@
 // One process of a member in a run: its role, its clients' errors and waits, and the orders of faults.
 import type { Store } from "../../../../lab/pack/store.ts";
-import { OptionalTls } from "../../../../system/ports/tls-hello.ts";
-import type { Message } from "../../../../system/ports/transport.ts";
+import { OptionalTls } from "../../../../ports/tls-hello.ts";
+import type { Message } from "../../../../ports/transport.ts";
 import { truncate } from "../../../../trace/decoder.ts";
 import type { Client, ClientHooks, ServerHooks, ServerNode } from "../../../../hosts/threaded/server-kind.ts";
 import type { MongodbConfig } from "../config.ts";

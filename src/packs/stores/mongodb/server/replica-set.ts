@@ -1,6 +1,6 @@
 // Sets up the replica set of a group before any run: its members, its root user and `init`.
 import type { ScenarioError } from "../../../../lab/scenario/problems.ts";
-import type { NodeId } from "../../../../system/ports/node.ts";
+import type { NodeId } from "../../../../ports/node.ts";
 import type { Bench } from "../../../../hosts/threaded/server-kind.ts";
 import { DEFAULT_PORT, DEFAULT_REPLICA_SET, MONGODB, SET_SETTINGS, type MongodbConfig } from "../config.ts";
 import { logIn } from "../host/log-in.ts";

@@ -1,4 +1,4 @@
-import { readHello } from "../../../../system/ports/tls-hello.ts";
+import { readHello } from "../../../../ports/tls-hello.ts";
 import type { CallAnswer, CallReader, CallRequest } from "../../../../trace/calls/call.ts";
 import { decodeUtf8, ROWS_MAX } from "../../sql/values.ts";
 import { createAnswer } from "./answer.ts";

@@ -1,4 +1,4 @@
-import { encodeHello, readHello } from "../../../../system/ports/tls-hello.ts";
+import { encodeHello, readHello } from "../../../../ports/tls-hello.ts";
 import { encryptPassword } from "../host/passwords.ts";
 import { CAPABILITY, COMMAND, encodeInteger, encodePacket, LOGIN_HEAD, PacketParser } from "../protocol/packets.ts";
 import { parseGreeting, readInteger, type Greeting, type Packet } from "../protocol/packets.ts";

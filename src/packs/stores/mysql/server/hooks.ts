@@ -1,7 +1,7 @@
 // One process of the server in a run: its clients, the errors and lock waits of their calls, and its admin commands.
 import type { Store } from "../../../../lab/pack/store.ts";
 import type { Connection } from "../../../../sim/tcp/connection.ts";
-import type { Message } from "../../../../system/ports/transport.ts";
+import type { Message } from "../../../../ports/transport.ts";
 import type { CallRequest } from "../../../../trace/calls/call.ts";
 import { truncate } from "../../../../trace/decoder.ts";
 import type { Client, ClientHooks, ServerHooks, ServerNode } from "../../../../hosts/threaded/server-kind.ts";

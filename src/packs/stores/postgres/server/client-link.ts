@@ -1,6 +1,6 @@
 import type { Connection } from "../../../../sim/tcp/connection.ts";
-import { SocketReader } from "../../../../system/ports/socket-reader.ts";
-import { encodeHello, readHello } from "../../../../system/ports/tls-hello.ts";
+import { SocketReader } from "../../../../ports/socket-reader.ts";
+import { encodeHello, readHello } from "../../../../ports/tls-hello.ts";
 import type { SocketAddress, Tuning } from "../host/channel.ts";
 import { GSS_REQUEST, SSL_REQUEST } from "../protocol/messages.ts";
 import type { Client } from "./scheduler.ts";

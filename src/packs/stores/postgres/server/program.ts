@@ -1,7 +1,7 @@
 import type { LoadContext } from "../../../../lab/pack/program.ts";
 import { onRealMachine } from "../../../../sim/real-processes.ts";
-import { assert } from "../../../../system/ports/errors.ts";
-import type { NodeId, Program } from "../../../../system/ports/node.ts";
+import { assert } from "../../../../ports/errors.ts";
+import type { NodeId, Program } from "../../../../ports/node.ts";
 import { DEFAULT_PORT, type PostgresConfig } from "../config.ts";
 import type { Snapshot } from "../../../../hosts/data-directory.ts";
 import { readInitScripts } from "../../../../hosts/init-scripts.ts";

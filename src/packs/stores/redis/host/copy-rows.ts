@@ -1,5 +1,5 @@
 // Reads the keys in the files of a copy, and writes a file with some of them.
-import type { Image } from "../../../../system/programs/redis/persistence/image.ts";
+import type { Image } from "../../../../programs/redis/persistence/image.ts";
 import type { Plain } from "../../../../data/plain.ts";
 import type { CopiedRow, ParsedCopy } from "../../../../hosts/store-copy.ts";
 

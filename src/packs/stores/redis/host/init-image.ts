@@ -1,7 +1,7 @@
 // Reads the files of `init`: lists of keys, as a copy writes them.
 import { z } from "zod";
 import type { LoadContext } from "../../../../lab/pack/program.ts";
-import type { Image } from "../../../../system/programs/redis/persistence/image.ts";
+import type { Image } from "../../../../programs/redis/persistence/image.ts";
 import { createInitError, readInitScripts, type InitFormat } from "../../../../hosts/init-scripts.ts";
 import { mergeKeys } from "./copy-rows.ts";
 

@@ -1,6 +1,6 @@
 // Reads keys of a real Redis as the values that the simulated one stores. Bytes are Latin-1 strings.
-import type { StreamId } from "../../../../system/programs/redis/data/stream.ts";
-import type { Image } from "../../../../system/programs/redis/persistence/image.ts";
+import type { StreamId } from "../../../../programs/redis/data/stream.ts";
+import type { Image } from "../../../../programs/redis/persistence/image.ts";
 import type { StoreLogin, Wire } from "../../../../hosts/store-copy.ts";
 import { RespParser, type RespValue } from "../resp-parser.ts";
 

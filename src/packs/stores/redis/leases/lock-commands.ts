@@ -1,5 +1,5 @@
 // What a command would do to a lock, if its key is one. A script is known by the commands in its text, so no library is named.
-import { sha1 } from "../../../../system/programs/redis/digests.ts";
+import { sha1 } from "../../../../programs/redis/digests.ts";
 import type { Micros } from "../../../../trace/record.ts";
 import type { Command } from "../call-reader.ts";
 

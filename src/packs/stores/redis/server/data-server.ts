@@ -1,6 +1,6 @@
 // A group of real Redis servers: the first is the primary, and the others are its replicas.
 import { abortRun } from "../../../../sim/real-processes.ts";
-import type { NodeId } from "../../../../system/ports/node.ts";
+import type { NodeId } from "../../../../ports/node.ts";
 import { createSetupError } from "../../../../hosts/setup-error.ts";
 import type { Bench, ServerHooks, ServerKind, ServerNode } from "../../../../hosts/threaded/server-kind.ts";
 import { LOG_IN, sendCommands } from "./client.ts";

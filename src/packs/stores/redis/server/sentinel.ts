@@ -1,5 +1,5 @@
 // A group of real Sentinels. They know the replicas and each other from the start, as after a long time in service.
-import type { NodeId } from "../../../../system/ports/node.ts";
+import type { NodeId } from "../../../../ports/node.ts";
 import { createSetupError } from "../../../../hosts/setup-error.ts";
 import type { ServerHooks, ServerKind, ServerNode } from "../../../../hosts/threaded/server-kind.ts";
 import { LOG_IN, sendCommands } from "./client.ts";

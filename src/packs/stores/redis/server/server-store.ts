@@ -1,7 +1,7 @@
 // The keys of a real server as a store. Only a primary has items, because its replicas repeat it.
 import type { Store } from "../../../../lab/pack/store.ts";
-import type { Image } from "../../../../system/programs/redis/persistence/image.ts";
-import type { RedisData } from "../../../../system/programs/redis/server.ts";
+import type { Image } from "../../../../programs/redis/persistence/image.ts";
+import type { RedisData } from "../../../../programs/redis/server.ts";
 import type { ServerNode, Session } from "../../../../hosts/threaded/server-kind.ts";
 import type { RespValue } from "../resp-parser.ts";
 import { openRedisStore } from "../store.ts";

@@ -1,5 +1,5 @@
-import type { Clock } from "../../../../system/ports/clock.ts";
-import type { Scheduler } from "../../../../system/ports/scheduler.ts";
+import type { Clock } from "../../../../ports/clock.ts";
+import type { Scheduler } from "../../../../ports/scheduler.ts";
 import { UNSUPPORTED, type Shim } from "../../patches/calls.ts";
 
 /** Readings of one event that take no time. */

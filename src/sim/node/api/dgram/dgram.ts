@@ -1,7 +1,7 @@
 import type { Socket, SocketOptions } from "node:dgram";
 import dns from "node:dns";
 import { isIP } from "node:net";
-import type { Machine } from "../../../../system/ports/machine.ts";
+import type { Machine } from "../../../../ports/machine.ts";
 import { correctErrno, correctErrorsOf, HAS_OTHER_ERRNO, toStatus } from "../linux.ts";
 import { type AddressInfo, addressInto, Handle, notSimulated } from "../net/handle.ts";
 import { isLoopback, Network, normalizeAddress } from "../net/network.ts";

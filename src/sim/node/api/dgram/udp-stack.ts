@@ -3,9 +3,9 @@ import {
   type MachineEnv,
   type MachineService,
   type ServiceDefinition,
-} from "../../../../system/ports/machine.ts";
-import type { NodeId } from "../../../../system/ports/node-id.ts";
-import type { Message } from "../../../../system/ports/transport.ts";
+} from "../../../../ports/machine.ts";
+import type { NodeId } from "../../../../ports/node-id.ts";
+import type { Message } from "../../../../ports/transport.ts";
 import { EphemeralPorts } from "../../../tcp/ephemeral-ports.ts";
 
 /** Default size of a socket's buffers (`rmem_default` and `wmem_default` of Linux). */

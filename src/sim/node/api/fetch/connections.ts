@@ -1,6 +1,6 @@
 // The connections of one process's `fetch`, with the connect and keep-alive timeouts of undici.
 import net, { type Socket } from "node:net";
-import type { Timers } from "../../../../system/ports/timers.ts";
+import type { Timers } from "../../../../ports/timers.ts";
 import { mainProcess } from "../../patches/main-realm.ts";
 import { findHeader, ResponseParser, type ResponseHead, type ResponsePart } from "./response-parser.ts";
 

@@ -1,5 +1,5 @@
-import type { Clock } from "../../../../system/ports/clock.ts";
-import type { Timer, Timers } from "../../../../system/ports/timers.ts";
+import type { Clock } from "../../../../ports/clock.ts";
+import type { Timer, Timers } from "../../../../ports/timers.ts";
 
 export interface Deadline {
   /** By the monotonic clock, ms. */

@@ -1,4 +1,4 @@
-import { DiskError, type DiskErrorCode } from "../../../../system/ports/errors.ts";
+import { DiskError, type DiskErrorCode } from "../../../../ports/errors.ts";
 import { SYSTEM_ERRORS } from "../linux.ts";
 
 /** Codes of an operating system for errors of a simulated disk. */

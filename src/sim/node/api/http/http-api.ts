@@ -1,5 +1,5 @@
 import type { ClientRequest } from "node:http";
-import type { Clock } from "../../../../system/ports/clock.ts";
+import type { Clock } from "../../../../ports/clock.ts";
 import { passThrough, type ApiModule, type Original, type Shim } from "../shim.ts";
 import { globalAgents, requestWithOwnAgent } from "./global-agents.ts";
 import { http } from "./modules.ts";

@@ -1,6 +1,6 @@
 import type { Server, Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import type { Timer } from "../../../../system/ports/timers.ts";
+import type { Timer } from "../../../../ports/timers.ts";
 import type { NodeProcess } from "../node-process.ts";
 
 /**

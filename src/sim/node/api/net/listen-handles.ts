@@ -1,4 +1,4 @@
-import type { TcpListenOptions } from "../../../../system/ports/tcp.ts";
+import type { TcpListenOptions } from "../../../../ports/tcp.ts";
 import type { Listener } from "../../../tcp/listener.ts";
 import { toStatus } from "../linux.ts";
 import { type AddressInfo, addressInto, Handle } from "./handle.ts";

@@ -1,6 +1,6 @@
 import { type Server, Socket } from "node:net";
-import { assert } from "../../../../system/ports/errors.ts";
-import { findOtherRuntime } from "../../../../system/ports/node-version.ts";
+import { assert } from "../../../../ports/errors.ts";
+import { findOtherRuntime } from "../../../../ports/node-version.ts";
 
 /**
  * Internals of Node's `net.Socket`. It uses a handle for the operating system, and does everything else in

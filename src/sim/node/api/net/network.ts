@@ -1,14 +1,14 @@
 import { isIP } from "node:net";
-import { FaultlineError } from "../../../../system/ports/errors.ts";
-import type { LookUp } from "../../../../system/ports/machine.ts";
-import type { NodeId } from "../../../../system/ports/node-id.ts";
+import { FaultlineError } from "../../../../ports/errors.ts";
+import type { LookUp } from "../../../../ports/machine.ts";
+import type { NodeId } from "../../../../ports/node-id.ts";
 import { refuse, sandbox } from "../../patches/sandbox.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { ProcessWatcher } from "../process-watcher.ts";
 import { Hosts, LOCAL } from "../../../tcp/hosts.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
-import type { Timers } from "../../../../system/ports/timers.ts";
+import type { Timers } from "../../../../ports/timers.ts";
 import { UnixSockets } from "./unix-sockets.ts";
 
 /** Bytes of a stream in one Ethernet frame. Simulated segments are larger, as with segmentation offload. */

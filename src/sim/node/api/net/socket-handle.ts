@@ -5,7 +5,7 @@ import { UNIX } from "./unix-sockets.ts";
 import { deliverInto, findOwner, type NativeSocket, type WriteDone, WRITES } from "./native-socket.ts";
 import { toStatus } from "../linux.ts";
 import { type AddressInfo, addressInto, Handle, systemError } from "./handle.ts";
-import type { Timer } from "../../../../system/ports/timers.ts";
+import type { Timer } from "../../../../ports/timers.ts";
 
 /** Maximum bytes that Node.js reads from a socket at once. */
 const READ_MAX = 65_536;

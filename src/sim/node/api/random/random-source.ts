@@ -1,4 +1,4 @@
-import type { Random } from "../../../../system/ports/random.ts";
+import type { Random } from "../../../../ports/random.ts";
 
 /** Random values in the shapes that Node's API has, from the stream of one process. */
 export class RandomSource {

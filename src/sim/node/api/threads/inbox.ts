@@ -1,4 +1,4 @@
-import type { ProcessTimer } from "../../../../system/ports/scheduler.ts";
+import type { ProcessTimer } from "../../../../ports/scheduler.ts";
 import type { NodeProcess } from "../node-process.ts";
 
 /** Delay of a message to another thread or process, µs. */

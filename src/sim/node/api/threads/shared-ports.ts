@@ -1,5 +1,5 @@
-import type { Machine } from "../../../../system/ports/machine.ts";
-import type { TcpListenOptions } from "../../../../system/ports/tcp.ts";
+import type { Machine } from "../../../../ports/machine.ts";
+import type { TcpListenOptions } from "../../../../ports/tcp.ts";
 import type { Listener } from "../../../tcp/listener.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
 

@@ -1,6 +1,6 @@
 import net, { type NetConnectOpts, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { encodeHello, readHello, type Hello } from "../../../../system/ports/tls-hello.ts";
+import { encodeHello, readHello, type Hello } from "../../../../ports/tls-hello.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shims } from "../shim.ts";
 import { SecureSocket } from "./secure-socket.ts";

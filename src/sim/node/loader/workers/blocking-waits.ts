@@ -1,4 +1,4 @@
-import type { Scheduler } from "../../../../system/ports/scheduler.ts";
+import type { Scheduler } from "../../../../ports/scheduler.ts";
 import type { ProcessShims } from "../../api/shims.ts";
 import { parseLimit } from "../../api/threads/atomics.ts";
 import { ThreadGroup, type Waiter } from "../../api/threads/thread-group.ts";

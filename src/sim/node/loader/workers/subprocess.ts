@@ -5,9 +5,9 @@
 // Omits: parallelism. Each event belongs to one instance and runs to its end, so races within a callback on shared
 // memory do not occur.
 
-import type { Disk } from "../../../../system/ports/disk.ts";
-import type { NodeEnv } from "../../../../system/ports/node.ts";
-import type { Timer } from "../../../../system/ports/timers.ts";
+import type { Disk } from "../../../../ports/disk.ts";
+import type { NodeEnv } from "../../../../ports/node.ts";
+import type { Timer } from "../../../../ports/timers.ts";
 import type { Callback } from "../../api/async-contexts.ts";
 import type { NodeProcess } from "../../api/node-process.ts";
 import { ProcessShims } from "../../api/shims.ts";

@@ -1,7 +1,7 @@
-import type { Clock } from "../../../../system/ports/clock.ts";
-import type { Random } from "../../../../system/ports/random.ts";
-import type { ProcessTimer, Scheduler } from "../../../../system/ports/scheduler.ts";
-import type { Timers } from "../../../../system/ports/timers.ts";
+import type { Clock } from "../../../../ports/clock.ts";
+import type { Random } from "../../../../ports/random.ts";
+import type { ProcessTimer, Scheduler } from "../../../../ports/scheduler.ts";
+import type { Timers } from "../../../../ports/timers.ts";
 import type { NodeProcess } from "../../api/node-process.ts";
 
 /** An armed timer. */

@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import zlib from "node:zlib";
 import { describe, expect, it } from "vitest";
-import type { NodeEnv } from "../../../../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../../../../src/ports/node.ts";
 import { hostedWorld } from "../hosts.ts";
 
 /** Runs this as a node's program. @returns what it gave; what it throws ends the test. */

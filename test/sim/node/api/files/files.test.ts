@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { ProcessShims } from "../../../../../src/sim/node/api/shims.ts";
 import { outsideNodes } from "../../../../../src/sim/node/patches/sandbox.ts";
-import type { NodeEnv } from "../../../../../src/system/ports/node.ts";
+import type { NodeEnv } from "../../../../../src/ports/node.ts";
 import { NetWorld, type Note } from "../net/net-world.ts";
 
 const FOLDER = import.meta.dirname;

@@ -2,7 +2,7 @@ import http, { type IncomingMessage, type RequestOptions } from "node:http";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import type { NodeId } from "../../../../../src/system/ports/node.ts";
+import type { NodeId } from "../../../../../src/ports/node.ts";
 import { NetWorld, type Note } from "../net/net-world.ts";
 
 /** Sends a request after 10 ms, when servers listen. */
