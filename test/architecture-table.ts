@@ -15,6 +15,8 @@ const TEXT = "text";
 /** The records, and the utilities below them. */
 const TRACE = [DATA, TEXT, "trace"];
 const RESULTS = "results";
+/** Chooses the main failure and orders its steps. No output may import it: outputs read the account. */
+const CHOOSER = "results/account";
 
 /** A component may know those to its left, so that each can be read, tested and used without those to its right. */
 const COMPONENTS_LEFT_TO_RIGHT = [
@@ -144,7 +146,8 @@ export const FOLDERS: readonly Folder[] = [
   { path: DATA, mayImport: [], packages: ["node:crypto", "node:fs", "node:path"] },
   { path: TEXT, mayImport: [DATA], packages: ["node:path"] },
   { path: "trace", mayImport: [DATA, TEXT], packages: ["escape-string-regexp", "node:path", "node:url", "node:zlib"] },
-  { path: RESULTS, mayImport: [...TRACE, HISTORY], packages: [] },
+  { path: RESULTS, mayImport: [...TRACE, HISTORY, CHOOSER], packages: [] },
+  { path: CHOOSER, mayImport: [...TRACE, RESULTS], packages: [] },
   { path: CACHE, mayImport: [] },
   { path: TOPOLOGY, mayImport: [...TRACE, RESULTS, HISTORY], packages: [] },
 
@@ -244,7 +247,7 @@ export const FOLDERS: readonly Folder[] = [
   // An explanation is made of records and origins, so it also works on a stored run.
   {
     path: "explain",
-    mayImport: [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "catalog", SERVICE],
+    mayImport: [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "catalog", SERVICE, CHOOSER],
   },
   {
     path: "report",
@@ -327,6 +330,7 @@ export const FOLDERS: readonly Folder[] = [
     mayImport: [
       ...WITH_PACKS,
       "live",
+      "explain",
       "report",
       ...RUNNER,
       "runner/script",

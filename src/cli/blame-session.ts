@@ -26,6 +26,9 @@ import type { VersionAnswer, VersionJob } from "./version-jobs.ts";
 /** What a shell reports for SIGHUP. */
 const HANGUP_EXIT_CODE = 129;
 
+/** Rows of one cause that are searched, until one names a line. */
+const ROWS_MAX = 3;
+
 export interface BaseChoice {
   readonly ref: string;
   readonly limitMs: number;
@@ -40,7 +43,11 @@ interface SessionOptions extends BaseChoice {
 /** Searches once for each cause, the worst first. Whatever goes wrong here, the rows keep their verdicts. */
 export function blameSuites(suites: readonly SuiteRun[], options: SessionOptions): Promise<void> {
   return inSession(suites, options, async (session) => {
-    for (const suite of suites) for (const run of suite.listWorstRows()) await session.blame(suite, run);
+    for (const suite of suites)
+      for (const rows of suite.listWorseRows()) {
+        // The worst row may be worse by luck, while another one shows the cause clearly.
+        for (const run of rows.slice(0, ROWS_MAX)) if (await session.blame(suite, run)) break;
+      }
   });
 }
 
@@ -93,13 +100,15 @@ class BlameSession {
     this.#signal.addEventListener("abort", () => this.#pool.stop());
   }
 
-  async blame(suite: SuiteRun, run: RowRun): Promise<void> {
+  /** @returns false if the search of another row could find more. */
+  async blame(suite: SuiteRun, run: RowRun): Promise<boolean> {
     const { ref, settings } = this.#options;
     const base = /^HEAD$|[~^]|^[\da-f]{7,}$/.test(ref) ? "the base" : ref;
     const { report } = run.judge();
     const regression = report === undefined ? undefined : suite.describeRegression(run);
     const onProgress = (text: string): void => this.#options.onProgress(`${run.planned.name}: ${text}`);
     let search: BlameSearch | undefined;
+    let isFinal = true;
     try {
       this.#signal.throwIfAborted();
       onProgress(`unpacking ${base}`);
@@ -107,13 +116,15 @@ class BlameSession {
       const jobsIn = (folder: string): DoVersionJob => this.#createJobs(suite.loaded, folder);
       search = new BlameSearch(run, { base, versions, plan: suite.plan, jobsIn, onProgress });
       run.blame = await search.search(regression);
+      isFinal = run.blame.status !== "none";
     } catch (error) {
       const reason = this.#describeEnd(error);
       const conclusion = `No line is blamed. ${reason}`;
       run.blame = search?.giveUp(reason) ?? { base, status: "none", hunks: [], hunkCount: 0, uses: [], conclusion };
     }
-    if (report === undefined || regression === undefined || this.#options.interruption.aborted) return;
-    await addToPage(dirname(report), { ...regression, blame: run.blame, onBase: search?.onBase }, settings.bare);
+    if (report !== undefined && regression !== undefined && !this.#options.interruption.aborted)
+      await addToPage(dirname(report), { ...regression, blame: run.blame, onBase: search?.onBase }, settings.bare);
+    return isFinal;
   }
 
   async measure({ loaded, plan }: SuiteRun, run: RowRun): Promise<void> {

@@ -162,7 +162,7 @@ async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd
  */
 async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Promise<TestEnd> {
   const { seed, folder } = planned;
-  const loaded = await resolveTimingSeed(planned.loaded, seed);
+  const { loaded, row } = await resolveTimingSeed(planned.loaded, seed);
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;
@@ -180,7 +180,13 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
   };
   let showProgress = (simulation: Simulation): void =>
     line.update(() => `${name} seed ${seed}: ${describe(simulation)}`, simulation.purpose);
-  const unwatch = watchSimulations({ onProgress: (simulation) => showProgress(simulation) });
+  let longestTime = 0;
+  const unwatch = watchSimulations({
+    onProgress(simulation) {
+      longestTime = Math.max(longestTime, simulation.now);
+      showProgress(simulation);
+    },
+  });
   try {
     const keptMax = args.verify ? Infinity : REPORT_MAX;
     const readCpu = startCpuMeter();
@@ -203,14 +209,16 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
       guardsMemory: true,
       live: args.live,
     }));
-    const slowness = args.live ? undefined : describeSlowRun(readCpu(), result, startUp.times);
+    const slowness = args.live
+      ? undefined
+      : describeSlowRun(readCpu(), result, { startUp: startUp.times, longestTime });
     if (slowness !== undefined) line.say(slowness);
     if (args.verify && trace !== undefined && !signal.aborted) {
       const { asNonDeterministic, verifyRun } = await import("../runner/verify.ts");
       verification = await verifyRun(result, trace, TASK_PROCESS);
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
-    result = requireListedRules(result);
+    result = { ...requireListedRules(result), ...(row && { row }) };
     if (result.files !== undefined || result.outcome === "violated") {
       const { explainRun } = await import("../runner/explain-run.ts");
       showProgress = announceFailure(result, line) ?? showProgress;

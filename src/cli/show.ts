@@ -18,7 +18,7 @@ export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const shown: LoadedScenario[] = [];
   const { seed } = settings;
   for (const loaded of await loadScenarios(pathsOf(flags.paths, settings))) {
-    const resolved = await resolveTimingSeed(loaded, seed);
+    const { loaded: resolved } = await resolveTimingSeed(loaded, seed);
     const drawn = flags.plans === undefined ? generatePlan(resolved, seed) : applyPlans(resolved, flags.plans, seed);
     shown.push(withoutSecrets(await drawn));
   }

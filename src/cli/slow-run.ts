@@ -1,7 +1,7 @@
 // Says where the processor time of a slow run went. It differs from run to run, so it is no part of a result.
 import { readCpuByNode } from "../sim/real-processes.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import type { TraceRecord } from "../trace/record.ts";
+import type { Micros, TraceRecord } from "../trace/record.ts";
 import type { RunResult } from "../results/result.ts";
 import { formatCount, listWords, shortSeconds } from "../text/words.ts";
 
@@ -47,7 +47,7 @@ export class StartUpMeter implements TraceListener {
 export function describeSlowRun(
   { ownMs, byNodeMs }: CpuTimes,
   { endTime, counts }: Pick<RunResult, "endTime" | "counts">,
-  startUp?: CpuTimes,
+  { startUp, longestTime = 0 }: { readonly startUp?: CpuTimes | undefined; readonly longestTime?: Micros } = {},
 ): string | undefined {
   const realMs = [...byNodeMs.values()].reduce((sum, ms) => sum + ms, 0);
   if (ownMs + realMs < SLOW_MS) return undefined;
@@ -63,7 +63,9 @@ export function describeSlowRun(
     realMs > ownMs
       ? "Look for a loop that never sleeps or a costly start in that program, or shorten the run."
       : "A lower rate, a shorter run or fewer timers in the programs would help.";
-  return `This run used ${formatMs(ownMs + realMs)} of CPU time for ${shortSeconds(endTime)} of simulated time: ${listWords(parts)}. ${share > 0.5 ? ofStartUp : advice}`;
+  const longer =
+    longestTime > endTime ? `, and for a longer run of ${shortSeconds(longestTime)} that its verdict needed` : "";
+  return `This run used ${formatMs(ownMs + realMs)} of CPU time for ${shortSeconds(endTime)} of simulated time${longer}: ${listWords(parts)}. ${share > 0.5 ? ofStartUp : advice}`;
 }
 
 function formatMs(ms: number): string {

@@ -71,7 +71,7 @@ export async function loadStoredRun(
       "a file with one scenario, or a result.json",
     );
   const own = seed ?? loaded.input.found?.seed ?? (await chooseSeed?.(loaded)) ?? SEED;
-  return { loaded: await generatePlan(await resolveTimingSeed(loaded, own), own), seed: own };
+  return { loaded: await generatePlan((await resolveTimingSeed(loaded, own)).loaded, own), seed: own };
 }
 
 /**

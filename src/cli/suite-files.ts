@@ -119,7 +119,10 @@ async function findUnrepeatable({ loaded, folder }: SuiteTest, { rows }: SuiteRe
   const line = new StatusLine();
   for (const seed of rows.flatMap(({ worst }) => worst?.seed ?? [])) {
     const endHeartbeat = line.keepAlive(() => `verifying seed ${seed}`);
-    const { result, trace } = await runScenario(await resolveTimingSeed(loaded, seed), { seed, keepTrace: true });
+    const { result, trace } = await runScenario((await resolveTimingSeed(loaded, seed)).loaded, {
+      seed,
+      keepTrace: true,
+    });
     const holds = trace === undefined || (await verifyRun(result, trace, TASK_PROCESS)).holds;
     endHeartbeat();
     if (!holds) return [{ kind: "single", loaded, folder, seed }];

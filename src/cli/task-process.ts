@@ -49,7 +49,7 @@ async function runTask({
   const loaded = findByName(await loadFile(path, checks), scenarioName);
   if (loaded === undefined) throw new Error(`${path} contains no scenario "${scenarioName}".`);
   const writer = new WriterOf(writerOf ?? -1);
-  const { result, trace } = await runScenario(await resolveTimingSeed(loaded, seed), {
+  const { result, trace } = await runScenario((await resolveTimingSeed(loaded, seed)).loaded, {
     seed,
     keepTrace: true,
     ...(isJudged ? {} : { createOtherRuns: undefined }),

@@ -142,9 +142,10 @@ export function findMainLine({ place, caller }: CodeLocation): SourceLine | unde
   return caller === undefined || caller.file === place?.file ? place : caller;
 }
 
-/** `orders.js:14`. */
+/** `orders.js:14`, or in a package `ioredis/index.js:405`. */
 export function formatLine({ file, line }: SourceLine): string {
-  return `${basename(file)}:${line}`;
+  const owner = /.*node_modules\/((?:@[^/]+\/)?[^/]+\/)/.exec(file)?.[1] ?? "";
+  return `${owner}${basename(file)}:${line}`;
 }
 
 /** `src/pay.js:2 ← orders.js:14`, with a path that a terminal opens; empty without a place. */

@@ -1,5 +1,5 @@
 // The start of every explanation: the data, the request or the error that a violation is about.
-import { FAILURE_RULES, findCrash, isMember } from "../results/main-failure.ts";
+import { FAILURE_RULES, findCrash, isMember } from "../results/account/main-failure.ts";
 import { NO_REPEATED_WORK } from "../results/damage.ts";
 import type { ErrorOutcome, RunResult } from "../results/result.ts";
 import type { Verdict, Violation } from "../results/verdict.ts";

@@ -17,7 +17,7 @@
  *
  * A diagnosis claims only what the records prove. If none fits, the explanation shows the relevant steps and names no cause.
  */
-import { findMainVerdict, isMember } from "../results/main-failure.ts";
+import { findMainVerdict, isMember } from "../results/account/main-failure.ts";
 import type { Column, Explanation } from "../results/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
 import type { ErrorOutcome, RunResult } from "../results/result.ts";

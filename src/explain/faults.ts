@@ -1,4 +1,5 @@
 // The faults of a run, and the calls and requests that they hit.
+import { isForcedEnd } from "../trace/process-ends.ts";
 import type { FaultOrigin, Origins } from "../trace/origins.ts";
 import type { Micros, RecordId, StateRecord } from "../trace/record.ts";
 import type { FaultOutcome, RunResult } from "../results/result.ts";
@@ -88,7 +89,8 @@ export function addInterruption(
     const isBetween = request.inbound === undefined && requests.some(({ record }) => record > end.state.id);
     if (isWaiting !== true && !isBetween) continue;
     const { stopSignal = "SIGTERM" } = result.nodes.find(({ id }) => id === node) ?? {};
-    const cause = fields["reason"] === "crash" ? "A power loss" : fields["reason"] === "kill" ? "SIGKILL" : stopSignal;
+    const ofStop = isForcedEnd(fields) ? "SIGKILL, at the end of its grace period," : stopSignal;
+    const cause = fields["reason"] === "crash" ? "A power loss" : fields["reason"] === "kill" ? "SIGKILL" : ofStop;
     const text = `${cause} ends ${node} ${isWaiting === true ? "during" : "after the last step of"} ${kind === "job" || kind === "request" ? kind : "task"}`;
     return { ...hit, interruption: { request, end: end.state, text } };
   }

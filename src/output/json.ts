@@ -1,4 +1,5 @@
 // JSON and JSONL for `run` and `corpus`.
+import { includeAccount } from "../results/account.ts";
 import { commandLine, formatJudgingFlags, replayLine, shellWord } from "../results/replay-line.ts";
 import type { RunResult } from "../results/result.ts";
 import { formatWarning, listWarnings } from "../results/warnings.ts";
@@ -51,7 +52,7 @@ export class JsonlReporter implements Reporter<ReportedTest> {
 
 /** In both formats a suite has the fields of a run. Its outcome, exit code and command are its own, and the rest is its sample's. */
 function findRunFields(test: ReportedTest): RunResult {
-  if (test.kind !== "suite") return test.result;
+  if (test.kind !== "suite") return includeAccount(test.result);
   const { exitCode, path, flags } = test.result;
   const testCommand = commandLine(`run ${shellWord(path)}${formatJudgingFlags(flags)}`);
   return { ...test.sample, outcome: test.outcome, exitCode, testCommand };

@@ -1,4 +1,5 @@
 import { mkdir, rm } from "node:fs/promises";
+import { includeAccount } from "../results/account.ts";
 import { encodeTrace } from "../trace/codec.ts";
 import type { RunResult } from "../results/result.ts";
 import type { Trace } from "../trace/trace.ts";
@@ -47,7 +48,10 @@ export async function writeRun(
   { name, isBare = false, shrunkFrom }: WriteOptions = {},
 ): Promise<WrittenRun> {
   const secrets = findSecrets({ result: whole, trace });
-  const result = maskResult({ ...whole, ...(shrunkFrom !== undefined && { shrunkFrom }) }, secrets);
+  const result = maskResult(
+    { ...(await explainStored(whole, trace)), ...(shrunkFrom !== undefined && { shrunkFrom }) },
+    secrets,
+  );
   const { directory } = placeOfRun(reports, result, trace !== undefined, name);
   await mkdir(directory, { recursive: true });
   await writeWhole(join(directory, "result.json"), `${JSON.stringify(result, undefined, 2)}\n`);
@@ -63,4 +67,9 @@ export async function writeRun(
   const { writeReport } = await import("./write-report.ts");
   const { html } = await writeReport(directory, result, trace, { isBare });
   return { directory, html };
+}
+
+async function explainStored(result: RunResult, trace: Trace | undefined): Promise<RunResult> {
+  if (trace === undefined) return includeAccount(result);
+  return (await import("../explain/complete-result.ts")).completeResult(result, trace);
 }

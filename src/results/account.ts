@@ -1,35 +1,37 @@
-// The *account* of a failed run: its main failure with one rule, one moment and one headline, and the other failures. Every output
-// formats this, and chooses nothing.
-import type { Moment } from "./cluster-explanation.ts";
-import { describeViolation } from "./headline.ts";
-import { findMainVerdict, isViolated, type ViolatedVerdict } from "./main-failure.ts";
+// The *account* of a failed run, as plain data: its main failure with one rule, one moment and one headline, and what led to it.
+// `result.json` stores it. Every output formats this, and chooses nothing.
+import { buildAccount } from "./account/build-account.ts";
+import type { RunAccount } from "./run-account.ts";
 import type { RunResult } from "./result.ts";
+import { isViolated, type ViolatedVerdict } from "./verdict.ts";
 
-export interface RunAccount {
+/** An account with the verdicts that it names. */
+export interface ReadAccount extends RunAccount {
   readonly main: ViolatedVerdict;
-  /** The wrong step, which its rule may have noticed only later. */
-  readonly moment: Moment;
-  readonly headline: string;
   /** In the order of the verdicts. */
   readonly others: readonly ViolatedVerdict[];
 }
 
-/** @returns `undefined` if no rule has failed. */
-export function readAccount(result: RunResult): RunAccount | undefined {
-  const { clusterExplanation: cluster, explanation: service } = result;
+/**
+ * A result that no further run has explained, or one from before version 0.13, gets the account that its own fields give.
+ *
+ * @returns `undefined` if no rule has failed.
+ */
+export function readAccount(result: RunResult): ReadAccount | undefined {
+  const account = result.account ?? buildAccount(result);
   const violated = result.verdicts.filter(isViolated);
-  // A result from before version 0.13 may have the steps of another rule than today's choice.
-  const explained = violated.find(({ checker }) => checker === (cluster?.rule ?? service?.rule.name));
-  const main = explained ?? findMainVerdict(result);
-  if (main === undefined) return undefined;
-  const { violation } = main;
-  const steps: readonly (Moment & { readonly isBad?: true })[] =
-    cluster?.steps ?? service?.rows ?? violation.steps ?? [];
-  const { time, record } = steps.findLast((step) => step.isBad && step.time <= violation.time) ?? violation;
-  return {
-    main,
-    moment: { time, record },
-    headline: cluster?.headline ?? service?.title ?? describeViolation(main, result),
-    others: violated.filter((verdict) => verdict !== main),
-  };
+  const main = violated.find(({ checker }) => checker === account?.checker);
+  return account && main && { ...account, main, others: violated.filter((verdict) => verdict !== main) };
+}
+
+/** The result as it is stored or printed as JSON. */
+export function includeAccount(result: RunResult): RunResult {
+  const account = result.account ?? buildAccount(result);
+  return account === undefined ? result : { ...result, account };
+}
+
+/** The headline of a failure that has an explanation. */
+export function findTitle(result: RunResult): string | undefined {
+  const account = readAccount(result);
+  return account?.figure === "none" ? undefined : account?.headline;
 }

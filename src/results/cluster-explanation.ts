@@ -104,7 +104,7 @@ export interface ConflictMark extends Period, Claim {
 export type Mark = FaultMark | OperationMark | EventMark | MessageMark | WritesMark | ConflictMark;
 
 /** One sentence, and the marks that show it in the picture. */
-export interface ClusterStep extends Moment, Claim {
+export interface AccountStep extends Moment, Claim {
   readonly text: string;
   readonly marks: readonly Mark[];
   /** Set for the contradiction. */
@@ -137,7 +137,7 @@ export interface ClusterExplanation {
   /** Name of the rule whose violation it explains. */
   readonly rule: string;
   /** Six at most, in the order of the run. */
-  readonly steps: readonly ClusterStep[];
+  readonly steps: readonly AccountStep[];
   /** The last few, in the order of the run. Absent in the results of versions before 0.7. */
   readonly context?: readonly ContextLine[];
   /** The faults without which the failure vanished: the start of each, the number of those runs, and whether they rule out chance. */
@@ -154,6 +154,8 @@ export interface ClusterExplanation {
   readonly printed: readonly PrintedLine[];
   /** The time in which the damage was done, which may be long before a rule noticed it. */
   readonly damage: Period;
+  /** A common fix for this kind of failure. Absent before version 0.13. */
+  readonly remedy?: string;
 }
 
 /** The moments of a mark that a picture must keep apart. */

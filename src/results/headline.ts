@@ -2,7 +2,6 @@
 import { describeAssertion } from "./assertion.ts";
 import { withSignalName } from "../trace/crash.ts";
 import { truncateWords } from "../trace/decoder.ts";
-import type { Explanation } from "./explanation.ts";
 import { findRootError, fitLine } from "../trace/log-lines.ts";
 import type { ErrorOutcome, RunResult } from "./result.ts";
 import { maskSecrets } from "../text/secrets/masks.ts";
@@ -13,11 +12,6 @@ const HEADLINE_MAX = 90;
 /** The root of an error is the most useful part of its headline, which may therefore be longer. */
 const ROOT_MAX = 120;
 const REQUEST_MAX = 60;
-
-/** The headline of a run's explanation, if it has one. */
-export function findTitle({ clusterExplanation, explanation }: RunResult): string | undefined {
-  return clusterExplanation?.headline ?? explanation?.title;
-}
 
 /**
  * The words of the program that failed, if it had any. Otherwise the headline of the rule, or the start of the message.
@@ -109,9 +103,4 @@ function firstClauses(message: string): string {
 
 function firstSentence(text: string): string {
   return text.split(/(?<=\.) (?=[A-Z])/, 1).join("");
-}
-
-/** The explanation in requests and lines of code, unless reports show that of a cluster. */
-export function findServiceExplanation({ clusterExplanation, explanation }: RunResult): Explanation | undefined {
-  return clusterExplanation === undefined ? explanation : undefined;
 }

@@ -35,10 +35,25 @@ export const METRIC_UNITS = {
  * smallest growth that counts.
  */
 export const INCIDENT_COUNTS = {
-  "failed-attempts": { title: "Failed attempts that a retry cured", usual: 0, margin: 2 },
-  "held-connections": { title: "Connections that never returned to their pool", usual: 0, margin: 1 / 2 },
-  "later-failures": { title: "Requests that failed after a break was over", usual: 0, margin: 2 },
-  "outage-calls": { title: "Calls during the outage, in percent of the usual rate", usual: 150, margin: 50 },
+  "failed-attempts": { label: "cured failures", title: "Failed attempts that a retry cured", usual: 0, margin: 2 },
+  "held-connections": {
+    label: "kept connections",
+    title: "Connections that never returned to their pool",
+    usual: 0,
+    margin: 1 / 2,
+  },
+  "later-failures": {
+    label: "later failures",
+    title: "Requests that failed after a break was over",
+    usual: 0,
+    margin: 2,
+  },
+  "outage-calls": {
+    label: "calls in the outage",
+    title: "Calls during the outage, in percent of the usual rate",
+    usual: 150,
+    margin: 50,
+  },
 } as const;
 
 export function findIncidentCount(metric: string): (typeof INCIDENT_COUNTS)[keyof typeof INCIDENT_COUNTS] | undefined {
@@ -61,7 +76,7 @@ export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
 export const OUTAGE_WORDS: Readonly<Partial<Record<string, { readonly label: string; readonly meaning: string }>>> = {
   unserved: { label: "failed requests", meaning: "requests that were due, and got no good answer" },
   downtime: { label: "downtime", meaning: "how long the work stood still" },
-  recovery: { label: "recovery", meaning: "the part of the downtime after the fault had ended" },
+  recovery: { label: "recovery", meaning: "how long after the fault the work still stood or failed" },
   wait: { label: "longest extra wait", meaning: "how much longer than usual a client waited for one answer" },
   overlap: { label: "time with two leaders", meaning: "how long two nodes did what only one may do" },
   lost: { label: "lost work", meaning: "accepted jobs or requests whose effect never came" },
@@ -72,7 +87,9 @@ export const OUTAGE_WORDS: Readonly<Partial<Record<string, { readonly label: str
 
 /** A metric in everyday words, for the middle of a sentence. */
 export function labelMetric(metric: string, added?: ReadonlyMap<string, MetricDefinition>): string {
-  const title = findIncidentCount(metric) === undefined ? added?.get(metric)?.title : undefined;
+  const count = findIncidentCount(metric);
+  if (count !== undefined) return count.label;
+  const title = added?.get(metric)?.title;
   return title?.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase()) ?? OUTAGE_WORDS[metric]?.label ?? metric;
 }
 

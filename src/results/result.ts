@@ -1,5 +1,6 @@
 // What remains of a run when its records are gone: its outcome, its verdicts, its metrics and its warnings. It is plain data, stored
 // as `result.json`. The other files of this folder have the types of its parts, and the words for them that all outputs share.
+import type { RunAccount } from "./run-account.ts";
 import type { ClusterExplanation } from "./cluster-explanation.ts";
 import type { Explanation } from "./explanation.ts";
 import type { Metrics } from "./metrics.ts";
@@ -189,6 +190,10 @@ export interface RunResult {
   readonly warnings?: readonly Warning[];
   /** Events that are no violation but can explain a failure: the texts of such warnings, and plain information. Absent if there are none. */
   readonly notes?: readonly string[];
+  /** If the seed stands for a timing of an incident: its row, with the verdict and the reason that a table gives this timing. */
+  readonly row?: { readonly name: string; readonly verdict: string; readonly reason?: string };
+  /** The main failure and what led to it, as all outputs show it. Absent if no rule failed, and before version 0.13. */
+  readonly account?: RunAccount;
   /** The first violation in requests and lines of code; absent without an explaining run, or if no request bears on it. */
   readonly explanation?: Explanation;
   /** The failure of a cluster: its faults, and the operations of its nodes. Reports show it in place of `explanation`. */

@@ -1,6 +1,5 @@
 // The node and the moment at which a shell shows a failure best, and the command that opens it there.
-import { readAccount } from "./account.ts";
-import { findTitle } from "./headline.ts";
+import { findTitle, readAccount } from "./account.ts";
 import type { Micros } from "../trace/record.ts";
 import { commandLine, shellWord } from "./replay-line.ts";
 import type { RunResult } from "./result.ts";

@@ -183,3 +183,9 @@ export interface Verdict {
   /** One for each key, if the rule checks client calls and the run keeps its records. */
   readonly orders?: readonly EffectOrder[];
 }
+
+export type ViolatedVerdict = Verdict & { readonly violation: Violation };
+
+export function isViolated(verdict: Verdict): verdict is ViolatedVerdict {
+  return verdict.violation !== undefined;
+}

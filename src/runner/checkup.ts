@@ -5,7 +5,7 @@ import { RECORD_KINDS, type RecordId, type TraceRecord } from "../trace/record.t
 import type { TraceListener } from "../trace/listeners.ts";
 import type { Trace } from "../trace/trace.ts";
 import type { ProgramError } from "../sim/process/node-world.ts";
-import { recordText } from "../report/text-trace.ts";
+import { recordText } from "../trace/text-trace.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { runScenario } from "./run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";

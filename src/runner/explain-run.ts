@@ -1,6 +1,6 @@
 // Makes the further runs that an explanation needs. A fault is shown as a cause only if a record links it to the violation, or if the
 // failure vanishes without it. The shrinker may have shown that already. For any other fault in doubt, this file makes one run without it.
-import { findMainVerdict } from "../results/main-failure.ts";
+import { readAccount } from "../results/account.ts";
 import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Explanation } from "../results/explanation.ts";
 import { CRASH_RULES, isHopelessStart, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
@@ -14,6 +14,7 @@ import type { LoadedScenario, Catalog, ScenarioInput } from "../lab/scenario/mod
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { RelatedRuns } from "../service/runs/related-runs.ts";
+import { addAccount } from "../explain/add-account.ts";
 import { runExclusively } from "./run-alone.ts";
 import { runScenario } from "./run-scenario.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
@@ -43,7 +44,13 @@ export interface ExplainOptions {
  * first, to note the request and the line of code behind each step. A run with `status` commands is repeated for those.
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
-  if (isHopelessStart(run.result)) return { ...run, result: (await addReactions(run)).result };
+  // A run may be explained again, as when a finding has been shrunk further.
+  const { account: _, ...unexplained } = run.result;
+  return { ...run, result: addAccount(await addExplanations({ ...run, result: unexplained }, options)).result };
+}
+
+async function addExplanations(run: FinishedRun, options: ExplainOptions): Promise<FinishedRun> {
+  if (isHopelessStart(run.result)) return addReactions(run);
   const findRelated = createRelatedFinder(run.result, options);
   const { result, trace } = await addReactions(
     await addOrigins(await addRecords(run, findRelated), findRelated, options),
@@ -53,14 +60,15 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
   const clusterExplanation = await explainAsCluster({ result, trace }, findRelated);
   if (options.isForPage === true && result.live === undefined) await addPortLines(result, trace, options.signal);
   const explained = clusterExplanation === undefined ? result : { ...result, clusterExplanation };
-  return { ...run, result: result.live === undefined ? await addStatus(explained, options.signal) : explained };
+  return { trace, result: result.live === undefined ? await addStatus(explained, options.signal) : explained };
 }
 
 /** For a script whose wait has expired, in a run that {@link explainRun} has seen before it had that verdict. */
 export async function explainExpiredWait({ result, trace }: FinishedRun): Promise<RunResult> {
   if (trace === undefined || result.files === undefined) return result;
   const clusterExplanation = await explainAsCluster({ result, trace }, createRelatedFinder(result, {}));
-  return clusterExplanation?.steps.some(({ isBad }) => !isBad) ? { ...result, clusterExplanation } : result;
+  const isUseful = clusterExplanation?.steps.some(({ isBad }) => !isBad) === true;
+  return isUseful ? addAccount({ result: { ...result, clusterExplanation }, trace }).result : result;
 }
 
 /** A failure has the same steps with and without a report. A run of Node.js files gets its records together with its origins. */
@@ -120,7 +128,7 @@ async function explainAsCluster(
 ): Promise<ClusterExplanation | undefined> {
   const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
   const { isStall } = await import("../explain/service/stall.ts");
-  const verdict = findMainVerdict(result);
+  const verdict = readAccount(result)?.main;
   const { checker: rule, violation } = verdict ?? {};
   const canRepeat = result.live === undefined && result.error === undefined && trace.count <= CONTRAST_RECORDS_MAX;
   const needsControl = canRepeat && result.files !== undefined && verdict !== undefined && isStall(verdict);
@@ -143,7 +151,7 @@ async function explainAsCluster(
 
 async function addStatus(result: RunResult, signal: AbortSignal | undefined): Promise<RunResult> {
   const { nodes = [] } = result.scenario as Partial<ScenarioInput>;
-  const own = findMainVerdict(result);
+  const own = readAccount(result)?.main;
   const loaded = nodes.some(({ status }) => status !== undefined)
     ? load(result.scenario, findRunCatalog(result))
     : undefined;
@@ -241,7 +249,7 @@ async function explain(
   const untried = explainViolation({ result, log, origins }, SHOWN);
   const contrast = needsContrast(untried) ? findPassingRun(related) : undefined;
   await contrast;
-  const trials = await tryWithout(suspects, related, findMainVerdict(result));
+  const trials = await tryWithout(suspects, related, readAccount(result)?.main);
   const first = trials === undefined ? untried : explainViolation({ result, log, origins, trials }, SHOWN);
   const passing = needsContrast(first) ? await (contrast ?? findPassingRun(related)) : undefined;
   if (first === undefined || passing === undefined) return first;

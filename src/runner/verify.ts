@@ -1,7 +1,7 @@
 import type { RunResult } from "../results/result.ts";
 import { RECORD_WIDTH, Column } from "../trace/column.ts";
 import type { Trace } from "../trace/trace.ts";
-import { recordText } from "../report/text-trace.ts";
+import { recordText } from "../trace/text-trace.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
 
 /** The first record in which two runs differ. */

@@ -1,6 +1,6 @@
 // A suite needs no more of its run without faults than the first failure. A wrong status at 0.5 s is then reported at once, and not
 // after three minutes of load.
-import { findMainVerdict } from "../results/main-failure.ts";
+import { readAccount } from "../results/account.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { endAtViolation } from "../runner/failures/early-end.ts";
@@ -23,7 +23,7 @@ export interface FailedStart {
 export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSignal): Promise<FailedStart | undefined> {
   const end = endAtViolation(undefined, signal);
   const { result: cut } = await surveyWatched(loaded, { signal: end.signal, extensions: [end.extension] });
-  const first = findMainVerdict(cut);
+  const first = readAccount(cut)?.main;
   if (!end.hasEnded() || first === undefined) return undefined;
 
   const { input, scenario } = withoutPlan(withStaggeredBoots(withoutWrittenFaults(loaded), SURVEY_SEED));
@@ -32,8 +32,11 @@ export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSig
   if (short === undefined) return undefined;
   const { result } = await runWritten(short, { purpose: "discovery", seed: SURVEY_SEED, ...(signal && { signal }) });
   // A rule may tolerate in the end what has looked like a violation, such as a failed start that a restart cures.
-  const isSame = findMainVerdict(result)?.violation.record === first.violation.record;
-  return result.outcome === "violated" && isSame ? { written, result } : undefined;
+  const isSame = readAccount(result)?.main.violation.record === first.violation.record;
+  // Whatever is unfinished at that early end says nothing about the scenario.
+  const { unproven: _, ...ended } = result;
+  const verdicts = result.verdicts.filter(({ verdict }) => verdict !== "inconclusive");
+  return result.outcome === "violated" && isSame ? { written, result: { ...ended, verdicts } } : undefined;
 }
 
 /** Final checks and expectations would follow the end, so they are left out. */

@@ -86,11 +86,12 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
 function listCauses(rows: readonly JudgedRow[]): Cause[] {
   return groupByCause(rows.map(({ result }) => result)).map((group) => {
     const judged = group.map((row) => rows.find(({ result }) => result === row) as JudgedRow);
+    const blames = judged.flatMap(({ blame }) => blame ?? []);
     return {
       rows: group.map(({ name }) => name),
       details: judged[0]?.details ?? [],
       // Each shard has searched for the lines behind its own worst row.
-      blame: judged.find(({ blame }) => blame !== undefined)?.blame,
+      blame: blames.find(({ status }) => status !== "none") ?? blames[0],
     };
   });
 }

@@ -60,7 +60,7 @@ export async function runSuites(
     await playRows([...suites.values()], session, options.bail ?? 0);
     if (!session.signal.aborted) await session.measureBase([...suites.values()]);
     await Promise.all([...suites.values()].map((suite) => suite.explainAll()));
-    const hasGotWorse = [...suites.values()].some((suite) => suite.listWorstRows().length > 0);
+    const hasGotWorse = [...suites.values()].some((suite) => suite.listWorseRows().length > 0);
     if (session.signal.aborted) signalExitCode = Number(session.signal.reason);
     // The verdict is certain by now, so a signal ends only this search.
     else if (hasGotWorse) await session.blame([...suites.values()]);

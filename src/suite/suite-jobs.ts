@@ -17,6 +17,7 @@ import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
 import { learnPromises, playTiming, playWritten, readUsual, type IncidentRun } from "./incidents/incident-run.ts";
 import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
+import { VERDICT_WORDS } from "./incidents/row-words.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
 import type { Incident } from "./incidents/incident.ts";
@@ -238,8 +239,15 @@ function readInput({ input }: LoadedScenario, _job: object): Promise<ScenarioInp
   return Promise.resolve(input);
 }
 
-/** The ordinary scenario for which the seed of a timing stands. @throws {ScenarioError} `SEED` if it names no incident that can run. */
-export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+export interface ResolvedTiming {
+  /** The timing as an ordinary scenario. */
+  readonly loaded: LoadedScenario;
+  /** What its table says about it, without accepted results. */
+  readonly row: NonNullable<RunResult["row"]>;
+}
+
+/** Plays the timing for which a seed stands, as its table does. @throws {ScenarioError} `SEED` if it names no incident that can run. */
+export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<ResolvedTiming> {
   const { rows, survey, acceptedPromises } = await planSuite(loaded, { hasIncidents: true });
   const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
   const incidents = chooseIncidents(base, new Map(rows.map(({ name, length }) => [name, length])));
@@ -264,12 +272,15 @@ export async function writeOutTiming(loaded: LoadedScenario, seed: string): Prom
       playTiming(
         base,
         { incident: { ...incident, finishedSites }, timing: number },
-        { seed: nameTimingSeed(incident.name, number), createOtherRuns: undefined },
+        { seed: nameTimingSeed(incident.name, number) },
       ),
     );
   const runs =
     incident.ways === undefined
       ? [await play(timing)]
       : await playParts(play, { readBreaks: ({ cost }) => cost.breaks, last: timing });
-  return (runs.at(-1) as IncidentRun).trial.written();
+  const run = runs.at(-1) as IncidentRun;
+  const { verdict, reason } = judgeTiming(run, { base, incident });
+  const row = { name: incident.name, verdict: VERDICT_WORDS[verdict].verdictText, ...(reason && { reason }) };
+  return { loaded: run.trial.written(), row };
 }

@@ -115,9 +115,9 @@ export class SuiteRun {
     return this.chosen.find(({ planned }) => planned.name === name) as RowRun;
   }
 
-  /** For each cause, the row that stands for it. */
-  listWorstRows(): RowRun[] {
-    return groupByCause(this.chosen.map((run) => run.judge())).map(([worst]) => this.#findRun(worst));
+  /** The rows of each cause, the worst first. */
+  listWorseRows(): RowRun[][] {
+    return groupByCause(this.chosen.map((run) => run.judge())).map((rows) => rows.map((row) => this.#findRun(row)));
   }
 
   /** The rows that only the base can decide. */

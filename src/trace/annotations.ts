@@ -27,6 +27,17 @@ export interface UnservedPeriod extends Interval {
   readonly failedAt: Micros;
 }
 
+/** Shares a count among the bars that its period covers. @param add  Gets the start of a bar and its share. */
+export function spreadOverBars(
+  { from, to, count }: Interval & { readonly count: number },
+  barLength: Micros,
+  add: (start: Micros, share: number) => void,
+): void {
+  const end = Math.max(to, from + 1);
+  for (let start = from - (from % barLength); start < end; start += barLength)
+    add(start, (count * (Math.min(end, start + barLength) - Math.max(from, start))) / (end - from));
+}
+
 /** Where the metrics of a run lie on its time axis. */
 export interface OutagePeriods {
   /** Their counts add up to the metric. Absent without a workload. */

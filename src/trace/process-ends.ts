@@ -34,6 +34,11 @@ export function isStart({ value, fields }: StateRecord): boolean {
   return value === "up" && fields["reason"] !== "resume";
 }
 
+/** True if SIGKILL ended a process at the end of its grace period. */
+export function isForcedEnd(fields: StateRecord["fields"]): boolean {
+  return fields["reason"] === "stop" && fields["signal"] === "SIGKILL";
+}
+
 /** True if a process ended without an order from outside. */
 export function isOwnEnd({ value, fields }: StateRecord): boolean {
   return value === "down" && OWN_ENDS.includes(fields["reason"]);

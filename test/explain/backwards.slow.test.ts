@@ -1,6 +1,6 @@
 // A summary starts from the violation: its rule, its node, the message that this node handled, and the lines that it printed last.
 import { expect, it } from "vitest";
-import { formatClusterExplanation } from "../../src/output/console/cluster-lines.ts";
+import { formatAccount } from "./screen.ts";
 import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
 import { describeViolation } from "../../src/results/headline.ts";
 import { whySlice } from "../../src/results/why/slice.ts";
@@ -48,13 +48,14 @@ if (me === "n2") at(3000, "accepts an outdated reply", "term 2");`;
 const CUT = "{ id: cut, kind: partition, shape: split, groups: [[n1], [n2, n3]], at: 1s, for: 5s }";
 
 it("shows the last lines of the node that broke the rule, and calls no fault a cause for being active", async () => {
-  const explanation = explainCluster(await runTerms(OWN_MISTAKE, [CUT]))!;
+  const run = await runTerms(OWN_MISTAKE, [CUT]);
+  const explanation = explainCluster(run)!;
   expect(explanation.printed.slice(-2).map(({ node, text }) => `${node} ${text}`)).toEqual([
     "n2 accepts an outdated reply",
     "n2 term 2",
   ]);
   expect(listMarks(explanation, "fault")).toEqual([]);
-  expect(formatClusterExplanation(explanation).join("\n")).toMatch(
+  expect(formatAccount({ ...run.result, clusterExplanation: explanation })).toMatch(
     /No fault is shown to be a cause[^]*Context[^]*n1 is cut off/,
   );
 });

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { runScenario } from "../../src/index.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
-import { findMainVerdict } from "../../src/results/main-failure.ts";
+import { findMainVerdict } from "../../src/results/account/main-failure.ts";
 import { createScenario, load } from "../service/recovery/scenarios.ts";
 
 function service(SHAPE: string, keys: object = {}) {

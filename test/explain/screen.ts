@@ -1,6 +1,9 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "vitest";
-import { formatExplanation } from "../../src/output/console/explanation-lines.ts";
+import { listAccountParts } from "../../src/output/console/account-lines.ts";
+import { joinParts } from "../../src/output/console/line-budget.ts";
+import { readAccount } from "../../src/results/account.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { toLoadedScenario, runScenario } from "../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
@@ -10,9 +13,17 @@ export async function explainFailure(input: ScenarioInput, seed = "1") {
   const { result } = await explainRun(await runScenario(toLoadedScenario(input), { seed }));
   expect(result.outcome).toBe("violated");
   const explanation = result.explanation!;
-  const screen = stripVTControlCharacters(formatExplanation(explanation).join("\n"));
+  const screen = formatAccount(result);
 
   return { ...explanation, result, screen };
+}
+
+/** The headline of a failed run and what follows it, as text. */
+export function formatAccount(result: RunResult): string {
+  const account = readAccount(result)!;
+  return stripVTControlCharacters(
+    [`✗ ${account.headline}`, ...joinParts(listAccountParts(account, result))].join("\n"),
+  );
 }
 
 /** The numbers of the lines of a file that a screen names. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import { encodeModel } from "../../src/report/packed/data-block.ts";
-import { recordText } from "../../src/report/text-trace.ts";
+import { recordText } from "../../src/trace/text-trace.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { patchScenario, type ScenarioPatch } from "../../src/lab/scenario/patch.ts";
 import { renderGolden, type GoldenPage } from "./render.mjs";

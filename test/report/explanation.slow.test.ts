@@ -1,13 +1,12 @@
 import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import { formatExplanation } from "../../src/output/console/explanation-lines.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { formatLine, formatLocation, CodeLocator } from "../../src/explain/code-locations.ts";
 import { toLoadedScenario, runScenario } from "../../src/runner/run-scenario.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
 import type { Row } from "../../src/results/explanation.ts";
-import { explainFailure } from "../explain/screen.ts";
+import { explainFailure, formatAccount } from "../explain/screen.ts";
 
 /** A service of the search's measurements, with these faults. */
 async function explain(service: string, faults: FaultInput[]) {
@@ -15,7 +14,7 @@ async function explain(service: string, faults: FaultInput[]) {
   const plain = await runScenario(toLoadedScenario({ ...input, faults }), { seed: "1" });
   const { result } = await explainRun(plain);
   expect(result.digest).toBe(plain.result.digest);
-  return result.explanation!;
+  return (result.explanation && { ...result.explanation, screen: formatAccount(result) })!;
 }
 
 const placesOf = (rows: readonly Row[]) => rows.map(({ place, caller }) => formatLine((caller ?? place)!));
@@ -28,9 +27,7 @@ describe("an explanation", () => {
     expect(explanation.title).toMatch(/^POST \/charges took effect twice for o\d+$/);
     expect(placesOf(explanation.rows.filter(({ isBad }) => isBad))).toEqual(["blind-retry.js:7"]);
     expect(explanation.excerpts[0]?.lines.find(({ number }) => number === 7)?.text).toContain("retry(3");
-    expect(formatExplanation(explanation).join("\n")).toMatch(
-      /> .*POST \/charges .*services\/kit\.js:10 ← blind-retry\.js:7/,
-    );
+    expect(explanation.screen).toMatch(/> .*POST \/charges .*services\/kit\.js:10 ← blind-retry\.js:7/);
   });
 
   it("has the check's own line in its title, and shows the call that was never sent", async () => {

@@ -65,7 +65,7 @@ describe("the sentence under the headline of two who write", () => {
       nodes: ["n1"],
       message: "Something else was wrong.",
     };
-    const verdicts = [{ ...verdict, violation: before } as Verdict, ...broken.result.verdicts];
+    const verdicts = [{ ...verdict, checker: "another", violation: before } as Verdict, ...broken.result.verdicts];
     const { headline, lede } = createHeadline(
       { ...broken.result, verdicts },
       { ...model, firstFault: 10_000_000, trace: broken.trace },

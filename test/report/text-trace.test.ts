@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
-import { recordText } from "../../src/report/text-trace.ts";
+import { recordText } from "../../src/trace/text-trace.ts";
 import { textTrace } from "../golden/text-trace.mjs";
 
 function sample(): Trace {

@@ -4,7 +4,7 @@ import { identityOf } from "../../history/client-operation.ts";
 import { describeLostWrites, returned } from "../../history/phrases.ts";
 import {
   isInference,
-  type ClusterStep,
+  type AccountStep,
   type ConflictMark,
   type Mark,
   type Moment,
@@ -17,7 +17,7 @@ import { formatLength } from "../diagnosis.ts";
 import type { RequestLog } from "../request-log.ts";
 import type { Contest } from "./causes.ts";
 import type { ClusterRun } from "./cluster-run.ts";
-import type { Account, CodeReference } from "./account.ts";
+import type { ClusterCore, CodeReference } from "./core.ts";
 import {
   describeService,
   findWrittenValue,
@@ -44,7 +44,7 @@ const WRITES_MAX = 48;
 /** Characters of a headline that fit in two lines. */
 const HEADLINE_MAX = 130;
 
-export function describeContradiction(anomaly: Contradiction, run: ClusterRun, log: RequestLog): Account {
+export function describeContradiction(anomaly: Contradiction, run: ClusterRun, log: RequestLog): ClusterCore {
   const served = anomaly.operations.map((operation) => ({ operation, service: findService(operation, run, log) }));
   const culprit = served[anomaly.culprit] as Served;
   const others = served.filter((one) => one !== culprit).sort((a, b) => a.service.from.record - b.service.from.record);
@@ -139,13 +139,13 @@ function joinClauses(group: readonly Served[]): string {
   return clauses.join("; ");
 }
 
-export function describeGroup(group: readonly Served[]): ClusterStep {
+export function describeGroup(group: readonly Served[]): AccountStep {
   const [{ operation, service }] = group as [Served];
   const at = operation.outcome === "ok" ? service.to : service.from;
   return { ...at, text: `${joinClauses(group)}.`, marks: group.map((one) => markOperation(one)) };
 }
 
-function describeWrite(write: Served, spread: Spread, losses: readonly Loss[]): ClusterStep {
+function describeWrite(write: Served, spread: Spread, losses: readonly Loss[]): AccountStep {
   const step = describeGroup([write]);
   const marks: Mark[] = [...step.marks, ...spread.marks, ...losses.map(({ mark }) => mark)];
   return { ...step, text: `${joinClauses([write])}${spread.text}.`, marks };
@@ -155,7 +155,7 @@ export function describeCulprit(
   group: readonly Served[],
   anomaly: Contradiction,
   write: Served | undefined,
-): ClusterStep {
+): AccountStep {
   const [{ operation, service }] = group as [Served];
   const { kind, expected, count = 1, lost, cycle, tally, message } = anomaly;
   const clauses = `${operation.isFinal === true ? "In the end, " : ""}${joinClauses(group)}`;

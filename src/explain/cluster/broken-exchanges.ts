@@ -1,7 +1,7 @@
 // Two steps between the members that no history shows: a call that arrived twice, and a round of messages that a stop cut in half.
 import type { Call } from "../../trace/calls/call.ts";
 import { findMessageShape } from "../../trace/calls/shape.ts";
-import type { ClusterStep, EventMark, MessageMark, Moment, Period } from "../../results/cluster-explanation.ts";
+import type { AccountStep, EventMark, MessageMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { groupBy } from "../../data/maps.ts";
 import { isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
@@ -10,17 +10,17 @@ import { formatSeconds } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
 import type { CallStep, RequestLog } from "../request-log.ts";
 import { describeCall } from "../step-text.ts";
-import type { Account, CodeReference } from "./account.ts";
+import type { ClusterCore, CodeReference } from "./core.ts";
 import { findDisruption } from "./causes.ts";
 import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { fact } from "./evidence.ts";
 
 export interface Exchange {
-  readonly steps: readonly ClusterStep[];
+  readonly steps: readonly AccountStep[];
   readonly code: readonly CodeReference[];
   /** The records that broke it. */
   readonly effects: readonly RecordId[];
-  readonly interrupted?: Account["interrupted"];
+  readonly interrupted?: ClusterCore["interrupted"];
 }
 
 const CALL_MAX = 40;
@@ -201,7 +201,7 @@ function describeBrokenRound(run: ClusterRun, stop: StateRecord, until: Moment):
   ];
   const text = `${node} sends "${shape}" to ${listWords(reached.map(({ sent }) => sent.to))} but not to ${listWords(missed)}, although it had always sent it to ${broken.length + missed.length > 2 ? "all of them" : "both"}.`;
   const evidence = fact((rounds.at(-1) ?? []).map(({ sent }) => momentOf(sent)));
-  const steps: ClusterStep[] = [{ ...momentOf(last.sent), text, marks, evidence }];
+  const steps: AccountStep[] = [{ ...momentOf(last.sent), text, marks, evidence }];
   const code: CodeReference[] = [{ record: last.sent.id, role: `${node} sends "${shape}"`, mayBeHelper: true }];
 
   const known = new Set(past.map(({ sent }) => readShape(sent)));

@@ -6,7 +6,7 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import { decodeRecords } from "../../catalog/find-secrets.ts";
 import { MessageTracker, type SentMessage } from "../../trace/calls/message-tracker.ts";
 import { describeMessage } from "../../trace/calls/message.ts";
-import type { ClusterStep, EventMark, MessageMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, EventMark, MessageMark } from "../../results/cluster-explanation.ts";
 import { replayTrace, type TraceListener } from "../../trace/listeners.ts";
 import type { RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
 import type { Violation } from "../../results/verdict.ts";
@@ -24,7 +24,7 @@ const CANDIDATES_MAX = 20;
 const MESSAGES_MAX = 200;
 
 export interface StreamSteps {
-  readonly steps: readonly ClusterStep[];
+  readonly steps: readonly AccountStep[];
   readonly effects: readonly RecordId[];
 }
 
@@ -90,7 +90,7 @@ export function describeStreams(violation: Violation, run: ClusterRun): StreamSt
 }
 
 /** The id of a state that never left its node, whose messages carry others of the same form. A write to a broken socket has no record. */
-function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]): ClusterStep[] {
+function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]): AccountStep[] {
   const toForm = (id: string): string => id.replace(/[a-z\d]+/gi, "x");
   for (const { id, record } of named.filter((one) => one.record.kind === "state")) {
     const { node } = record;
@@ -104,7 +104,7 @@ function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]):
 }
 
 /** Without an id, nothing links a message to the violation. These are the last that a fault took from its nodes for good. */
-function describeUnrepairedLosses(earlier: readonly Carried[], { nodes }: Violation, run: ClusterRun): ClusterStep[] {
+function describeUnrepairedLosses(earlier: readonly Carried[], { nodes }: Violation, run: ClusterRun): AccountStep[] {
   const isOfNodes = ({ from, to }: Carried): boolean => nodes.includes(from) || nodes.includes(to);
   const lost = earlier.filter(
     (one) =>
@@ -154,14 +154,14 @@ function markMessage({ from, to, sent, received }: SentMessage, text: string): M
   return { type: "message", sender: from, node: to, from: sent, to: received ?? sent, fate, text };
 }
 
-function describeLoss(message: SentMessage, isLast: boolean): ClusterStep {
+function describeLoss(message: SentMessage, isLast: boolean): AccountStep {
   const { from, to, sent } = message;
   const name = quoteMessage(describeMessage(message));
   const text = `${from} sends ${name} to ${to}, which is lost with its connection${isLast ? " and not sent again" : ""}.`;
   return { ...sent, text, marks: [markMessage(message, `${message.name} is lost`)] };
 }
 
-function describeRepetition(message: SentMessage): ClusterStep {
+function describeRepetition(message: SentMessage): AccountStep {
   const { from, to, sent } = message;
   const text = `${from} sends ${quoteMessage(describeMessage(message))} again on a new connection, although ${to} has received it.`;
   return { ...sent, text, marks: [markMessage(message, `${message.name} again`)] };
@@ -171,7 +171,7 @@ interface Omission {
   readonly message: Carried;
   /** The first node that was left out. */
   readonly node: string;
-  readonly step: ClusterStep;
+  readonly step: AccountStep;
 }
 
 /** A message that a server sent to some nodes, while it sent nothing about it to others that get messages of that name. */
@@ -196,7 +196,7 @@ function findOmission(
 function describeOverlap(
   connections: readonly Connection[],
   { message, node }: Omission,
-): { readonly step: ClusterStep; readonly old: Connection } | undefined {
+): { readonly step: AccountStep; readonly old: Connection } | undefined {
   const server = message.from;
   const own = connections.filter(
     ({ opened, hasMessages: isUsed }) => isUsed && opened.node === node && opened.to === server,

@@ -2,7 +2,7 @@
 import type { Micros } from "../../trace/record.ts";
 import { parseDuration } from "../../text/units.ts";
 import { formatLength } from "../diagnosis.ts";
-import type { CodeReference } from "./account.ts";
+import type { CodeReference } from "./core.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import type { ActedFault } from "./fault-steps.ts";
 

@@ -4,7 +4,7 @@ import { preferProject, type MessageOrigin, type Origins, type SourceLine } from
 import { maskSource } from "../../text/secrets/masks.ts";
 import { shorten } from "../../text/words.ts";
 import { isSameLine } from "../code-locations.ts";
-import type { CodeReference } from "./account.ts";
+import type { CodeReference } from "./core.ts";
 
 const CODE_MAX = 160;
 const HELPER_FRAMES_MAX = 3;

@@ -1,5 +1,5 @@
 // What the records say around the crash of a member: the reason that it printed, and an earlier crash that may have prepared it.
-import type { ClusterStep, Moment } from "../../results/cluster-explanation.ts";
+import type { AccountStep, Moment } from "../../results/cluster-explanation.ts";
 import { CRASH_WINDOW_US, findCrash, type Crash } from "../../trace/crash.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
@@ -29,7 +29,7 @@ export function findLastWords(end: TraceRecord, crash: Crash | undefined, run: C
 }
 
 /** If a record is a crash: a step for the node's crash before it, which no rule reports if `allowErrors` lists it. */
-export function describeEarlierCrash(end: TraceRecord, run: ClusterRun): ClusterStep[] {
+export function describeEarlierCrash(end: TraceRecord, run: ClusterRun): AccountStep[] {
   const earlier = run.statesOf(end.node).findLast((state) => state.id < end.id && isCrash(state));
   if (!isCrash(end) || earlier === undefined) return [];
   const message = readError(earlier, run);

@@ -4,7 +4,7 @@ import {
   isInference,
   listMoments,
   type Claim,
-  type ClusterStep,
+  type AccountStep,
   type Evidence,
   type LaneBand,
   type Mark,
@@ -26,7 +26,7 @@ export function inference(grounds: Grounds): Evidence {
 }
 
 /** A mark rests on its own moments, and a sentence on its marks, beside the records that either names. */
-export function groundStep(step: ClusterStep, run: ClusterRun): ClusterStep {
+export function groundStep(step: AccountStep, run: ClusterRun): AccountStep {
   const marks = step.marks.map((mark) => ground(mark, listMoments(mark), run));
   assert(!marks.some((mark) => isInference(mark) && isRed(mark)), "an inference is never red");
   assert(!(isInference(step) && step.isBad === true), "the contradiction is a fact");

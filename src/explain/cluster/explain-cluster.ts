@@ -16,14 +16,14 @@
  *
  * A claim is a **fact**, which the records prove, or an **inference**, which says "seems". Anything weaker is left out.
  */
-import { findMainVerdict } from "../../results/main-failure.ts";
+import { findMainVerdict } from "../../results/account/main-failure.ts";
+import { orderSteps } from "../../results/account/order-steps.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import {
   byMoment,
-  isInference,
   listMoments,
   type ClusterExplanation,
-  type ClusterStep,
+  type AccountStep,
   type Lane,
   type LaneBand,
   type Mark,
@@ -42,7 +42,7 @@ import { explainSecondLeader } from "../service/second-leader.ts";
 import type { RecordedRun } from "../service/service-run.ts";
 import { explainBlockedWork, explainStall, isStall } from "../service/stall.ts";
 import type { NamedHold, ServiceSteps } from "../service/stall-facts.ts";
-import type { Account } from "./account.ts";
+import type { ClusterCore } from "./core.ts";
 import { describeContradiction } from "./anomaly-steps.ts";
 import { describeStreams, type StreamSteps } from "./broken-streams.ts";
 import { traceContest } from "./causes.ts";
@@ -67,10 +67,10 @@ import {
   listLeaders,
   type Tenure,
 } from "./roles.ts";
+import { findClusterRemedy } from "./remedies.ts";
 import { describeBackoff } from "./tcp-backoff.ts";
 import { describeToldSteps } from "./told-steps.ts";
 
-const STEPS_MAX = 6;
 /** Causes that get a step, and lines of context. The timeline has the rest. */
 const CAUSES_MAX = 6;
 const CONTEXT_MAX = 6;
@@ -107,27 +107,27 @@ export function explainCluster(
   if (!isTold && !isClusterFailure(run, { verdict, service, leaders: recorded })) return undefined;
   const leaders = recorded.length > 0 ? recorded : listInferredLeaders(run);
 
-  const account = ofService
+  const core = ofService
     ? describeToldSteps(violation, ofService.steps, run)
-    : createAccount(verdict, run, buildRequestLog({ result, trace }));
-  const noticed = account.steps.findLast(({ isBad }) => isBad) as ClusterStep;
+    : createCore(verdict, run, buildRequestLog({ result, trace }));
+  const noticed = core.steps.findLast(({ isBad }) => isBad) as AccountStep;
   const earlier = listActedFaults(run, noticed);
   const needed = Object.keys(trials).filter((id) => trials[id] === "needed");
   // Of several faults, each may be enough by itself.
   const acted = earlier.length === 1 && trials[earlier[0]?.outcome.id ?? ""] === "unneeded" ? [] : earlier;
-  const effects = [...account.effects, ...(account.contest ? traceContest(account.contest, run, leaders) : [])];
+  const effects = [...core.effects, ...(core.contest ? traceContest(core.contest, run, leaders) : [])];
   const causes = new Set([...findCauses(run, effects), ...needed]);
   // One run without a fault proves little, so such a fault is a step only if no cause is known, with a remark on that doubt.
   const doubtful = causes.size > 0 ? [] : Object.keys(countRunsWithoutFaults(result));
   for (const id of doubtful) if (trials[id] !== "unneeded") causes.add(id);
   const shown = acted.filter(({ outcome }) => causes.has(outcome.id)).slice(-CAUSES_MAX);
-  const faults = shown.map((fault) => describeFault(run, fault, account));
+  // Leaving out any fault shifts all that follows. So if each of several seems needed after one run, most are only luck.
+  const proven = [...(needed.length === 1 ? needed : []), ...listNeededFaults(result)];
+  const faults = shown.map((fault) => describeFault(run, fault, { core, isNeeded: proven.includes(fault.outcome.id) }));
   const runsWithout = { ...Object.fromEntries(needed.map((id) => [id, 1])), ...countRunsWithoutFaults(result) };
   const tried = acted.flatMap(({ outcome: { id }, period: { from } }) => {
     const runs = runsWithout[id];
-    return runs === undefined
-      ? []
-      : { time: from.time, runs, isNeeded: [...needed, ...listNeededFaults(result)].includes(id) };
+    return runs === undefined ? [] : { time: from.time, runs, isNeeded: proven.includes(id) };
   });
   const others = acted.filter(({ outcome }) => !causes.has(outcome.id)).slice(-CONTEXT_MAX);
   const context = others
@@ -136,27 +136,28 @@ export function explainCluster(
   const faultSteps = faults.map(({ step }) => step);
   // Without a cause, the changes of leader and the output since the first fault are all there is to show.
   const starts = faults.length > 0 ? faultSteps : earlier.slice(-CONTEXT_MAX).map(({ period }) => period.from);
-  const [first = noticed] = [...starts, account.damage.from].sort(byMoment);
-  const marks = account.steps.flatMap((step) => step.marks);
+  const [first = noticed] = [...starts, core.damage.from].sort(byMoment);
+  const marks = core.steps.flatMap((step) => step.marks);
   // A rule about two leaders has its own step for them.
-  const isContested = isTold || account.contested?.key === "role";
+  const isContested = isTold || core.contested?.key === "role";
   const changes = isContested ? [] : describeSuccession(run, leaders, { from: first, to: noticed, marks });
   // If the nodes' own roles show two leaders, that step has the cluster's words and the whole overlap.
   const allMarks = [...marks, ...changes.flatMap((step) => step.marks)];
   const succession = isContested
     ? []
     : (describeTwoWriters(run, { from: first, to: noticed, marks: allMarks }) ?? changes);
-  const all = [...faultSteps, ...account.steps, ...succession, ...findDiscard(run, account)];
-  const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
+  const all = [...faultSteps, ...core.steps, ...succession, ...findDiscard(run, core)];
+  const steps = orderSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 
+  const remedy = findClusterRemedy(verdict, { run, core, steps });
   const period = findPeriod(steps);
-  const lanes = listLanes(run, { account, steps, leaders, period, holds: ofService?.holds ?? [] });
+  const lanes = listLanes(run, { core, steps, leaders, period, holds: ofService?.holds ?? [] });
   const speakers = lanes
     .map(({ node }) => node)
-    .filter((node) => run.members.includes(node) || account.nodes.includes(node));
+    .filter((node) => run.members.includes(node) || core.nodes.includes(node));
   return {
     // The last words of a script say more than the name of its file.
-    headline: account.headline ?? describeViolation(verdict, result).replace(/^\S+ failed: "(?:Error: )?(.*)"$/, "$1"),
+    headline: core.headline ?? describeViolation(verdict, result).replace(/^\S+ failed: "(?:Error: )?(.*)"$/, "$1"),
     rule: verdict.checker,
     steps,
     context: [...context, ...faults.flatMap((fault) => fault.context)].sort(byMoment),
@@ -168,13 +169,14 @@ export function explainCluster(
       nodes: run.members.filter((node) => !speakers.includes(node) && run.isLasting(node)).length,
       faults: acted.length - faults.length - others.length,
     },
-    code: findCodeLines([...account.code, ...listClockLines(run, shown, noticed.time)], trace.origins),
+    code: findCodeLines([...core.code, ...listClockLines(run, shown, noticed.time)], trace.origins),
     printed: quoteOutput(run, violation, {
       speakers,
       period: { from: first, to: noticed },
-      culprit: account.contest?.wrong[0]?.node,
+      culprit: core.contest?.wrong[0]?.node,
     }),
-    damage: widenDamage(account.damage, all),
+    damage: widenDamage(core.damage, all),
+    ...(remedy !== undefined && { remedy }),
   };
 }
 
@@ -216,29 +218,29 @@ function quoteOutput(
   );
 }
 
-function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Account {
+function createCore(verdict: Verdict, run: ClusterRun, log: RequestLog): ClusterCore {
   const violation = verdict.violation as Violation;
   const { anomaly, message } = violation;
   if (violation.steps !== undefined) return describeToldSteps(violation, violation.steps, run);
   if (anomaly?.kind === "took-effect-twice") return describeRepeatedWrite(anomaly, run, log);
   if (anomaly !== undefined) {
-    const account = describeContradiction(anomaly, run, log);
+    const core = describeContradiction(anomaly, run, log);
     // A sum does not show which write it lacks, or which it has twice.
     const hasOnlySum =
       anomaly.operations.length === 1 ||
       (anomaly.tally !== undefined && anomaly.kind !== "stale-read") ||
       anomaly.kind === "wrong-total";
-    if (!hasOnlySum) return account;
-    const noticed = account.steps.at(-1) as ClusterStep;
+    if (!hasOnlySum) return core;
+    const noticed = core.steps.at(-1) as AccountStep;
     const risky = anomaly.kind === "lost-write" ? describeRiskyWrites(run, log, noticed) : [];
-    if (risky.length > 0) return addSuspects(account, risky);
+    if (risky.length > 0) return addSuspects(core, risky);
     const period = { from: findLastGoodRead(anomaly, run), to: noticed };
     const isTooLarge = anomaly.kind !== "lost-write" && anomaly.kind !== "stale-read";
     const exchange = findBrokenRound(run, period) ?? (isTooLarge ? findRepeatedCall(run, log, { period }) : undefined);
     const causes = findCauses(run, exchange?.effects ?? []);
     const interrupted = describeInterrupted(run, log, { until: noticed, cited: anomaly.operations, causes });
     // The write that a sum cites is only an example, so its way says nothing about the cause.
-    return addExchange(addSuspects({ ...account, contest: undefined }, interrupted), exchange);
+    return addExchange(addSuspects({ ...core, contest: undefined }, interrupted), exchange);
   }
   const operations = listNamedOperations(violation, run);
   const unreadable = describeUnreadable(run);
@@ -278,93 +280,58 @@ function findLastGoodRead({ operations, culprit }: Anomaly, run: ClusterRun): Mo
 }
 
 /** Their steps replace one that only says that the same message was received. */
-function addStreams(account: Account, { steps, effects }: StreamSteps): Account {
-  const listSent = ({ marks }: ClusterStep): RecordId[] =>
+function addStreams(core: ClusterCore, { steps, effects }: StreamSteps): ClusterCore {
+  const listSent = ({ marks }: AccountStep): RecordId[] =>
     marks.flatMap((mark) => (mark.type === "message" ? mark.from.record : []));
   const told = steps.flatMap(listSent);
-  const others = account.steps.filter((step) => !listSent(step).some((record) => told.includes(record)));
-  return { ...account, steps: [...steps, ...others], effects: [...account.effects, ...effects] };
+  const others = core.steps.filter((step) => !listSent(step).some((record) => told.includes(record)));
+  return { ...core, steps: [...steps, ...others], effects: [...core.effects, ...effects] };
 }
 
-function addExchange(account: Account, exchange: Exchange | undefined): Account {
-  if (exchange === undefined) return account;
+function addExchange(core: ClusterCore, exchange: Exchange | undefined): ClusterCore {
+  if (exchange === undefined) return core;
   return {
-    ...account,
-    steps: [...exchange.steps, ...account.steps],
-    code: [...exchange.code, ...account.code],
-    effects: [...exchange.effects, ...account.effects],
+    ...core,
+    steps: [...exchange.steps, ...core.steps],
+    code: [...exchange.code, ...core.code],
+    effects: [...exchange.effects, ...core.effects],
     interrupted: exchange.interrupted,
   };
 }
 
 /** The earliest of the added steps counts as the damage. */
-function addSuspects(account: Account, suspects: readonly Suspect[]): Account {
-  const effects = [...account.effects, ...suspects.flatMap((suspect) => suspect.effects)];
-  const steps = [...suspects.map(({ effects: _, ...step }) => step).sort(byMoment), ...account.steps];
-  const [earliest] = steps as [ClusterStep];
+function addSuspects(core: ClusterCore, suspects: readonly Suspect[]): ClusterCore {
+  const effects = [...core.effects, ...suspects.flatMap((suspect) => suspect.effects)];
+  const steps = [...suspects.map(({ effects: _, ...step }) => step).sort(byMoment), ...core.steps];
+  const [earliest] = steps as [AccountStep];
   const nodes = steps.flatMap(({ marks }) => marks.flatMap((mark) => ("node" in mark ? [mark.node] : [])));
-  const damage = suspects.length === 0 ? account.damage : { from: earliest, to: earliest };
-  return { ...account, steps, nodes: [...new Set([...nodes, ...account.nodes])], damage, effects };
+  const damage = suspects.length === 0 ? core.damage : { from: earliest, to: earliest };
+  return { ...core, steps, nodes: [...new Set([...nodes, ...core.nodes])], damage, effects };
 }
 
 /** The first time after the damage at which the node of the damage threw away its data. */
-function findDiscard(run: ClusterRun, { nodes: [node], damage, stranded = "" }: Account): ClusterStep[] {
+function findDiscard(run: ClusterRun, { nodes: [node], damage, stranded = "" }: ClusterCore): AccountStep[] {
   const point = run.discards.find((one) => one.node === node && one.id > damage.from.record);
   return point === undefined ? [] : [describeDiscard(run, point, { including: stranded })];
 }
 
-/** Joins neighbours until the steps fit, the shortest first. A fault is joined with another fault if there is one beside it. */
-function joinSteps(given: readonly ClusterStep[]): ClusterStep[] {
-  const steps = [...given];
-  const isFault = ({ marks }: ClusterStep): boolean => marks[0]?.type === "fault";
-  const findCost = (a: ClusterStep, b: ClusterStep): number => {
-    if (a.isBad ?? b.isBad) return Infinity;
-    if (isInference(a) !== isInference(b)) return Number.MAX_VALUE;
-    return (a.text.length + b.text.length) * (isFault(a) === isFault(b) ? 1 : 3);
-  };
-  while (steps.length > STEPS_MAX) {
-    const costs = steps.slice(1).map((step, i) => findCost(steps[i] as ClusterStep, step));
-    const cost = Math.min(...costs);
-    // A fact and an inference never share a sentence. If nothing else can be joined, the inference goes.
-    if (cost >= Number.MAX_VALUE && steps.some(isInference)) {
-      steps.splice(steps.findIndex(isInference), 1);
-      continue;
-    }
-    const at = costs.indexOf(cost);
-    const [a, b] = steps.slice(at, at + 2) as [ClusterStep, ClusterStep];
-    const next = b.text.replace(/^(The|Messages|Links|Connections|From|While|Without|Each|A|After|At|In) /, (word) =>
-      word.toLowerCase(),
-    );
-    steps.splice(at, 2, {
-      ...a,
-      text: `${a.text.replace(/\.$/, "")}; then ${next}`,
-      marks: [...a.marks, ...b.marks],
-      evidence: {
-        kind: a.evidence?.kind ?? "fact",
-        records: [a, b].flatMap(({ evidence }) => evidence?.records ?? []),
-      },
-    });
-  }
-  return steps;
-}
-
-function findPeriod(steps: readonly ClusterStep[]): Period {
+function findPeriod(steps: readonly AccountStep[]): Period {
   const moments = steps.flatMap((step) => [step, ...step.marks.flatMap(listMoments)]).sort(byMoment);
-  return { from: moments[0] as ClusterStep, to: moments.at(-1) as ClusterStep };
+  return { from: moments[0] as AccountStep, to: moments.at(-1) as AccountStep };
 }
 
 /** The members, with the sides of the first partition apart, and below them the clients that have a mark. */
 function listLanes(
   run: ClusterRun,
   facts: {
-    account: Account;
-    steps: readonly ClusterStep[];
+    core: ClusterCore;
+    steps: readonly AccountStep[];
     leaders: readonly Tenure[];
     period: Period;
     holds: readonly NamedHold[];
   },
 ): Lane[] {
-  const { account, steps, leaders, period, holds } = facts;
+  const { core, steps, leaders, period, holds } = facts;
   const marks = steps.flatMap((step) => step.marks);
   const marked = new Set(marks.flatMap((mark) => listMarkedNodes(mark)));
   const idle = run.members.filter((node) => !marked.has(node) && run.isLasting(node));
@@ -384,7 +351,7 @@ function listLanes(
         text,
         tone: "leader",
       }));
-    const bands = [...locks, ...listBands(run, node, { leaders, contested: account.contested })];
+    const bands = [...locks, ...listBands(run, node, { leaders, contested: core.contested })];
     const visible = bands.filter(({ from, to }) => to.record >= period.from.record && from.record <= period.to.record);
     const replicaSet = run.topology.findReplicaSet(node);
     return {
@@ -402,7 +369,7 @@ function listMarkedNodes(mark: Mark): readonly string[] {
 }
 
 /** Adds the steps that lie close to the damage, such as the power loss just after an answer. */
-function widenDamage(damage: Period, steps: readonly ClusterStep[]): Period {
+function widenDamage(damage: Period, steps: readonly AccountStep[]): Period {
   const near = steps.filter(({ time }) => time >= damage.from.time - NEAR && time <= damage.from.time + NEAR);
   const isNearEnd = damage.to.time <= damage.from.time + NEAR;
   const moments = [damage.from, ...(isNearEnd ? [damage.to] : []), ...near]

@@ -1,14 +1,15 @@
 // The steps about faults, in the words of their definitions, and about the data that a rollback undid.
 import { findRunCatalog } from "../../catalog/catalog.ts";
 import { createNarration, list, startOfFault, withoutAbsent } from "../../sim/faults/words.ts";
-import { listNeededFaults } from "../../results/findings.ts";
-import type { ClusterStep, ContextLine, FaultMark, Moment, Period } from "../../results/cluster-explanation.ts";
+import { isForcedEnd } from "../../trace/process-ends.ts";
+import { formatSeconds } from "../../text/units.ts";
+import type { AccountStep, ContextLine, FaultMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import type { FaultRecord, PointRecord } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../results/result.ts";
 import { isLateStart } from "../../results/why/world-log.ts";
 import { shorten } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
-import type { Account } from "./account.ts";
+import type { ClusterCore } from "./core.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { describePowerLosses } from "./power-losses.ts";
 
@@ -39,12 +40,17 @@ export function listActedFaults(run: ClusterRun, until: Moment): ActedFault[] {
 
 /** A fault's step, and the lines for those of its losses that are no cause. */
 export interface DescribedFault {
-  readonly step: ClusterStep;
+  readonly step: AccountStep;
   readonly context: readonly ContextLine[];
 }
 
-/** @param account  Absent for a fault that is only context, whose losses are not told. */
-export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, account?: Account): DescribedFault {
+/** @param cause  Absent for a fault that is only context, whose losses are not told. */
+export function describeFault(
+  run: ClusterRun,
+  { outcome, period }: ActedFault,
+  cause?: { readonly core: ClusterCore; readonly isNeeded: boolean },
+): DescribedFault {
+  const { core, isNeeded = false } = cause ?? {};
   const { id, kind, spec } = outcome;
   const named = { id, kind, groups: outcome.groups, spec: { ...(spec as object), ...findDamagedFile(run, period) } };
   const fault = withoutAbsent(named, (node) => run.members.includes(node) && !run.hasRun(node, period.to));
@@ -69,9 +75,9 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
   };
   const suspects = {
     holders: new Map<string, Moment>(),
-    ...account,
-    missers: account === undefined || account.hasNoLoss === true ? run.members : account.missers,
-    areLossesNeeded: "loses" in fault.spec && listNeededFaults(run.result).includes(id),
+    ...core,
+    missers: core === undefined || core.hasNoLoss === true ? run.members : core.missers,
+    areLossesNeeded: isNeeded,
   };
   const losses = describePowerLosses(run, { targets: groups.flat(), at: period.from }, suspects);
   // Beside a contested write, the picture shows the moment.
@@ -82,9 +88,23 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
     TRIGGER_MAX,
   );
   return {
-    step: { ...period.from, text: `${opening}${lasts}${trigger}${losses.text}.`, marks: [mark, ...losses.marks] },
+    step: {
+      ...period.from,
+      text: `${opening}${lasts}${trigger}${losses.text}.${describeForcedEnd(run, groups.flat(), period)}`,
+      marks: [mark, ...losses.marks],
+    },
     context: losses.context.map((text) => ({ ...period.from, text })),
   };
+}
+
+/** A sentence about a process that had not ended when the grace period of its stop did. */
+function describeForcedEnd(run: ClusterRun, targets: readonly string[], { from, to }: Period): string {
+  const forced = targets
+    .flatMap((node) => run.listEnds(node))
+    .find(({ time, fields }) => isForcedEnd(fields) && from.time < time && time <= to.time);
+  return forced === undefined
+    ? ""
+    : ` ${forced.node} has not exited when its grace period ends, and gets SIGKILL at ${formatSeconds(forced.time)}.`;
 }
 
 /** The path that the seed chose for a fault, if it is the same on all its nodes. */
@@ -139,7 +159,7 @@ function findSides(run: ClusterRun, fault: string): FaultMark["sides"] {
 }
 
 /** A step for a node that threw away data of its own. @param options.including  The write that was certainly among that data. */
-export function describeDiscard(run: ClusterRun, point: PointRecord, { including = "" } = {}): ClusterStep {
+export function describeDiscard(run: ClusterRun, point: PointRecord, { including = "" } = {}): AccountStep {
   const { node, id } = point;
   const words = run.describeDiscard(point);
   const line = run.result.story.find(({ record }) => record === id)?.text ?? `${node} ${words}.`;

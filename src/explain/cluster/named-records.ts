@@ -3,7 +3,7 @@ import { formatEpoch } from "../../text/tokens.ts";
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { ClientOperation } from "../../history/client-operation.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";
-import type { ClusterStep, ConflictMark, EventMark, Mark, MessageMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, ConflictMark, EventMark, Mark, MessageMark } from "../../results/cluster-explanation.ts";
 import { withSignalName } from "../../trace/crash.ts";
 import { fitLine } from "../../trace/log-lines.ts";
 import { truncateWords } from "../../trace/decoder.ts";
@@ -16,7 +16,7 @@ import { formatSeconds } from "../../text/units.ts";
 import type { Verdict, Violation } from "../../results/verdict.ts";
 import { listWords, sentence } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
-import type { Account } from "./account.ts";
+import type { ClusterCore } from "./core.ts";
 import { listHandled, traceViolation } from "./causes.ts";
 import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
 import { describeEarlierCrash } from "./crashes.ts";
@@ -77,7 +77,7 @@ export function readOperation(call: RecordId, run: ClusterRun): CitedOperation {
   };
 }
 
-export function describeNamedRecords(verdict: Verdict, violation: Violation, run: ClusterRun): Account {
+export function describeNamedRecords(verdict: Verdict, violation: Violation, run: ClusterRun): ClusterCore {
   const named = listNamed(violation, run);
   const own = named.find(({ id, time }) => id === violation.record && time === violation.time);
   // Equal values are what a rule of convergence asks for.
@@ -99,7 +99,7 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
     isExclusion && own !== undefined && rival !== undefined
       ? `${own.node} becomes ${conflict.words} while ${rival} still is, and both stay so ${describeLength(conflict.mark, run)}.`
       : (exit ?? sentence(truncateWords(maskSecrets(violation.message).replace(/\s+/g, " "), MESSAGE_MAX)));
-  const steps: ClusterStep[] = [
+  const steps: AccountStep[] = [
     ...earlier.map(({ mark, words }) => ({ ...mark.at, text: sentence(`${mark.node} ${words}`), marks: [mark] })),
     ...(own === undefined ? [] : [...describeEarlierCrash(own, run), ...describeHandled(own, named, run)]),
     { ...at, text, marks: [...events, ...(conflict === undefined ? [] : [conflict.mark])], isBad: true },
@@ -126,7 +126,7 @@ function describeExit(end: TraceRecord, { crash }: Violation): string | undefine
 }
 
 /** A step for the message that a member was handling when it broke the rule, unless the rule names that message itself. */
-function describeHandled(own: TraceRecord, named: readonly TraceRecord[], run: ClusterRun): ClusterStep[] {
+function describeHandled(own: TraceRecord, named: readonly TraceRecord[], run: ClusterRun): AccountStep[] {
   const [delivery] = run.members.includes(own.node) ? listHandled(run, own.id) : [];
   if (delivery?.node !== own.node || delivery.from === own.node || named.some(({ id }) => id === delivery.id))
     return [];

@@ -25,7 +25,7 @@ interface Suspects {
   readonly contest?:
     | { readonly write: { readonly from: Moment }; readonly wrong: readonly { readonly node: string }[] }
     | undefined;
-  /** True if the shrinker has reduced the losses of this fault to those that the failure needs. */
+  /** True if the failure needs this fault. Its losses are then part of its step, although no record links them. */
   readonly areLossesNeeded?: boolean;
 }
 

@@ -1,11 +1,11 @@
 // The steps of a write that took effect twice: its first effect, the write that replaced it, its repetition, and its second effect.
 import type { Anomaly } from "../../history/anomaly.ts";
 import { identityOf } from "../../history/client-operation.ts";
-import type { ClusterStep } from "../../results/cluster-explanation.ts";
+import type { AccountStep } from "../../results/cluster-explanation.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import { plural } from "../../text/words.ts";
 import type { RequestLog } from "../request-log.ts";
-import type { Account } from "./account.ts";
+import type { ClusterCore } from "./core.ts";
 import { describeCulprit, describeGroup } from "./anomaly-steps.ts";
 import { findRepeatedCall, findResentValue } from "./broken-exchanges.ts";
 import type { ClusterRun } from "./cluster-run.ts";
@@ -18,7 +18,7 @@ import { toToken } from "./value-search.ts";
 /** A history alone cannot rule this out, but the records of a run can. */
 const OR_LOST = ", or a later one was lost";
 
-export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun, log: RequestLog): Account {
+export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun, log: RequestLog): ClusterCore {
   const served = anomaly.operations.map((operation) => ({ operation, service: findService(operation, run, log) }));
   const culprit = served[anomaly.culprit] as Served;
   const newer = served.find(({ operation }) => operation.note.startsWith("replaces ")) as Served;
@@ -41,7 +41,7 @@ export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun, log: Re
     firstReads.length > 1
       ? `, as ${plural(firstReads.length - 1, "later read")} ${firstReads.length > 2 ? "do" : "does"}`
       : "";
-  const firstEffect: ClusterStep = {
+  const firstEffect: AccountStep = {
     ...seen,
     text: `${seen.text.replace(/\.$/, "")}${more}, so the write has taken effect once.`,
     evidence: fact(firstReads.map(({ service }) => service.to)),

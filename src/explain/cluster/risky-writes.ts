@@ -1,7 +1,7 @@
 // A script, a final check or a sum shows that data is wrong, but not by which writes. These steps show the calls that were at risk, and claim no more.
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
-import type { ClusterStep, Moment, WritesMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, Moment, WritesMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { groupBy } from "../../data/maps.ts";
 import type { RecordId } from "../../trace/record.ts";
@@ -19,7 +19,7 @@ import { findService } from "./served-operations.ts";
 type Confirmed = Call & { readonly answered: CallEvent };
 
 /** A step, with the records of the faults that it speaks of. */
-export type Suspect = ClusterStep & { readonly effects: readonly RecordId[] };
+export type Suspect = AccountStep & { readonly effects: readonly RecordId[] };
 
 const CALL_MAX = 48;
 const INTERRUPTED_MAX = 2;
@@ -71,7 +71,7 @@ function isConfirmedWrite({ request, answered }: Call): boolean {
 function describeWrites(
   calls: readonly Confirmed[],
   { opening, label }: { opening: string; label: string },
-): ClusterStep {
+): AccountStep {
   const [first] = calls as [Confirmed];
   const moments = calls.map(({ answered: { time, record } }) => ({ time, record })).sort((a, b) => a.record - b.record);
   // The method of a request to a service does not prove that it writes.
@@ -127,7 +127,7 @@ export function describeLastAnswer(
   run: ClusterRun,
   log: RequestLog,
   { nodes: [client = ""], time }: Violation,
-): ClusterStep[] {
+): AccountStep[] {
   if (run.members.includes(client)) return [];
   const step = log.calls.findLast(
     ({ call: { from, returned } }) => from === client && returned !== undefined && returned.time <= time,

@@ -1,7 +1,7 @@
 // The roles of the nodes over time: the bands of their lanes, changes of the leader, and times with two of them.
 import {
   byMoment,
-  type ClusterStep,
+  type AccountStep,
   type ConflictMark,
   type EventMark,
   type LaneBand,
@@ -172,7 +172,7 @@ export function describeLength({ from, to }: Period, run: ClusterRun): string {
 export function describeTwoWriters(
   run: ClusterRun,
   during: Period & { readonly marks: readonly Mark[] },
-): ClusterStep[] | undefined {
+): AccountStep[] | undefined {
   const overlap = listTwoLeaders(run.result, run.trace.annotations).findLast(
     ({ from }) => from >= during.from.time && from <= during.to.time + RECENT,
   );
@@ -201,7 +201,7 @@ export function describeSuccession(
   run: ClusterRun,
   leaders: readonly Tenure[],
   during: Period & { readonly marks: readonly Mark[] },
-): ClusterStep[] {
+): AccountStep[] {
   const changes = leaders.flatMap((next, i) => {
     if (byMoment(next.from, during.from) < 0 || next.from.time > during.to.time + findLag(next)) return [];
     const earlier = leaders.slice(0, i).filter(({ node }) => run.topology.areAlike(node, next.node));
@@ -255,7 +255,7 @@ export function describeSuccession(
   // The last change is nearest to the failure, so it has a step of its own.
   const last = later.pop();
   const again = later.length === 0 ? "" : ` The ${first.next.value} then changes ${plural(later.length, "more time")}.`;
-  const describe = ({ previous, next }: typeof first, rest: string, others: readonly Tenure[]): ClusterStep => {
+  const describe = ({ previous, next }: typeof first, rest: string, others: readonly Tenure[]): AccountStep => {
     const hasLedBefore = leaders.slice(0, leaders.indexOf(next)).some(({ node }) => node === next.node);
     const overlap = findOverlap(previous, next);
     const stays =
@@ -291,7 +291,7 @@ function describeInferredChange(
   run: ClusterRun,
   { previous, next }: { readonly previous: Tenure; readonly next: Tenure },
   until: Moment,
-): ClusterStep {
+): AccountStep {
   const latest = byMoment(next.from, until) < 0 ? next.from : { time: until.time, record: until.record - 1 };
   const line = findAnnouncement(run, next.node, { from: previous.from, to: latest });
   const at = line === undefined ? latest : momentOf(line);

@@ -1,6 +1,6 @@
 // The steps of a violation whose rule knows the events that led to it.
 import { nameCall, nameConnection } from "../../trace/calls/call.ts";
-import type { ClusterStep, EventMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, EventMark } from "../../results/cluster-explanation.ts";
 import { isComponentLine } from "../../trace/component-lines.ts";
 import { preferProject, type Origin, type Origins, type SourceLine } from "../../trace/origins.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
@@ -8,14 +8,14 @@ import type { Violation } from "../../results/verdict.ts";
 import { shorten } from "../../text/words.ts";
 import { isSameLine } from "../code-locations.ts";
 import type { Change } from "../service/stall-facts.ts";
-import type { Account, CodeReference } from "./account.ts";
+import type { ClusterCore, CodeReference } from "./core.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 
 const LABEL_MAX = 48;
 const HELPER_FRAMES_MAX = 3;
 
-export function describeToldSteps(violation: Violation, told: readonly Change[], run: ClusterRun): Account {
-  const steps = told.map(({ record, time, node, text, label, isBad, others = [] }): ClusterStep => {
+export function describeToldSteps(violation: Violation, told: readonly Change[], run: ClusterRun): ClusterCore {
+  const steps = told.map(({ record, time, node, text, label, isBad, others = [] }): AccountStep => {
     const at = record < 0 ? run.findMoment(time) : { time, record };
     const mark: EventMark = {
       type: "event",
@@ -31,7 +31,7 @@ export function describeToldSteps(violation: Violation, told: readonly Change[],
     }));
     return { ...at, text: maskSecrets(text), marks: [mark, ...alike], ...(isBad && { isBad }) };
   });
-  const { time, record } = steps.findLast(({ isBad }) => isBad) as ClusterStep;
+  const { time, record } = steps.findLast(({ isBad }) => isBad) as AccountStep;
   const since = violation.since === undefined ? { time, record } : run.findMoment(violation.since);
   return {
     steps,

@@ -1,6 +1,6 @@
 // A cluster that refuses every read shows no anomaly, although its clients have lost their data for as long as that lasts.
 import { readServer } from "../../topology/leadership.ts";
-import type { ClusterStep, EventMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, EventMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { groupBy } from "../../data/maps.ts";
 import type { Plain } from "../../data/plain.ts";
@@ -21,7 +21,7 @@ const ADDING = ["add", "enqueue", "append", "transfer", "send"];
 
 export interface Unreadable {
   readonly headline: string;
-  readonly step: ClusterStep;
+  readonly step: AccountStep;
   /** The end of the last read that succeeded. */
   readonly since: Micros;
   /** The end of a process that lies between that read and the first one that failed. */

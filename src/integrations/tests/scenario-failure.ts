@@ -1,16 +1,13 @@
-import { readAccount } from "../../results/account.ts";
-import { findServiceExplanation } from "../../results/headline.ts";
+import { findTitle, readAccount } from "../../results/account.ts";
 import { stripVTControlCharacters } from "node:util";
-import { formatClusterExplanation } from "../../output/console/cluster-lines.ts";
-import { formatExplanation } from "../../output/console/explanation-lines.ts";
-import { formatPrinted, formatStory } from "../../output/console/failure-lines.ts";
-import { whyLines } from "../../output/console/why-lines.ts";
+import { addAccount } from "../../explain/add-account.ts";
+import { listFailureParts } from "../../output/console/failure-block.ts";
+import { joinParts } from "../../output/console/line-budget.ts";
+import { formatStory } from "../../output/console/failure-lines.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { findError } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
-import type { PrintedLine } from "../../results/verdict.ts";
 import { createMask, maskRun } from "../../catalog/find-secrets.ts";
 import { formatWarning, listRemarks, listWarnings } from "../../results/warnings.ts";
 
@@ -52,21 +49,12 @@ function messageOf(run: FinishedRun, { title, place, foot = [] }: FailureNotes):
     .join("\n\n");
 }
 
-const VIOLATIONS_MAX = 3;
-
-/** Formats a failed run: the broken rule, its causes, and the story up to it. No colours: it also goes to files. */
+/** Formats a failed run: its account as on the console, or else its story. No colours: it also goes to files. */
 export function failureText(given: FinishedRun): string {
-  const run = maskRun(given);
-  const { clusterExplanation: cluster, files } = run.result;
-  const explanation = findServiceExplanation(run.result);
-  // Programs on ports name their messages and timers, so the records that lead to a violation say more than its steps.
-  const ofCluster = cluster !== undefined && files !== undefined ? formatClusterExplanation(cluster) : undefined;
-  const explained = explanation === undefined ? ofCluster : formatExplanation(explanation);
-  const parts =
-    explained === undefined
-      ? [reasonLines(run), formatStory(run.result)]
-      : [explained, reasonLines({ result: run.result }, ofCluster && cluster?.printed)];
-  return parts
+  const run = maskRun(addAccount(given));
+  const { result } = run;
+  const story = findTitle(result) === undefined ? formatStory(result) : [];
+  return [[...joinParts(listFailureParts(run)), ...listOtherReasons(result)], story]
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(stripVTControlCharacters).join("\n"))
     .join("\n\n");
@@ -98,25 +86,15 @@ export function failureTitle(result: RunResult): string {
   }
 }
 
-/** @param quoted  Output that the explanation has shown. */
-function reasonLines({ result, trace }: FinishedRun, quoted: readonly PrintedLine[] = []): string[] {
-  const isNew = ({ node, time, text }: PrintedLine): boolean =>
-    !quoted.some((line) => line.node === node && line.time === time && text.includes(line.text));
-  const account = readAccount(result);
-  const broken = account === undefined ? [] : [account.main, ...account.others];
-  const lines = broken.slice(0, VIOLATIONS_MAX).flatMap(({ checker, violation }, i) => [
-    `  ${checker}: ${violation.message}`,
-    `  expected ${violation.expected}`,
-    `  observed ${violation.observed}`,
-    ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
-    ...formatPrinted({ lines: violation.lines?.filter(isNew) ?? [] }).map((line) => `  ${line}`),
-    // The rules broken beside the main one mostly follow from it.
-    ...(trace === undefined || i > 0 ? [] : whyLines(result, trace, violation)),
-  ]);
-  if (broken.length > VIOLATIONS_MAX) lines.push(`  and ${String(broken.length - VIOLATIONS_MAX)} more rules`);
+/** What a run has against it beside its failed rules. */
+function listOtherReasons(result: RunResult): string[] {
+  const lines: string[] = [];
   for (const { text, held, reason } of result.expects)
     if (!held) lines.push(`  expected ${text}: ${reason ?? "it did not happen"}`);
-  const reason = lines.length === 0 && result.exitCode !== 0 ? findReason(result).message : undefined;
+  const reason =
+    lines.length === 0 && result.account === undefined && result.exitCode !== 0
+      ? findReason(result).message
+      : undefined;
   if (reason !== undefined) lines.push(`  ${reason}`);
   for (const warning of listWarnings(result)) if (warning.text !== reason) lines.push(`  ! ${formatWarning(warning)}`);
   for (const note of listRemarks(result)) lines.push(`  ! ${note}`);

@@ -208,5 +208,15 @@ function withVerdict(result: RunResult, { error, time, record, lines }: ScriptFa
   };
   const isDecided = result.outcome === "internal-error" || result.outcome === "non-deterministic";
   const outcome = isDecided ? result.outcome : "violated";
-  return { ...result, verdicts: [...result.verdicts, verdict], outcome, exitCode: exitCodeOf(outcome) };
+  const account = result.account && {
+    ...result.account,
+    otherFailures: [...result.account.otherFailures, SCRIPT_RULE],
+  };
+  return {
+    ...result,
+    ...(account && { account }),
+    verdicts: [...result.verdicts, verdict],
+    outcome,
+    exitCode: exitCodeOf(outcome),
+  };
 }

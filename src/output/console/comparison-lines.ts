@@ -2,22 +2,10 @@ import type { OutcomeComparison } from "../../results/comparison.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { pc } from "./output.ts";
 import type { Explanation } from "../../results/explanation.ts";
-import { formatExplanation } from "./explanation-lines.ts";
-import { joinParts, keepFirst, type Part } from "./line-budget.ts";
+import { keepFirst, type Part } from "./line-budget.ts";
 
 const LABEL_WIDTH = 60;
 const VALUE_WIDTH = 34;
-
-/** A finding of `serializable` or `atomic`, with its headline. */
-export function formatComparison(comparison: OutcomeComparison, explanation: Explanation | undefined): string[] {
-  return [
-    ...(explanation === undefined
-      ? [`${pc.red("✗")} ${pc.bold(comparison.headline)}`]
-      : formatExplanation(explanation)),
-    "",
-    ...joinParts(listComparisonParts(comparison, explanation)),
-  ];
-}
 
 /** The requests of a comparison unless it has an explanation, the values that differ, and the way to silence it. */
 export function listComparisonParts(comparison: OutcomeComparison, explanation: Explanation | undefined): Part[] {

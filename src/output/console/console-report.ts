@@ -1,4 +1,4 @@
-import { readAccount } from "../../results/account.ts";
+import { addAccount } from "../../explain/add-account.ts";
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import { programFrames } from "../../lab/run/stack-frames.ts";
 import type { Verification } from "../../runner/verify.ts";
@@ -8,7 +8,7 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { describeChecked, listCheckedRules } from "./checked.ts";
 import { hasJudged, describePass } from "../../results/findings.ts";
-import { findTitle } from "../../results/headline.ts";
+import { findTitle, readAccount } from "../../results/account.ts";
 import { formatRepeatLine } from "../../results/replay-line.ts";
 import { formatShellLine } from "../../results/shell-line.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -44,7 +44,7 @@ interface ConsoleReport extends ShownRun {
 
 /** Formats a run for the console: its story, its verdict, and the command that repeats it. */
 export function consoleReport(given: ConsoleReport): string {
-  const report = maskRun(given);
+  const report = maskRun(addAccount(given));
   const { result, isVerbose = false } = report;
   const hasFailed = result.outcome === "violated";
   const isBrief = hasFailed && !isVerbose;
@@ -79,7 +79,15 @@ function head(result: RunResult): string[] {
   return [
     `${pc.bold(result.scenarioName)}  ${result.live === undefined ? "" : "live, "}seed ${result.seed}  ${pc.dim(parts.join(", "))}`,
     ...drawn(result),
+    ...formatRow(result),
   ];
+}
+
+/** A table also judges what no rule does, such as a slow return to normal. A failure has its own block. */
+function formatRow({ row, outcome }: RunResult): string[] {
+  if (row === undefined) return [];
+  const reason = row.reason === undefined || outcome === "violated" ? "" : `: ${row.reason}`;
+  return [`  In the row "${row.name}", this timing has the verdict ${pc.bold(row.verdict)}${reason}`];
 }
 
 function formatAbout({ scenario }: RunResult): string[] {
@@ -216,7 +224,7 @@ function toRuleRow({ checker: name, verdict, judged, reason = "", tolerated = []
  * @param options.hasTitle  The caller has printed the headline.
  */
 export function formatProblems(given: ConsoleReport, { hasTitle = false, linesMax = Infinity } = {}): string[] {
-  const report = maskRun(given);
+  const report = maskRun(addAccount(given));
   const { result } = report;
   // Outside a cluster, only the story has an earlier crash that the scenario allows.
   const needsStory =

@@ -3,7 +3,7 @@ import type { Explanation, Row } from "../../results/explanation.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { formatLocation } from "../../explain/code-locations.ts";
 import { plural } from "../../text/words.ts";
-import { joinParts, type Part } from "./line-budget.ts";
+import type { Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
 
 const STEP_WIDTH = 64;
@@ -12,14 +12,9 @@ const NAME_MAX = 56;
 /** The table of steps is never cut below this, with its requests and its last line. */
 const TABLE_LINES_MIN = 9;
 
-/** The short form of an explanation: its numbered steps, with paths that a terminal opens. */
-export function formatExplanation(explanation: Explanation): string[] {
-  return [`${pc.red("✗")} ${pc.bold(explanation.title)}`, ...joinParts(listExplanationParts(explanation))];
-}
-
-/** All that follows the title. */
+/** The table of requests: its numbered steps, with paths that a terminal opens. */
 export function listExplanationParts(explanation: Explanation): Part[] {
-  const { columns, rows, contrast, remedy } = explanation;
+  const { columns, rows, contrast } = explanation;
   const steps = rows.filter((row) => row.number !== undefined || row.wait !== undefined);
   const shorten = (count: number): string[] => {
     const kept = steps.toSorted((a, b) => weighStep(a) - weighStep(b)).slice(columns.length + 1 - count);
@@ -30,16 +25,11 @@ export function listExplanationParts(explanation: Explanation): Part[] {
   };
   const differences =
     contrast?.differences.slice(0, 1).map(({ what, here, there }) => `${what}: ${there} instead of ${here}`) ?? [];
-  const advice = [
-    ...(contrast === undefined ? [] : [`  passes   ${[contrast.run, ...differences].join("; ")}`]),
-    ...(remedy === undefined
-      ? []
-      : [`  remedy   ${stripMarks(remedy)} ${pc.dim("(a common fix, not tested on your code)")}`]),
-  ];
+  const passing = contrast === undefined ? [] : [`  passes   ${[contrast.run, ...differences].join("; ")}`];
   return [
     { paragraph: "head", lines: introduceLetters(explanation).map((sentence) => `  ${stripMarks(sentence)}`) },
     { paragraph: "steps", rank: "steps", linesMin: TABLE_LINES_MIN, lines: formatSteps(explanation, steps), shorten },
-    ...advice.map((line): Part => ({ paragraph: "evidence", rank: "advice", lines: [line] })),
+    { paragraph: "evidence", rank: "advice", lines: passing },
   ];
 }
 
@@ -93,6 +83,6 @@ function formatAnswer({ type, answer, wait }: Row): string {
   return wait ?? (answer !== "" && (type === "call" || type === "resumed") ? `→ ${answer}` : answer);
 }
 
-function stripMarks(sentence: string): string {
+export function stripMarks(sentence: string): string {
   return sentence.replace(/\{([A-C])\}/g, "$1").replace(/\*\*|`/g, "");
 }

@@ -2,7 +2,8 @@
 // The rest of its shrinking waits for the end of the search.
 import { rm } from "node:fs/promises";
 import { createPrivateFolder, needsRecording } from "../../adopt/record/recording-folder.ts";
-import { findTitle } from "../../results/headline.ts";
+import { stripMarks } from "./explanation-lines.ts";
+import { findTitle, readAccount } from "../../results/account.ts";
 import { plural } from "../../text/words.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Failure } from "../../runner/failures/failure.ts";
@@ -279,10 +280,8 @@ export class Findings {
 function describeShrunk({ failure, input, run, files, isShrunk, faultsBefore }: WrittenFinding): string {
   const { result } = maskRun(run);
   const title = findTitle(result);
-  const lede =
-    result.clusterExplanation?.steps.map(({ text }) => text) ??
-    result.explanation?.lede.map((sentence) => sentence.replace(/[{}`]|\*\*/g, "")) ??
-    [];
+  const { figure, steps = [] } = readAccount(result) ?? {};
+  const lede = figure === "requests" ? (result.explanation?.lede.map(stripMarks) ?? []) : steps.map(({ text }) => text);
   const count = input.faults?.length ?? 0;
   const verb = count === (input.found.needs?.length ?? 0) ? "needs" : "fails with";
   const unshrunk =

@@ -16,7 +16,7 @@ import { findSecrets } from "../../catalog/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import { describeRunsWithout } from "../../results/findings.ts";
-import { findTitle } from "../../results/headline.ts";
+import { findTitle } from "../../results/account.ts";
 import { describeCluster, describeSessions, formatTactics } from "./cluster-report.ts";
 import { listWeakerRules } from "./weaker-rules.ts";
 import { formatProblems } from "./console-report.ts";

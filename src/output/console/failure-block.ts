@@ -1,21 +1,17 @@
 // The one block in which the console tells why a run failed: its headline, its rule and time, its steps and its evidence.
-import { readAccount, type RunAccount } from "../../results/account.ts";
+import { readAccount, type ReadAccount } from "../../results/account.ts";
 import { findError } from "../../results/findings.ts";
-import { findServiceExplanation } from "../../results/headline.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { anomalyLines } from "./anomaly-lines.ts";
-import { formatStatus, listClusterParts } from "./cluster-lines.ts";
-import { listComparisonParts } from "./comparison-lines.ts";
-import { listExplanationParts } from "./explanation-lines.ts";
+import { formatStatus, listAccountParts } from "./account-lines.ts";
 import { formatPrinted } from "./failure-lines.ts";
 import { keepFirst, labelLines, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
 import { formatWeakerRules, listWeakerRules } from "./weaker-rules.ts";
-import { whyLines } from "./why-lines.ts";
 
 /** Frames of a stack that are shown; the result has more. */
 export const FRAMES_SHOWN = 8;
@@ -34,27 +30,21 @@ export interface ShownRun {
  * @returns nothing unless a rule is violated.
  */
 export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part[] {
-  const { result, trace } = run;
+  const { result } = run;
   const account = readAccount(result);
   if (account === undefined) return [];
   const { main: verdict, moment, headline } = account;
   const { violation } = verdict;
-  const cluster = result.clusterExplanation;
-  const service = findServiceExplanation(result);
   const rule = `  ${verdict.checker} failed  t=${formatSeconds(moment.time).replace(" ", "")}`;
   // A name may fit only one of the ways in which its rule fails.
   const promise = verdict.title === verdict.checker ? "" : `  ${pc.dim(`rule: ${verdict.title}`)}`;
   const head = [`${pc.red("✗")} ${pc.bold(headline)}`, `${rule}  ${pc.dim(`exit ${result.exitCode}`)}${promise}`];
   const { comparison } = violation;
-  const isExplained = cluster !== undefined || service !== undefined || comparison !== undefined;
-  const causes = isExplained || trace === undefined ? [] : whyLines(result, trace, violation);
   return [
     { paragraph: "head", lines: hasTitle ? [rule + promise] : head },
-    ...(comparison === undefined ? listStatementParts(run, violation, headline) : []),
-    { paragraph: "head", rank: "steps", ...keepFirst(causes) },
-    ...(cluster === undefined ? [] : listClusterParts(cluster)),
-    ...(service === undefined ? [] : listExplanationParts(service)),
-    ...(comparison === undefined ? listEvidenceParts(result, violation) : listComparisonParts(comparison, service)),
+    ...(comparison === undefined ? listStatementParts(run, account) : []),
+    ...listAccountParts(account, result),
+    ...(comparison === undefined ? listEvidenceParts(result, violation) : []),
     {
       paragraph: "evidence",
       lines: [...labelLines("hint", [violation.hint ?? []].flat()), ...formatLink(run, moment)],
@@ -65,9 +55,11 @@ export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part
 }
 
 /** The rule's own words, as far as the headline and the steps do not have them. */
-function listStatementParts({ result, isVerbose = false }: ShownRun, violation: Violation, headline: string): Part[] {
+function listStatementParts({ result, isVerbose = false }: ShownRun, account: ReadAccount): Part[] {
+  const { headline, figure } = account;
+  const { violation } = account.main;
   const { anomaly, crash, steps } = violation;
-  const cluster = result.clusterExplanation;
+  const cluster = figure === "lanes" ? account : undefined;
   const message = anomaly?.headline ?? violation.message;
   const words = message.replace(/\.$/, "").toLowerCase();
   const isQuoted = [headline, ...(cluster?.steps.map(({ text }) => text) ?? [])].some((text) =>
@@ -82,7 +74,7 @@ function listStatementParts({ result, isVerbose = false }: ShownRun, violation: 
   const operations = anomaly === undefined ? [] : anomalyLines(anomaly).map((line) => `    ${line}`);
   // An error says itself what was expected and observed.
   const isError = findError(result, violation) !== undefined || isCrash;
-  const isOfService = findServiceExplanation(result) !== undefined;
+  const isOfService = figure === "requests";
   const isInStep = cluster?.steps.some(({ text }) => text.includes(violation.observed)) === true;
   const isInMessage =
     message.includes(violation.observed) && (isOfService || message.includes(`; expected ${violation.expected}`));
@@ -135,7 +127,7 @@ function formatStack(result: RunResult, violation: Violation): string[] {
 }
 
 /** The rules that fail beside the main one mostly follow from it, so each has one line. */
-function formatOtherFailures(run: ShownRun, { main, others }: RunAccount): string[] {
+function formatOtherFailures(run: ShownRun, { main, others }: ReadAccount): string[] {
   const { result, isVerbose = false } = run;
   const violated = [main, ...others].map(({ checker }) => checker);
   const weaker = listWeakerRules(violated).filter((rule) => rule !== main.checker);

@@ -6,7 +6,7 @@ import {
   type IncidentTable,
   type SuiteIncident,
 } from "../../report/suite/suite-model.ts";
-import { findIncidentCount, OUTAGE_WORDS } from "../../results/metrics.ts";
+import { INCIDENT_COUNTS, OUTAGE_WORDS } from "../../results/metrics.ts";
 import { GAVE_UP } from "../../suite/incidents/row-words.ts";
 import { shortenUuids } from "../../text/words.ts";
 import { pc } from "./output.ts";
@@ -57,7 +57,11 @@ function formatLegend(rows: readonly SuiteIncident[], columns: readonly string[]
   const cells = rows.flatMap(({ metrics }) => Object.values(metrics));
   const entries = columns.flatMap((column): [string, string][] => {
     const ofOutage = Object.values(OUTAGE_WORDS).find((words) => words?.label === column)?.meaning;
-    const meaning = ofOutage ?? findIncidentCount(column)?.title.toLowerCase();
+    const meaning =
+      ofOutage ??
+      Object.values(INCIDENT_COUNTS)
+        .find(({ label }) => label === column)
+        ?.title.toLowerCase();
     return meaning === undefined ? [] : [[column, meaning]];
   });
   if (cells.some((text) => text.startsWith("≥")))

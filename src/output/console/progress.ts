@@ -1,8 +1,9 @@
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { RunEvent } from "../../search/sweep/run-batch.ts";
-import { isHopelessStart, listOwnVerdicts } from "../../results/findings.ts";
+import { readAccount } from "../../results/account.ts";
+import { isHopelessStart } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
-import { formatCount, listWords, plural } from "../../text/words.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import { inert } from "./output.ts";
 import type { Simulation } from "../../lab/run/simulations.ts";
 import { describeSimulation } from "./simulation-lines.ts";
@@ -71,14 +72,14 @@ export class StatusLine {
 }
 
 /**
- * Shows the verdict while further runs explain it. It names every failed rule, since only the explanation chooses that of the headline.
+ * Shows the verdict while further runs explain it.
  *
  * @returns a function that shows the progress of those runs.
  */
 export function announceFailure(result: RunResult, line: StatusLine): ((simulation: Simulation) => void) | undefined {
-  const rules = listOwnVerdicts(result).flatMap(({ checker, violation }) => (violation === undefined ? [] : checker));
-  if (rules.length === 0 || isHopelessStart(result)) return undefined;
-  const verdict = `${result.scenarioName} seed ${result.seed}: ${listWords(rules)} failed; looking for the cause`;
+  const account = readAccount(result);
+  if (account === undefined || isHopelessStart(result)) return undefined;
+  const verdict = `${result.scenarioName} seed ${result.seed}: ${account.checker} failed; looking for the cause`;
   line.replace(verdict);
   return (simulation) => line.update(() => `${verdict}, ${describeSimulation(simulation)}`, "looking for the cause");
 }

@@ -3,15 +3,14 @@ import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../results/result.ts";
 import { findError } from "../../results/findings.ts";
 import { isStrictRun, labelWarning, listRuleWarnings, listRunWarnings } from "../../results/warnings.ts";
-import { findServiceExplanation, describeViolation } from "../../results/headline.ts";
+import { describeViolation } from "../../results/headline.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Verdict } from "../../results/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
-import { formatExplanation } from "../console/explanation-lines.ts";
+import { listAccountParts } from "../console/account-lines.ts";
+import { joinParts } from "../console/line-budget.ts";
 import { formatPrinted } from "../console/failure-lines.ts";
 import { PASSED, type Case } from "./test-result.ts";
-import { formatClusterExplanation } from "../console/cluster-lines.ts";
-import { formatComparison } from "../console/comparison-lines.ts";
 
 /** Names of the cases that are no rules. A run and a sweep use the same ones. */
 export const CASE_NAMES = {
@@ -93,15 +92,8 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
       const isOwn = headline !== verdict.headline && ["finally", "clients-succeed"].includes(checker);
       const message = isOwn ? headline : headline === verdict.headline ? `${headline}: ${full}` : full;
       const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
-      const service = findServiceExplanation(result);
-      const explanation = service?.rule.name === checker ? service : undefined;
-      const cluster = result.clusterExplanation?.rule === checker ? result.clusterExplanation : undefined;
-      const shown = violation?.comparison
-        ? formatComparison(violation.comparison, explanation)
-        : cluster
-          ? formatClusterExplanation(cluster)
-          : explanation && formatExplanation(explanation);
-      const explained = shown === undefined ? [] : [...shown.map(stripVTControlCharacters), ""];
+      const shown = ofMain && [`✗ ${ofMain.headline}`, ...joinParts(listAccountParts(ofMain, result))];
+      const explained = shown === undefined || shown.length === 1 ? [] : [...shown.map(stripVTControlCharacters), ""];
       const details = [...explained, ...(isOwn ? [full] : []), ...stack, ...seen, `rule ${rule}`];
       return {
         ...base,

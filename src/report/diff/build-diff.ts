@@ -9,7 +9,7 @@ import type { DiffFact, DiffGroup, DiffMarks, DiffModel, DiffRecord, DiffRow, Di
 import { becauseOf, mergeStories } from "./diff-story.ts";
 import { recordWords } from "../model/fold-why.ts";
 import type { ReportModel } from "../model/model.ts";
-import { recordText } from "../text-trace.ts";
+import { recordText } from "../../trace/text-trace.ts";
 import { whoWords } from "../words.ts";
 import { shorten } from "../../text/words.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";

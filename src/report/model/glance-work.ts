@@ -1,7 +1,7 @@
 // The lower rows of the summary chart: the requests and the regular work that were served and unserved over time.
 import type { Activity } from "../../explain/service/activity.ts";
 import type { WorkSeries } from "../../explain/service/work-series.ts";
-import type { Interval, OutagePeriods } from "../../trace/annotations.ts";
+import { spreadOverBars, type Interval, type OutagePeriods } from "../../trace/annotations.ts";
 import type { WorkChart } from "../../results/cluster-explanation.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -113,11 +113,8 @@ function countBars({ name, served, unserved }: Outcomes, model: ReportModel, giv
     unserved: 0,
   }));
   const barAt = (time: Micros): Bar => bars[Math.min(bars.length - 1, Math.floor(time / bucket))] as Bar;
-  const spread = (key: "served" | "unserved", { from, to, count }: Outcomes["unserved"][number]): void => {
-    const end = Math.max(to, from + 1);
-    for (let start = from - (from % bucket); start < end; start += bucket)
-      barAt(start)[key] += (count * (Math.min(end, start + bucket) - Math.max(from, start))) / (end - from);
-  };
+  const spread = (key: "served" | "unserved", period: Outcomes["unserved"][number]): void =>
+    spreadOverBars(period, bucket, (start, share) => (barAt(start)[key] += share));
   // Each success stands for one usual gap. Whole counts would draw a steady rate with holes and double bars.
   const width = givenBucket === undefined ? usualGap : 0;
   for (const time of served) spread("served", { from: time, to: Math.min(time + width, model.endTime), count: 1 });

@@ -1,13 +1,13 @@
 // Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
 import { readAccount } from "../../results/account.ts";
-import { explainCluster } from "../../explain/cluster/explain-cluster.ts";
+import { completeResult } from "../../explain/complete-result.ts";
+import type { RunAccount } from "../../results/run-account.ts";
 import { listTwoLeaders } from "../../explain/cluster/two-leaders.ts";
 import { readActivity } from "../../explain/service/activity.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
 import type { Explanation } from "../../results/explanation.ts";
-import { findServiceExplanation } from "../../results/headline.ts";
 import type { GroupStatus } from "../../results/node-status.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -34,6 +34,10 @@ import { showRegression, type ShownRegression } from "./shown-regression.ts";
 
 export interface PageContent {
   readonly model: ReportModel;
+  /** Absent if no rule failed, and on a bare page. */
+  readonly account?: RunAccount | undefined;
+  /** Name of the rule of the main failure. */
+  readonly failedRule?: string | undefined;
   readonly regression?: ShownRegression | undefined;
   /** The summary chart; absent without a fault. */
   readonly glance?: Glance | undefined;
@@ -61,21 +65,20 @@ const DAMAGE_MARGIN = 40_000;
 /** The same for damage without a length, such as the start of a second leader. */
 const MOMENT_MARGIN = 1_000_000;
 
-export function buildPageContent(result: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
+export function buildPageContent(given: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
+  const result = completeResult(given, trace);
   const log = buildRequestLog({ result, trace });
   const secrets = findSecrets({ result, trace });
   const masked = maskRecords({ result, trace });
   const activity = readActivity({ result, trace });
   const recorded = buildModel(result, trace, { masked });
   const whole = activity === undefined ? recorded : addServiceLanes(recorded, activity, disclosure);
-  // A result of an earlier version has no explanation of its cluster.
-  const ofCluster = disclosure.isBare
-    ? undefined
-    : (result.clusterExplanation ?? explainCluster({ result, trace }, result.explanation));
-  const ofService = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
-  const service = ofCluster === undefined ? ofService : undefined;
-  const anomaly = result.verdicts.find(({ checker }) => checker === ofCluster?.rule)?.violation?.anomaly;
-  const [comparison] = disclosure.isBare ? [] : result.verdicts.flatMap(({ violation }) => violation?.comparison ?? []);
+  const account = readAccount(result);
+  const { anomaly, comparison: compared, crash } = account?.main.violation ?? {};
+  const ofCluster = !disclosure.isBare && account?.figure === "lanes" ? result.clusterExplanation : undefined;
+  const ofService = account?.figure === "requests" ? result.explanation : undefined;
+  const service = ofService && (disclosure.isBare ? explainBarely(result, trace, log) : ofService);
+  const comparison = disclosure.isBare ? undefined : compared;
   const roots = buildSpans(result, log, disclosure);
   const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: service });
   const lull = whole.writers === undefined && log.cutAt === undefined ? findLull(roots, whole) : undefined;
@@ -97,16 +100,15 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     regression &&
     ({ status: "failed", ...(model.status !== "failed" && { headline: regression.headline, lede: "" }) } as const);
   return {
+    account: disclosure.isBare ? undefined : maskTexts(result.account, secrets.mask),
+    failedRule: account?.checker,
     regression: regression && maskTexts(regression, secrets.maskValues),
     glance: glance && maskTexts(glance, secrets.mask),
     model: maskTexts({ ...model, ...verdict }, secrets.mask),
     details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
     cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
     status: disclosure.isBare ? undefined : maskTexts(result.status, secrets.mask),
-    stack:
-      disclosure.isBare || ofCluster
-        ? undefined
-        : maskTexts(readAccount(result)?.main.violation.crash?.stack, secrets.mask),
+    stack: disclosure.isBare || ofCluster ? undefined : maskTexts(crash?.stack, secrets.mask),
     hasCluster: hasCluster(result, whole),
     explanation: service && maskExplanation(service, secrets),
     comparison: comparison && maskTexts(comparison, secrets.mask),
@@ -116,7 +118,7 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
 }
 
 function explainBarely(result: RunResult, { origins }: Trace, log: RequestLog): Explanation | undefined {
-  return origins && findServiceExplanation(result) && explainViolation({ result, log, origins }, { isBare: true });
+  return origins && explainViolation({ result, log, origins }, { isBare: true });
 }
 
 function maskExplanation(explanation: Explanation, secrets: Secrets): Explanation {

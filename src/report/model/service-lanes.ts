@@ -87,7 +87,7 @@ function createLockRow(node: string, activity: Activity, hasOwnLocks: boolean): 
     return { from, to, value: "waits", words, family: "waits for locks", record: steps[0]?.record ?? -1 };
   });
   const { size } = new Set([...holds, ...waits].flatMap(({ lease }) => lease?.key ?? []));
-  return { name: "Locks", instance: size > 1 ? plural(size, "key") : "", periods: [...held, ...awaited] };
+  return { name: "Locks", instance: size > 1 ? plural(size, "key") : "", periods: [...awaited, ...held] };
 }
 
 /** The requests of clients share a row. So do all calls, apart from the regular one that says most. */

@@ -1,5 +1,6 @@
 // The first screen of a cluster's failure: the headline, one picture, the steps in sentences, and the code and output behind them.
 import type { Anomaly } from "../../history/anomaly.ts";
+import type { RunAccount } from "../../results/run-account.ts";
 import {
   isInference,
   type ClusterExplanation,
@@ -34,10 +35,10 @@ export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 /** @param anomaly  Of the explained violation. Its cycle is the picture, beside which the lanes only show faults. */
 export function clusterTopHtml(
   model: ReportModel,
-  explanation: ClusterExplanation,
-  anomaly: Anomaly | undefined,
+  { checker, headline, steps, context, code, remedy }: RunAccount,
+  { explanation, anomaly }: { readonly explanation: ClusterExplanation; readonly anomaly: Anomaly | undefined },
 ): string {
-  const { headline, steps, context = [], stack = [], code, printed } = explanation;
+  const { stack = [], printed } = explanation;
   const hasCycle = anomaly?.cycle !== undefined;
   const hasFaults = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const lanes = explanation.lanes.toSorted((a, b) => model.names.indexOf(a.node) - model.names.indexOf(b.node));
@@ -54,7 +55,7 @@ export function clusterTopHtml(
     linesHtml(CONTEXT_HEADING, context.map(contextHtml));
   const { failure } = model.test ?? {};
   const ofTest = failure?.place;
-  const isTestFirst = explanation.rule === SCRIPT_RULE;
+  const isTestFirst = checker === SCRIPT_RULE;
   const alsoFailed =
     failure === undefined || isTestFirst
       ? ""
@@ -64,8 +65,12 @@ export function clusterTopHtml(
       "Stack",
       stack.map((frame) => `<p><code>${escapeHtml(frame)}</code></p>`),
     ) +
-    linesHtml("Your code", [...code, ...(ofTest?.code ? [{ ...ofTest, role: "the test fails" }] : [])].map(codeHtml)) +
-    linesHtml("Printed lines", printed.map(printedHtml));
+    linesHtml(
+      "Your code",
+      [...code, ...(ofTest?.code && code.length === 0 ? [{ ...ofTest, role: "the test fails" }] : [])].map(codeHtml),
+    ) +
+    linesHtml("Printed lines", printed.map(printedHtml)) +
+    linesHtml("A common fix", remedy === undefined ? [] : [`<p>${escapeHtml(remedy.replaceAll("`", ""))}</p>`]);
   return `<section id="failure">${headlineHtml("failed", headline)}${alsoFailed}
 ${hasCycle ? cycleHtml(anomaly) : ""}${hasCycle && !hasFaults ? "" : `<div id="picture">${pictures.join("")}</div>`}
 ${accountHtml(model, { story, aside, test: testHtml(model.test, model.story), isTestFirst })}</section>`;

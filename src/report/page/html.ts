@@ -1,4 +1,4 @@
-import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
+import type { RunAccount } from "../../results/run-account.ts";
 import type { Explanation } from "../../results/explanation.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { plural } from "../../text/words.ts";
@@ -30,12 +30,10 @@ interface Overviews {
  * @param overview `undefined` for a page without the picture of the whole run.
  */
 export function renderHtml(content: PageContent, overview: Overviews | undefined): string {
-  const { model, explanation, cluster, requests, details, comparison, regression } = content;
+  const { model, account, explanation, cluster, requests, details, comparison, regression } = content;
   const picture = overview === undefined ? "" : overviewHtml(overview);
-  const steps =
-    cluster === undefined ? explanation && listNumberedSteps(explanation) : listClusterSteps(cluster.explanation);
-  const failed = model.findings.find(({ checker }) => checker === cluster?.explanation.rule) ?? model.findings[0];
-  const about = failed === undefined ? "" : `Rule: ${failed.checker}`;
+  const steps = explanation === undefined ? cluster && account && numberSteps(account) : listNumberedSteps(explanation);
+  const about = content.failedRule === undefined ? "" : `Rule: ${content.failedRule}`;
   const header = {
     crumbs: [`${model.scenario}, ${model.isLive ? "live run" : `seed ${model.seed}`}`],
     status: model.status,
@@ -77,12 +75,9 @@ function summaryHtml(content: PageContent, picture: string): string {
         : `<section class="broken-rule">${summaryHtml({ ...content, regression: undefined }, picture)}</section>`;
     return regressionHtml(regression) + rest;
   }
-  if (cluster !== undefined)
+  if (cluster !== undefined && content.account !== undefined)
     return (
-      clusterTopHtml(model, cluster.explanation, cluster.anomaly) +
-      nodes +
-      (chart ? whole : "") +
-      clusterRestHtml(model, picture)
+      clusterTopHtml(model, content.account, cluster) + nodes + (chart ? whole : "") + clusterRestHtml(model, picture)
     );
   const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
   if (explanation !== undefined)
@@ -114,7 +109,7 @@ function listNumberedSteps({ rows }: Explanation): StoryItem[] {
   );
 }
 
-function listClusterSteps({ steps }: ClusterExplanation): StoryItem[] {
+function numberSteps({ steps }: RunAccount): StoryItem[] {
   return steps.map(({ time, text, record, isBad = false }, i) => ({
     number: i + 1,
     time,

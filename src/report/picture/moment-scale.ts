@@ -4,7 +4,7 @@ import {
   byMoment,
   listMoments,
   type ClusterExplanation,
-  type ClusterStep,
+  type AccountStep,
   type Mark,
   type Moment,
   type Period,
@@ -100,7 +100,7 @@ export class MomentScale {
 
 function listAnchors({ steps, lanes }: ClusterExplanation): Moment[] {
   // The end of a conflict is worth a longer picture only if the conflict is the violation.
-  const listOwn = ({ marks, isBad }: ClusterStep): Moment[] =>
+  const listOwn = ({ marks, isBad }: AccountStep): Moment[] =>
     marks.flatMap((mark) => (mark.type === "conflict" && !isBad ? [mark.from] : listMoments(mark)));
   const own = [...steps.filter((step) => step.marks.length > 0), ...steps.flatMap(listOwn)].sort(byMoment);
   const isInside = (moment: Moment): boolean =>

@@ -7,7 +7,7 @@ const HEIGHT = 24;
 
 export function chartHtml(chart: OutageChart | undefined): string {
   if (chart === undefined) return "";
-  const { length, faults, served, failed } = chart;
+  const { length, faults, served, failed, outages = [] } = chart;
   const totals = served.map((count, i) => count + (failed[i] ?? 0));
   // The backlog that follows an outage would flatten the usual work.
   const busy = totals.filter((count) => count > 0).sort((a, b) => a - b);
@@ -20,12 +20,14 @@ export function chartHtml(chart: OutageChart | undefined): string {
         return count > 0 ? `M${(i * step).toFixed(1)} ${HEIGHT}v-${height}h${(step - 1).toFixed(1)}V${HEIGHT}z` : "";
       })
       .join("");
-  const spans = faults.map(([from, to]) => {
-    const place = `x="${(from * WIDTH).toFixed(1)}" width="${Math.max(2, (to - from) * WIDTH).toFixed(1)}"`;
-    return `<rect class="span" ${place} height="${HEIGHT}"/><rect class="cap" ${place} height="2"/>`;
-  });
-  const sum = (counts: readonly number[]): string => formatCount(counts.reduce((a, b) => a + b, 0));
+  const place = ([from, to]: readonly [number, number]): string =>
+    `x="${(from * WIDTH).toFixed(1)}" width="${Math.max(2, (to - from) * WIDTH).toFixed(1)}"`;
+  const spans = faults
+    .map(place)
+    .map((where) => `<rect class="span" ${where} height="${HEIGHT}"/><rect class="cap" ${where} height="2"/>`);
+  const down = outages.map((outage) => `<rect class="lost" ${place(outage)} y="${HEIGHT - 2}" height="2"/>`);
+  const sum = (counts: readonly number[]): string => formatCount(Math.round(counts.reduce((a, b) => a + b, 0)));
   const label = `${sum(served)} served and ${sum(failed)} failed in ${Math.round(length / 1_000_000)} s`;
   const withFailures = totals.map((count, i) => (count === served[i] ? 0 : count));
-  return `<svg class="outage" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" role="img"><title>${label}</title>${spans.join("")}<path class="lost" d="${bars(withFailures)}"/><path class="served" d="${bars(served)}"/></svg>`;
+  return `<svg class="outage" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" role="img"><title>${label}</title>${spans.join("")}<path class="lost" d="${bars(withFailures)}"/><path class="served" d="${bars(served)}"/>${down.join("")}</svg>`;
 }

@@ -1,6 +1,5 @@
 // The words and the faults on the card of a failure.
-import { readAccount } from "../../results/account.ts";
-import { findTitle } from "../../results/headline.ts";
+import { findTitle, readAccount } from "../../results/account.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome, RunResult } from "../../results/result.ts";

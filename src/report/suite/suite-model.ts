@@ -161,7 +161,10 @@ export interface OutageChart {
   /** The start and the end of each, as shares of that length. */
   readonly faults: readonly (readonly [number, number])[];
   readonly served: readonly number[];
+  /** They add up to the failed requests of the timing. */
   readonly failed: readonly number[];
+  /** The periods of its downtime, as `faults`. Absent before version 0.13. */
+  readonly outages?: readonly (readonly [number, number])[];
 }
 
 /** The column that names the work behind the metrics of a row. */

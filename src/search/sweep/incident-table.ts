@@ -2,7 +2,7 @@
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import { DEFAULT_TIMINGS } from "../../lab/scenario/suite-schema.ts";
 import type { IncidentTable, RunLink } from "../../report/suite/suite-model.ts";
-import { findTitle } from "../../results/headline.ts";
+import { findTitle } from "../../results/account.ts";
 import { runLine } from "../../results/replay-line.ts";
 import type { RunResult } from "../../results/result.ts";
 import { findReason, type Failure } from "../../runner/failures/failure.ts";

@@ -16,7 +16,7 @@ import { readUsualReplies, USUAL, type UsualReplies } from "./usual.ts";
 import type { Span } from "../regular/tally.ts";
 import { leasesView, type Leases } from "../leases.ts";
 import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
-import type { Annotations } from "../../trace/annotations.ts";
+import type { Annotations, OutagePeriods } from "../../trace/annotations.ts";
 import { overlapLog, type OverlapLog, type ReplicaOverlap } from "../regular/overlap.ts";
 import { readOwnCalls, type OwnCalls } from "../regular/own-calls.ts";
 import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/control.ts";
@@ -40,6 +40,8 @@ export class OutageMeter implements TraceListener {
   baseline: MeterBaseline = { work: [], replies: undefined };
   /** The rules fill this in, perhaps after their verdicts. `isWorkBack`: whatever is still silent was not due any more. */
   readonly later: { requests?: RequestHistory; work?: WorkHistory; isWorkBack?: boolean } = {};
+  /** The one list of outages behind the latest metrics. Charts and pages draw it. */
+  periods: OutagePeriods | undefined;
   readonly #faults: readonly StartedFault[];
   readonly #requests: RequestLog;
   readonly #serving: ServingLog;
@@ -152,7 +154,8 @@ export class OutageMeter implements TraceListener {
           ? []
           : kinds.map((kind) => ({ ...readWorkSeries(kind, work, circumstances), isInternal: isInternal(kind) }));
       const series = [...ofSteps, ...ofWork];
-      if (annotations !== undefined) annotations.outage = locateOutages(series, losses);
+      this.periods = locateOutages(series, losses);
+      if (annotations !== undefined) annotations.outage = this.periods;
       if (annotations !== undefined && serving?.rivalry !== undefined)
         annotations.twoLeaders = serving.overlaps.map(({ from, to, nodes }) => ({ from, to, nodes }));
       const times = measureTimes(series, faults);

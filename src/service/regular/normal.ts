@@ -178,6 +178,12 @@ export function sumRates(workers: ReadonlyMap<string, Tally>, { gapMax }: Regula
   return rates.reduce((sum, rate) => sum + rate, 0);
 }
 
+/** A race at the start may multiply work in some seeds only. A fault that comes later is not to blame for that rate. */
+export function withOwnRate(work: RegularWork, log: SuccessLog, now: Micros): RegularWork {
+  const rate = canMultiply(work) ? sumRates(listWorkers(work, log, now), work) : 0;
+  return rate > SHARED_RATE_MAX * work.rate ? { ...work, rate } : work;
+}
+
 export function goesOn(tally: Tally, { gapMax }: RegularWork, now: Micros): boolean {
   return tally.last - tally.first >= Math.max(PROOF_MIN, gapMax / 2) && isRecent(tally, gapMax, now);
 }

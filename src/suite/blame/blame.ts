@@ -187,7 +187,8 @@ export class BlameSearch {
       const broken = outcomes.find(({ exitCode }) => exitCode !== undefined);
       if (broken !== undefined) throw new BrokenVersion(`cannot run the row: ${broken.reason ?? ""}`);
       if (regression === undefined || worst === undefined) return;
-      const { written } = await (this.#hasSameScenario ? this.#branch : this.#base).play(worst.timing);
+      // The base has its own timing, since another node may lead there.
+      const { written } = await this.#base.play(worst.timing);
       const sketch = await this.#base.doJob("sketch", { written, seed: worst.seed, regression });
       this.onBase = { sketch, values: outcomes.flatMap((outcome) => (move && readMove(outcome, move)) ?? []) };
     } catch (error) {

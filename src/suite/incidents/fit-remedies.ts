@@ -1,5 +1,5 @@
 // An incident names the usual cures of its failures. Further runs show whether they fit the failure at hand.
-import { findMainVerdict } from "../../results/main-failure.ts";
+import { readAccount } from "../../results/account.ts";
 import type { Obstacle } from "../../results/verdict.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
@@ -29,7 +29,7 @@ export async function fitRemedies(incident: Incident, trial: Trial, options: Tri
 
 /** A timing keeps no records, so it is repeated. */
 async function findObstacleOf({ result, trace, written }: Trial, options: TrialOptions): Promise<Obstacle | undefined> {
-  const violation = findMainVerdict(result)?.violation;
+  const violation = readAccount(result)?.main.violation;
   if (violation?.facts?.["isStall"] !== true || findSymptom(result) !== "stuck") return undefined;
   const repeat = {
     purpose: "explanation",

@@ -1,5 +1,5 @@
 // The verdict and the cost of one timing.
-import { findMainVerdict } from "../../results/main-failure.ts";
+import { readAccount } from "../../results/account.ts";
 import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../catalog/find-secrets.ts";
@@ -106,10 +106,10 @@ function withTwoLeaders(judged: Judged, result: RunResult): Judged {
   const { verdict, reason = "" } = judged;
   const { overlap, "two-writers": fences } = result.metrics ?? {};
   if (verdict !== "failed" || reason.includes("open fences")) return judged;
-  if (findMainVerdict(result)?.checker === NO_SPLIT_BRAIN && overlap !== undefined)
+  if (readAccount(result)?.main.checker === NO_SPLIT_BRAIN && overlap !== undefined)
     return { verdict, reason: describeOverlap(overlap) };
   if (overlap !== undefined && hasTwoLeaders(result)) return withDoubt(judged, describeOverlap(overlap));
-  const hasOldEpoch = findMainVerdict(result)?.violation.facts?.["otherEpoch"] !== undefined;
+  const hasOldEpoch = readAccount(result)?.main.violation.facts?.["otherEpoch"] !== undefined;
   if (fences === undefined || fences.value === 0 || !hasOldEpoch) return judged;
   return { verdict, reason: `${reason}, for ${formatMeasurement(fences)}` };
 }

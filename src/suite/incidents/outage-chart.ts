@@ -1,4 +1,4 @@
-// The work that succeeded and failed around the faults of a run, for the small chart in its row.
+// The small chart in a row. What failed and what stood still come from the run's one list of outages, as the row's columns do.
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import type { RunHooks } from "../../lab/run/extension.ts";
@@ -8,7 +8,8 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { isProber } from "../../lab/checkers/facts.ts";
-import { servingLog, type ServingLog } from "../../service/serving/serving-log.ts";
+import { outageMeter, type OutageMeter } from "../../service/outages/meter.ts";
+import { spreadOverBars } from "../../trace/annotations.ts";
 
 const BARS_MIN = 5;
 const BARS_MAX = 40;
@@ -23,15 +24,12 @@ type Counts = Map<number, number>;
 class WorkCounts implements TraceListener {
   readonly triggers = ["complete"];
   readonly served: Counts = new Map();
-  readonly failed: Counts = new Map();
   /** The successful calls of services, by their kind. */
   readonly calls = new Map<string, Counts>();
-  readonly serving: ServingLog;
   readonly #probers: ReadonlySet<string>;
 
   constructor(views: Views) {
     this.#probers = new Set(views.run.nodes.filter(isProber).map(({ id }) => id));
-    this.serving = views.of(servingLog);
     const services = views.run.stack?.services ?? [];
     if (services.length === 0) return;
     views.of(callsView).listen((call, phase) => {
@@ -46,8 +44,8 @@ class WorkCounts implements TraceListener {
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "complete" && !this.#probers.has(record.node))
-      count(record.outcome === "ok" ? this.served : this.failed, record.time);
+    if (record.kind === "complete" && record.outcome === "ok" && !this.#probers.has(record.node))
+      count(this.served, record.time);
   }
 }
 
@@ -60,11 +58,15 @@ function count(counts: Counts, time: Micros): Counts {
 
 export class ChartRecorder {
   #counts: WorkCounts | undefined;
+  #meter: OutageMeter | undefined;
 
   readonly extension = (): RunHooks => ({
     allowsLongRun: true,
-    views: [workCounts],
-    connect: ({ readView }) => (this.#counts = readView(workCounts)),
+    views: [workCounts, outageMeter],
+    connect: ({ readView }) => {
+      this.#counts = readView(workCounts);
+      this.#meter = readView(outageMeter);
+    },
   });
 
   /** Draws the call that decided the downtime, or else the requests, or else all calls. @param to  The end of the load. */
@@ -72,7 +74,8 @@ export class ChartRecorder {
     const acted = faults.filter(({ touched, startedAt }) => touched > 0 && startedAt > 0);
     const start = Math.min(...acted.map(({ startedAt }) => startedAt));
     if (this.#counts === undefined || start >= to) return undefined;
-    const { served, failed, calls, serving } = this.#counts;
+    const { served, calls } = this.#counts;
+    const { unserved = [], downtime = [] } = this.#meter?.periods ?? {};
     const length = Math.min(to, (to - start) / (1 - LEAD_SHARE));
     // Bars of whole rounds draw a steady load as level. Rarer work shows as single turns.
     const gap = Math.max(
@@ -96,14 +99,19 @@ export class ChartRecorder {
     };
     const [, worst] = /^(.+?)…? to \S+$/.exec(metrics?.["downtime"]?.of ?? "") ?? [];
     const own = [...calls].flatMap(([kind, counts]) => (kind.startsWith(worst ?? "") ? counts : []));
-    const showsRequests = served.size > 0 && (worst === undefined || own.length === 0 || failed.size > 0);
-    // A standby's refusal is no outage while the leader serves.
-    const ofLeader = serving.loads.some(({ hasSoleServer }) => hasSoleServer) ? sum([served]) : [];
+    const showsRequests = served.size > 0 && (worst === undefined || own.length === 0 || unserved.length > 0);
+    const failed = Array.from({ length: barCount }, () => 0);
+    for (const period of unserved)
+      spreadOverBars(period, barLength, (time, share) => {
+        const bar = Math.max(0, Math.min(barCount - 1, Math.floor((time - from) / barLength)));
+        failed[bar] = (failed[bar] ?? 0) + share;
+      });
     return {
       length: Math.round(to - from),
       faults: acted.map(({ startedAt, stoppedAt }) => [place(startedAt), place(stoppedAt < 0 ? to : stoppedAt)]),
       served: sum(showsRequests ? [served] : own),
-      failed: sum([failed]).map((amount, bar) => ((ofLeader[bar] ?? 0) > 0 ? 0 : amount)),
+      failed: failed.map((amount) => Math.round(100 * amount) / 100),
+      outages: downtime.map((outage) => [place(Math.max(from, outage.from)), place(outage.to)]),
     };
   }
 }

@@ -1,5 +1,5 @@
 // What a row that has failed or warned tells its reader to do.
-import { findMainVerdict } from "../../results/main-failure.ts";
+import { readAccount } from "../../results/account.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ClientLibrary, IncidentRemedies } from "../../lab/pack/incident-kind.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -68,7 +68,7 @@ function findLibrary(result: RunResult, target: string): ClientLibrary | undefin
     all.filter(({ programs }) =>
       result.nodes.some(({ id, group, program }) => [id, group].includes(server) && programs.includes(program)),
     );
-  const { calls, server } = findMainVerdict(result)?.violation.facts ?? {};
+  const { calls, server } = readAccount(result)?.main.violation.facts ?? {};
   const callee = String(server ?? / -> (\S+)/.exec(String(calls))?.[1] ?? "");
   // A failed request of a client names only the service itself, so any of its stores may be the one.
   const ofCall =

@@ -5,7 +5,7 @@ import { spinningView } from "../../service/calls/spinning.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { faultsEnd } from "../../lab/scenario/timeline.ts";
-import { findLastSuccess, Recovery } from "../../service/regular/normal.ts";
+import { findLastSuccess, Recovery, withOwnRate } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { successLog } from "../../service/regular/success-log.ts";
 import { findLongestLimit } from "../../runner/plans/settling.ts";
@@ -69,6 +69,8 @@ export class RoundWatch {
   readonly #run: Steering;
   readonly #options: WatchParts;
   #countsBefore = { attempts: 0, failed: 0 };
+  /** The regular work, with the rates that this run had before its first fault. */
+  #usualWork: readonly RegularWork[] | undefined;
 
   constructor(run: Steering, options: WatchParts) {
     this.#run = run;
@@ -81,6 +83,7 @@ export class RoundWatch {
 
   beginRound(): void {
     this.#countsBefore = { ...this.#run.readView(requestLog).counts };
+    this.#usualWork ??= this.#options.work.map((kind) => withOwnRate(kind, this.#run.readView(successLog), this.#now));
   }
 
   /** After the latest break of a single call. @returns true if the quick work has come back. */
@@ -101,7 +104,7 @@ export class RoundWatch {
     if (isLast) this.#options.audit.endAt(Math.max(this.#now, endedAt + AUDIT_TAIL));
     const healedAt = endedAt + (round.watch ?? 0);
     if (round.watch !== undefined) yield* this.waitUntil(healedAt, () => this.#run.listViolated().length > 0);
-    const recovery = new Recovery(work);
+    const recovery = new Recovery(this.#usualWork ?? work);
     recovery.after = healedAt;
     const isServing = (): boolean =>
       this.#run.readView(outageMeter).readServing(this.#now, round.begunAt)?.writeOutages.at(-1)?.isOpen !== true;

@@ -4,6 +4,7 @@ import { WORK_COLUMN, type SuiteIncident } from "../../report/suite/suite-model.
 import { groupBy } from "../../data/maps.ts";
 import { truncate } from "../../trace/decoder.ts";
 import {
+  INCIDENT_COUNTS,
   hasClientGivenUp,
   labelMetric,
   omitUsualDelay,
@@ -57,7 +58,7 @@ export function adviseOnIds(
   const checks = listWords(missing.map((name) => (name === "lost" ? "leads-to" : "at-most-once")));
   const subject = missing.join(" and ").replace(/^./, (letter) => letter.toUpperCase());
   return [
-    `${subject} work: ${NOT_COUNTED}. Give each job or request an id, such as "{uuid}" in a workload, and pass it on to the call that does the work. Or add ${checks} to checks.`,
+    `${subject} work: ${NOT_COUNTED}. No id of a job or request was seen in the call that does its work. Pass one on, such as the "{uuid}" of a workload, or add ${checks} to checks.`,
   ];
 }
 
@@ -114,7 +115,7 @@ export function describeCost({
   for (const [name, measured] of Object.entries(omitUsualDelay(metrics ?? {})) as [string, Measurement][]) {
     const { value, unit, isOpen, measuredBy } = measured;
     const amount = `${isOpen === true ? "≥ " : ""}${formatAmount(value, unit)}`;
-    cells[measuredBy === undefined ? labelMetric(name) : name] = hasClientGivenUp(measured)
+    cells[measuredBy === undefined || name in INCIDENT_COUNTS ? labelMetric(name) : name] = hasClientGivenUp(measured)
       ? `${amount}, ${GAVE_UP}`
       : amount;
   }

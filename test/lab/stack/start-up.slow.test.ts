@@ -246,6 +246,6 @@ describe("an option of a child process", () => {
 it("blames a slow run on its start-up if that took most of it", () => {
   const times = (ownMs: number) => ({ ownMs, byNodeMs: new Map<string, number>() });
   const result = { endTime: 1, counts: { events: 1, operations: 1 } } as RunResult;
-  expect(describeSlowRun(times(40_000), result, times(34_000))).toContain("The start-up took 85 %");
-  expect(describeSlowRun(times(40_000), result, times(4_000))).toContain("A lower rate");
+  expect(describeSlowRun(times(40_000), result, { startUp: times(34_000) })).toContain("The start-up took 85 %");
+  expect(describeSlowRun(times(40_000), result, { startUp: times(4_000) })).toContain("A lower rate");
 });

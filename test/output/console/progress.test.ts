@@ -7,17 +7,24 @@ function announce(verdicts: readonly object[], { isTTY }: { readonly isTTY: bool
   onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
   const written: string[] = [];
   const stream = { isTTY, columns: 200, write: (text: string) => written.push(text) };
-  const result = { scenarioName: "shop", seed: "7", scenario: {}, verdicts } as unknown as RunResult;
+  const result = {
+    scenarioName: "shop",
+    seed: "7",
+    scenario: {},
+    nodes: [{ id: "api", role: "node" }],
+    verdicts,
+  } as unknown as RunResult;
   return { written, onTime: announceFailure(result, new StatusLine(stream as unknown as NodeJS.WriteStream)) };
 }
 
 const HOLDS = { checker: "recovers" };
-const CRASH = { checker: "no-failed-exit", violation: { time: 1 } };
-const DAMAGE = { checker: "finally", violation: { time: 2 } };
+const WORDS = { nodes: ["api"], message: "It failed.", observed: "1" };
+const CRASH = { checker: "no-failed-exit", violation: { ...WORDS, time: 1 } };
+const DAMAGE = { checker: "finally", violation: { ...WORDS, time: 2 } };
 
-it("shows every failed rule at once on a terminal, since the headline may be about a later one", () => {
+it("shows the main failure at once on a terminal", () => {
   const { written } = announce([HOLDS, CRASH, DAMAGE], { isTTY: true });
-  expect(written).toEqual(["\r\u001b[2Kshop seed 7: no-failed-exit and finally failed; looking for the cause"]);
+  expect(written).toEqual(["\r\u001b[2Kshop seed 7: no-failed-exit failed; looking for the cause"]);
 });
 
 it("writes the verdict to a log only if its explanation takes long", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { recordText } from "../../../src/report/text-trace.ts";
+import { recordText } from "../../../src/trace/text-trace.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { whySlice } from "../../../src/results/why/slice.ts";

@@ -109,6 +109,10 @@ export class NodesAgree extends ValueRule {
       expected: `${key}=${firstValue}`,
       observed: value,
       related: [first.id],
+      ...(!key.includes(">") && {
+        headline: `The state ${key} had two values`,
+        hint: `nodes-agree allows a state only one value in the whole run. If ${key} may change, and only has to be equal on all nodes in the end, use nodes-converge.`,
+      }),
     });
   }
 }

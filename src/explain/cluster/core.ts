@@ -1,5 +1,5 @@
 // The part of an explanation that follows from the violation alone. Faults, roles and printed lines are then added around it.
-import type { ClusterStep, Moment, Period } from "../../results/cluster-explanation.ts";
+import type { AccountStep, Moment, Period } from "../../results/cluster-explanation.ts";
 import type { SourceLine } from "../../trace/origins.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { Contest } from "./causes.ts";
@@ -18,11 +18,11 @@ export interface CodeReference {
   readonly mayBeHelper?: boolean;
 }
 
-export interface Account {
+export interface ClusterCore {
   /** Absent if the rule's own words are the best. */
   readonly headline?: string | undefined;
   /** One of them is the contradiction. */
-  readonly steps: readonly ClusterStep[];
+  readonly steps: readonly AccountStep[];
   /** The nodes that the violation is about. The first is where the damage was done. */
   readonly nodes: readonly string[];
   readonly damage: Period;

@@ -1,27 +1,43 @@
+// The account of a failure as text, for the console, failed tests, JUnit and GitHub.
 import { drawClusterInText } from "../../report/picture/cluster-text.ts";
 import { describeOmitted } from "../../report/words.ts";
 import { CONTEXT_HEADING } from "../../text/words.ts";
 import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
 import { describeCommonLines, listStatusLines, type GroupStatus } from "../../results/node-status.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { joinParts, keepFirst, labelLines, type Part } from "./line-budget.ts";
+import type { ReadAccount } from "../../results/account.ts";
+import type { RunAccount } from "../../results/run-account.ts";
+import type { RunResult } from "../../results/result.ts";
+import { listComparisonParts } from "./comparison-lines.ts";
+import { listExplanationParts, stripMarks } from "./explanation-lines.ts";
+import { keepFirst, labelLines, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
 
-/** The first screen of the page in text: the headline, the picture, the sentences, the code and the output. */
-export function formatClusterExplanation(explanation: ClusterExplanation): string[] {
-  return [`${pc.red("✗")} ${pc.bold(explanation.headline)}`, "", ...joinParts(listClusterParts(explanation))];
+/** All that follows the headline of a failure: its figure, its steps, its code, its output and its remedy. */
+export function listAccountParts(account: ReadAccount, { clusterExplanation, explanation }: RunResult): Part[] {
+  const { figure, remedy, main } = account;
+  const requests = figure === "requests" ? explanation : undefined;
+  const { comparison } = main.violation;
+  const advice =
+    remedy === undefined ? [] : [`${stripMarks(remedy)} ${pc.dim("(a common fix, not tested on your code)")}`];
+  return [
+    ...(requests === undefined
+      ? listStepParts(account, figure === "lanes" ? clusterExplanation : undefined)
+      : listExplanationParts(requests)),
+    { paragraph: "evidence", rank: "advice", lines: labelLines("remedy", advice) },
+    ...(comparison === undefined ? [] : listComparisonParts(comparison, requests)),
+  ];
 }
 
-/** All that follows the headline. */
-export function listClusterParts(explanation: ClusterExplanation): Part[] {
-  const { steps, context = [], stack = [], code, printed } = explanation;
+function listStepParts({ steps, context, code }: RunAccount, cluster: ClusterExplanation | undefined): Part[] {
+  const { stack = [], printed = [] } = cluster ?? {};
   const width = Math.max(...[...steps, ...context].map(({ time }) => formatSeconds(time).length));
   const sentences = steps.map(
     ({ time, text, isBad }, i) =>
       `${i + 1}  ${pc.dim(formatSeconds(time).padStart(width))}  ${isBad ? pc.red(text) : text}`,
   );
   const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
-  const omitted = describeOmitted(explanation);
+  const omitted = cluster && describeOmitted(cluster);
   const others = context.map(({ time, text }) => `   ${formatSeconds(time).padStart(width)}  ${text}`);
   const background = others.length === 0 ? [] : [`${CONTEXT_HEADING}:`, ...others].map((line) => pc.dim(line));
   const places = code.map(({ file, line, role }) => `${file}:${line}  ${pc.dim(role)}`);
@@ -31,7 +47,7 @@ export function listClusterParts(explanation: ClusterExplanation): Part[] {
     .filter((line) => !isQuoted(line))
     .map(({ time, node, text }) => `${formatSeconds(time)}  ${node}  ${text}`);
   return [
-    { paragraph: "picture", rank: "picture", lines: indent(drawClusterInText(explanation)) },
+    { paragraph: "picture", rank: "picture", lines: cluster === undefined ? [] : indent(drawClusterInText(cluster)) },
     { paragraph: "steps", lines: indent([...sentences, ...(omitted === undefined ? [] : [pc.dim(omitted)])]) },
     { paragraph: "steps", rank: "context", linesMin: 2, ...keepFirst(indent(background)) },
     { paragraph: "evidence", rank: "stack", linesMin: 3, ...keepFirst(labelLines("stack", stack)) },

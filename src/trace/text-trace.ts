@@ -1,6 +1,6 @@
 import type { Fields, Plain } from "../data/plain.ts";
-import type { Micros, TraceRecord } from "../trace/record.ts";
-import { describeDropCause } from "../trace/drop-causes.ts";
+import type { Micros, TraceRecord } from "./record.ts";
+import { describeDropCause } from "./drop-causes.ts";
 
 /**
  * One record as one line, to the microsecond: `t=12.408113 n1 -> n2 vote term=3 …`.

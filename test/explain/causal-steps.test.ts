@@ -1,21 +1,19 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { consoleReport } from "../../../src/output/console/console-report.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
-import { bullies } from "../../results/why/planted-programs.ts";
+import { consoleReport } from "../../src/output/console/console-report.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
+import { bullies } from "../results/why/planted-programs.ts";
 
 describe("the console's report of a violation", () => {
   it("says under it which fault, which missing message and which timer led to it", async () => {
     const { result, trace } = await runScenario(bullies, { seed: "1", keepTrace: true });
     const lines = stripVTControlCharacters(consoleReport({ result, trace })).split("\n");
-    const first = lines.findIndex((line) => line.startsWith("  observed "));
-    expect(lines.slice(first + 1, first + 5)).toEqual([
-      "  because  2.000 s  fault cut (partition)  this fault leads to the violation, and it was still active",
+    expect(lines.filter((line) => /^ {2}\d {2}/.test(line))).toEqual([
+      "  1  2.000 s  fault cut (partition): this fault leads to the violation, and it was still active.",
       expect.stringMatching(
-        /^ {11}2\.\d{3} s {2}n2 misses bully\.alive from n1 {2}the fault "cut" dropped it, the last of \d lost messages/,
+        /^ {2}2 {2}2\.\d{3} s {2}n2 misses bully\.alive from n1: the fault "cut" dropped it, the last of \d lost messages/,
       ),
-      expect.stringMatching(/^ {11}2\.\d{3} s {2}n2 timer beat {2}n2 acted because this timer fired$/),
-      expect.stringMatching(/^ {11}\d+ more events led to the failure; the report lists them$/),
+      expect.stringMatching(/^ {2}3 {2}2\.\d{3} s {2}n2 timer beat: n2 acted because this timer fired\.$/),
     ]);
   });
 

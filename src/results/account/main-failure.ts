@@ -1,12 +1,10 @@
 // Chooses the one failure by which a run is shown. It reads only the verdicts, so no explanation or further run can change the choice.
-import { CRASH_RULES, findError, listOwnVerdicts } from "./findings.ts";
-import type { ErrorOutcome, RunResult } from "./result.ts";
-import type { Verdict, Violation } from "./verdict.ts";
+import { CRASH_RULES, findError, listOwnVerdicts } from "../findings.ts";
+import type { ErrorOutcome, RunResult } from "../result.ts";
+import { isViolated, type ViolatedVerdict, type Violation } from "../verdict.ts";
 
 /** The rules that fail for a crash, or for a request that got no good answer. */
 export const FAILURE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit)$/;
-
-export type ViolatedVerdict = Verdict & { readonly violation: Violation };
 
 /**
  * The operations of an anomaly say most, above all those of the strongest rule. A rule with steps of its own names a cause, of which a
@@ -28,10 +26,6 @@ export function findMainVerdict(result: RunResult): ViolatedVerdict | undefined 
     verdicts.find(({ violation }) => violation.nodes.length > 1) ??
     verdicts[0]
   );
-}
-
-export function isViolated(verdict: Verdict): verdict is ViolatedVerdict {
-  return verdict.violation !== undefined;
 }
 
 /** The violations that a run is about, without the failed requests and stalls that came after a crash. */

@@ -1,23 +1,23 @@
-import { findRunCatalog } from "../../catalog/catalog.ts";
-import { decodeRecords, findSecrets } from "../../catalog/find-secrets.ts";
-import { pc } from "./output.ts";
-import { recordText } from "../../report/text-trace.ts";
-import type { TraceRecord } from "../../trace/record.ts";
-import { decodeRecord, truncate, type Decoder } from "../../trace/decoder.ts";
-import type { RunResult } from "../../results/result.ts";
-import type { Trace } from "../../trace/trace.ts";
-import { formatSeconds } from "../../text/units.ts";
-import { plural } from "../../text/words.ts";
-import type { Violation } from "../../results/verdict.ts";
-import { whySlice } from "../../results/why/slice.ts";
-import type { WhyRecord, WhyRole, WhySlice } from "../../results/why/why-slice.ts";
+// The steps of a failure that has no other explanation: the faults, the last messages that were missing, and what decided.
+import { findRunCatalog } from "../catalog/catalog.ts";
+import { decodeRecords, findSecrets } from "../catalog/find-secrets.ts";
+import type { Contribution } from "../results/run-account.ts";
+import type { ContextLine } from "../results/cluster-explanation.ts";
+import { whySlice } from "../results/why/slice.ts";
+import type { WhyRecord, WhyRole, WhySlice } from "../results/why/why-slice.ts";
+import { decodeRecord, truncate, type Decoder } from "../trace/decoder.ts";
+import type { TraceRecord } from "../trace/record.ts";
+import { recordText } from "../trace/text-trace.ts";
+import type { Trace } from "../trace/trace.ts";
+import type { FailedRun } from "./failed-run.ts";
 
-/** Number of records that the console shows for each role; the report has the rest. */
+/** Number of records that get a step, for each role; the page has the rest. */
 const SHOWN: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
 const TEXT_MAX = 72;
 
-/** Why a rule was broken, in a few lines: the faults, the last messages that were missing, and what decided. */
-export function whyLines(result: RunResult, trace: Trace, violation: Violation): string[] {
+export function listCausalSteps({ result, trace, account }: FailedRun): Contribution | undefined {
+  const { violation } = account.main;
+  if (account.figure !== "none" || violation.comparison !== undefined) return undefined;
   const { decoders } = findRunCatalog(result);
   const { mask, maskValues } = findSecrets({ result, trace });
   const decoded = decodeRecords({ result, trace });
@@ -31,22 +31,15 @@ export function whyLines(result: RunResult, trace: Trace, violation: Violation):
     const record = trace.record(index);
     return record.kind === "fault" && unlinked.has(record.fault);
   };
-  const format = (label: string, list: readonly WhyRecord[]): string[] =>
-    list.map(
-      ({ index, because }, i) =>
-        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${truncate(mask(textOf(decoded, index, decoders)), TEXT_MAX)}  ${pc.dim(maskValues(because))}`,
-    );
-  const lines = [
-    ...format("context", shown.filter(isContext)),
-    ...format(
-      "because",
-      shown.filter((one) => !isContext(one)),
-    ),
-  ];
-  const rest = slice.records.length - shown.length;
-  return rest === 0 || lines.length === 0
-    ? lines
-    : [...lines, pc.dim(`           ${plural(rest, "more event")} led to the failure; the report lists them`)];
+  const describe = ({ index, because }: WhyRecord): ContextLine => ({
+    time: trace.time(index),
+    record: index,
+    text: `${truncate(mask(textOf(decoded, index, decoders)), TEXT_MAX)}: ${maskValues(because)}.`,
+  });
+  return {
+    steps: shown.filter((one) => !isContext(one)).map((one) => ({ ...describe(one), marks: [] })),
+    context: shown.filter(isContext).map(describe),
+  };
 }
 
 /** This timer precedes every natural exit, so it explains none. */

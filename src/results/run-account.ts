@@ -1,0 +1,36 @@
+import type { AccountStep, CodeLine, ContextLine, Moment, Period } from "./cluster-explanation.ts";
+
+/** What one source knows about the main failure. */
+export interface Contribution {
+  readonly steps: readonly AccountStep[];
+  readonly context?: readonly ContextLine[] | undefined;
+  readonly code?: readonly CodeLine[] | undefined;
+}
+
+/**
+ * How the steps are drawn. `lanes`: the picture in `clusterExplanation`. `requests`: the table in `explanation`, whose numbered rows
+ * are the steps. `none`: they are only listed.
+ */
+export type Figure = "lanes" | "requests" | "none";
+
+export interface RunAccount {
+  /** Name of the rule of the main failure. */
+  readonly checker: string;
+  readonly headline: string;
+  /** The wrong step, which its rule may have noticed only later. */
+  readonly moment: Moment;
+  /** The time in which the damage was done. */
+  readonly damage: Period;
+  readonly figure: Figure;
+  /** In the order of the run. */
+  readonly steps: readonly AccountStep[];
+  /** Earlier faults that nothing shows to be a cause. */
+  readonly context: readonly ContextLine[];
+  /** The ids of the faults without which the failure vanished in further runs. */
+  readonly neededFaults: readonly string[];
+  readonly code: readonly CodeLine[];
+  /** A common fix for this kind of failure. It was not tested on the program. */
+  readonly remedy?: string;
+  /** The names of the other rules that failed, in the order of the verdicts. */
+  readonly otherFailures: readonly string[];
+}

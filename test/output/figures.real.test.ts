@@ -1,0 +1,44 @@
+// A timing has one list of outages, so its column, its chart, its `--seed` command and its timeline give the same figures.
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import type { OutageChart } from "../../src/report/suite/suite-model.ts";
+import type { Measurement } from "../../src/results/metrics.ts";
+import type { SuiteResult } from "../../src/suite/suite.ts";
+import { decodeTrace } from "../../src/trace/codec.ts";
+import { createFolder } from "../suite/folder.ts";
+
+const SCENARIO = `nodes: [{ name: n, count: 3, run: ./peer.mjs, env: { ID: "{id}", PEERS: "{peers}" } }]
+workload: [{ kind: http, target: "http://n:8000", clients: 3, rate: 6/s, steps: [{ request: POST /bookings }] }]
+incidents: { only: ["*leader*"], timings: 1 }
+duration: 25s
+`;
+
+type Figures = Record<"unserved" | "downtime", Measurement>;
+
+const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
+
+it("gives ten rows the same figures and verdicts in each output", { retry: 0, timeout: 300_000 }, () => {
+  const peer = readFileSync("test/verdicts/damage/election/fixed-peer.mjs", "utf8");
+  const folder = createFolder({ "peer.mjs": peer, "cluster.yaml": SCENARIO });
+  const { rows } = (JSON.parse(folder.run("run cluster.yaml --reporter json").stdout) as { suite: SuiteResult }).suite;
+  expect(rows).toHaveLength(10);
+  expect(rows.filter(({ worst }) => worst!.metrics!["unserved"]!.value > 0).length).toBeGreaterThanOrEqual(5);
+  for (const { name, worst } of rows) {
+    const { seed } = worst!;
+    const chart = worst!.chart as Required<OutageChart>;
+    const { unserved, downtime } = worst!.metrics as Figures;
+    expect(Math.abs(sum(chart.failed) - unserved.value), name).toBeLessThanOrEqual(0.6);
+    // The chart places each end to a thousandth of its length.
+    const drawn = sum(chart.outages.map(([from, to]) => (to - from) * chart.length));
+    expect(Math.abs(drawn - downtime.value), name).toBeLessThanOrEqual((chart.outages.length * chart.length) / 1_000);
+
+    const { text } = folder.run(`run cluster.yaml --seed ${seed}`);
+    expect(text).toContain(`In the row "${name}", this timing has the verdict survived`);
+    const stored = `reports/cluster-${seed}`;
+    const { metrics } = JSON.parse(folder.read(`${stored}/result.json`)) as { metrics: Figures };
+    expect([metrics.unserved, metrics.downtime], name).toEqual([unserved, downtime]);
+    const { outage } = decodeTrace(readFileSync(`${folder.path}/${stored}/trace.bin`)).annotations;
+    const onTimeline = sum(outage!.downtime.map(({ from, to }) => to - from));
+    expect(Math.round(onTimeline / 1_000) * 1_000, name).toBe(downtime.value);
+  }
+});
