@@ -46,7 +46,8 @@ export type { ClientConfig, Workload } from "./lab/pack/workload.ts";
 // Checkers: what must hold.
 export { defineChecker } from "./packs/compat.ts";
 export { defineInvariant } from "./lab/checkers/define-invariant.ts";
-export type { NodeStates } from "./trace/state-table.ts";
+export type { FailInvariant } from "./lab/checkers/define-invariant.ts";
+export type { NodeStates, StateFields } from "./trace/state-table.ts";
 export type { Checker, CheckerContext, CheckerOptions } from "./packs/compat.ts";
 export type { Assumption, Exposure } from "./lab/checkers/assumption.ts";
 export type { CheckerFold } from "./lab/checkers/checker.ts";

@@ -143,7 +143,7 @@ const PACK_NEEDS = [
 export const FOLDERS: readonly Folder[] = [
   // The lowest folders, on which all others build.
   { path: PORTS, mayImport: [], packages: PURE },
-  { path: DATA, mayImport: [], packages: ["node:crypto", "node:fs", "node:path"] },
+  { path: DATA, mayImport: [], packages: ["node:crypto", "node:fs", "node:path", "node:util"] },
   { path: TEXT, mayImport: [DATA], packages: ["node:path"] },
   { path: "trace", mayImport: [DATA, TEXT], packages: ["escape-string-regexp", "node:path", "node:url", "node:zlib"] },
   { path: RESULTS, mayImport: [...TRACE, HISTORY, CHOOSER], packages: [] },

@@ -19,6 +19,7 @@ import type { MetricDefinition } from "../results/metrics.ts";
 import { adaptChecker } from "../packs/compat.ts";
 import { SERVICE_ANALYSIS } from "../packs/service.ts";
 import { finallyHolds } from "../lab/checkers/stack/finally-holds.ts";
+import { SurvivesRestart } from "../lab/checkers/states/survives-restart.ts";
 import { NeverDecreases } from "../lab/checkers/states/values.ts";
 
 const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, ...SERVICE_ANALYSIS.rules];
@@ -29,6 +30,7 @@ export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = 
   ...UNASKED_RULES,
   ...SERVICE_ANALYSIS.damageRules,
   { name: "never-decreases", assumptions: NeverDecreases.assumptions },
+  { name: "survives-restart", assumptions: SurvivesRestart.assumptions },
 ];
 
 /**

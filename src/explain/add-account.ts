@@ -4,10 +4,11 @@ import { buildAccount } from "../results/account/build-account.ts";
 import type { Contribution } from "../results/run-account.ts";
 import type { RunResult } from "../results/result.ts";
 import type { Trace } from "../trace/trace.ts";
+import { describeBeliefs } from "./beliefs/describe-beliefs.ts";
 import { listCausalSteps } from "./causal-steps.ts";
 import type { FailedRun } from "./failed-run.ts";
 
-const CONTRIBUTORS: readonly ((run: FailedRun) => Contribution | undefined)[] = [listCausalSteps];
+const CONTRIBUTORS: readonly ((run: FailedRun) => Contribution | undefined)[] = [listCausalSteps, describeBeliefs];
 
 /** @returns the same run if it has an account, or if no rule has failed. */
 export function addAccount<Run extends { readonly result: RunResult; readonly trace?: Trace | undefined }>(

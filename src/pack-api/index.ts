@@ -105,7 +105,7 @@ export {
 export { udp, type UdpPort } from "../sim/node/api/dgram/udp-stack.ts";
 export { type EnvValue, fillPlaceholders } from "../sim/node/loader/environment.ts";
 export { lineReader } from "../sim/node/loader/observe.ts";
-export type { LineListener } from "../sim/node/loader/start-process.ts";
+export type { LineListener } from "../sim/node/loader/observe.ts";
 
 // These have short names, which are clear only with their subject.
 /** Types and zod schemas for the definition of a program and its settings. */

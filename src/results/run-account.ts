@@ -1,10 +1,27 @@
+import type { SourceLine } from "../trace/origins.ts";
+import type { Micros } from "../trace/record.ts";
 import type { AccountStep, CodeLine, ContextLine, Moment, Period } from "./cluster-explanation.ts";
+
+/** A few variables and states of the nodes at the moment of the failure, and the changes that led there. */
+export interface Beliefs {
+  readonly time: Micros;
+  readonly nodes: readonly string[];
+  /** The most telling first. Each has a value for each node, and lists the nodes whose values stand out. */
+  readonly rows: readonly {
+    readonly name: string;
+    readonly values: readonly string[];
+    readonly odd: readonly string[];
+  }[];
+  /** In the order of the run. */
+  readonly changes: readonly (ContextLine & { readonly place?: SourceLine })[];
+}
 
 /** What one source knows about the main failure. */
 export interface Contribution {
   readonly steps: readonly AccountStep[];
   readonly context?: readonly ContextLine[] | undefined;
   readonly code?: readonly CodeLine[] | undefined;
+  readonly beliefs?: Beliefs | undefined;
 }
 
 /**
@@ -29,6 +46,8 @@ export interface RunAccount {
   /** The ids of the faults without which the failure vanished in further runs. */
   readonly neededFaults: readonly string[];
   readonly code: readonly CodeLine[];
+  /** Of Node.js programs, if any of their variables bears on the failure. */
+  readonly beliefs?: Beliefs;
   /** A common fix for this kind of failure. It was not tested on the program. */
   readonly remedy?: string;
   /** The names of the other rules that failed, in the order of the verdicts. */

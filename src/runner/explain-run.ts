@@ -218,7 +218,11 @@ async function addOrigins(
       "A second run had another digest, so requests and lines of code are unknown. faultline doctor finds the cause.";
     return { ...run, result: { ...result, notes: [...(result.notes ?? []), note] } };
   }
-  if (run.trace !== undefined) run.trace.origins = trace.origins;
+  const hasOwnNode = related.loaded.scenario.nodeList.members.some(
+    ({ group }) => group.run !== undefined || related.loaded.scenario.catalog.code.program.has(group.program),
+  );
+  const variables = hasOwnNode ? await runExclusively(() => related.runs.readVariables()) : undefined;
+  (run.trace ?? trace).origins = { ...trace.origins, ...(variables && { variables }) };
   const explanation =
     result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, related) : undefined;
   return { ...run, trace: run.trace ?? trace, result: explanation === undefined ? result : { ...result, explanation } };

@@ -1,5 +1,6 @@
 import type { CallReader, Protocol } from "./calls/call.ts";
 import { describeMessage, formatName, type MessageReader, type StreamMessage, type Upgrade } from "./calls/message.ts";
+import { nameDatagram } from "./calls/message-names.ts";
 import type { Plain } from "../data/plain.ts";
 import type { TraceRecord } from "./record.ts";
 import type { Trace } from "./trace.ts";
@@ -55,15 +56,16 @@ const NAMES_MAX = 3;
 /**
  * Decodes a TCP segment with the first decoder that recognises it; any other payload is described by its size.
  *
- * @returns `undefined` for a message that is no segment.
+ * @returns `undefined` for a message that is neither a segment nor a datagram of JSON.
  */
 export function decodeMessage(
   decoders: readonly Decoder[],
   type: string,
   message: Readonly<Record<string, Plain>>,
 ): DecodedMessage | undefined {
-  if (!type.startsWith("tcp.")) return undefined;
   const { data } = message;
+  const datagram = type === "udp.datagram" ? nameDatagram(data) : undefined;
+  if (!type.startsWith("tcp.")) return datagram && describeCarried({ messages: [datagram] });
   const carried = describeCarried(message);
   if (carried !== undefined) return carried;
   if (type === "tcp.data" && typeof data === "string") {
@@ -99,7 +101,7 @@ export function decodeRecord(
 ): DecodedMessage | undefined {
   if (record.kind === "sent") return decodeMessage(decoders, record.type, record.message);
   const isCopy = record.kind === "delivered" || record.kind === "dropped" || record.kind === "duplicated";
-  return isCopy && record.type.startsWith("tcp.")
+  return isCopy && /^(tcp|udp)\./.test(record.type)
     ? decodeRecord(decoders, trace, trace.record(record.sent))
     : undefined;
 }

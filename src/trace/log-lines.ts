@@ -39,9 +39,26 @@ export function stripLogPrefix(line: string): string {
   return text;
 }
 
+/** What loggers add to every line of JSON, and the fields that {@link stripLogPrefix} has read. */
+const ENVELOPE = /^(msg|message|err|error|level|severity|time|timestamp|ts|pid|hostname|name|logger|caller|v)$/;
+
+/** The message of a line. That of JSON is followed by its own fields: `role shard=2 role=primary`. */
+export function summarizeLine(line: string): string {
+  const message = stripLogPrefix(line);
+  if (!line.startsWith("{") || message.startsWith("{")) return message;
+  try {
+    const fields = Object.entries(JSON.parse(line) as object).filter(([name]) => !ENVELOPE.test(name));
+    const format = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
+    return [message, ...fields.map(([name, value]) => `${name}=${format(value)}`)].join(" ");
+  } catch {
+    // The line was cut, or only starts with a brace.
+    return message;
+  }
+}
+
 /** A line for a quotation of that length. One that is too long loses its prefix first, since the end of a line says more than a date. */
 export function fitLine(line: string, length: number): string {
-  return line.length <= length ? line : stripLogPrefix(line);
+  return line.length <= length ? line : summarizeLine(line);
 }
 
 /** What Node.js says about old and new features. */

@@ -1,6 +1,7 @@
 // Origins: the request and the line of code behind each step of a run. An explaining run collects them beside its records,
 // so they never enter a digest. Unknown facts are absent.
 import type { Micros, RecordId } from "./record.ts";
+import type { VariableLog } from "./variables.ts";
 
 /** Version of `origins.json`. */
 export const ORIGINS_VERSION = 1;
@@ -130,6 +131,8 @@ export interface Origins {
   readonly waits?: readonly WaitOrigin[];
   readonly leases?: readonly LeaseOrigin[];
   readonly clockReads?: readonly ClockRead[];
+  /** Of a run with a page or a failure. Absent before version 0.13. */
+  readonly variables?: VariableLog;
   /** The text of each file that a stack names. */
   readonly sources: Readonly<Record<string, string>>;
 }

@@ -1,4 +1,5 @@
 import type { TraceListener } from "./listeners.ts";
+import { decodeData, SHAPE_FIELD } from "../data/state-data.ts";
 import type { Fields } from "../data/plain.ts";
 import type { Micros, Origin, RecordId, StateRecord, TraceRecord } from "./record.ts";
 import { isCleanExit, isProcessRecord, isStart } from "./process-ends.ts";
@@ -17,6 +18,23 @@ export interface StateEntry {
 export interface NodeStates {
   readonly id: string;
   readonly [state: string]: string | undefined;
+}
+
+/** What a predicate gets beside the states of a node. It is not enumerable. */
+export interface StateFields {
+  /** By state: the fields that were published beside its value, as in `fields.role.epoch`. */
+  readonly fields: Readonly<Partial<Record<string, Fields>>>;
+}
+
+/** An entry is decoded once, however often a predicate runs. */
+const decoded = new WeakMap<StateEntry, unknown>();
+
+/** The value of a state: its text, or the object, list, Map or Set that it stands for. */
+function readValue(entry: StateEntry): unknown {
+  const shape = entry.fields[SHAPE_FIELD];
+  if (typeof shape !== "string") return entry.value;
+  if (!decoded.has(entry)) decoded.set(entry, decodeData({ text: entry.value, shape }));
+  return decoded.get(entry);
 }
 
 export interface StateTableOptions {
@@ -60,11 +78,17 @@ export class StateTable implements TraceListener {
   }
 
   /** These nodes as a user's predicate sees them, without the simulator's links. */
-  snapshot(ids: readonly string[]): NodeStates[] {
+  snapshot(ids: readonly string[]): (NodeStates & StateFields)[] {
     return ids.map((id) => {
-      const states: Record<string, string> & { id: string } = { id };
-      for (const [key, entry] of this.of(id)) if (key !== "id" && !isLink(key, entry)) states[key] = entry.value;
-      return states;
+      const states: Record<string, unknown> = { id };
+      const fields: Record<string, Fields> = {};
+      for (const [key, entry] of this.of(id)) {
+        if (key === "id" || isLink(key, entry)) continue;
+        states[key] = readValue(entry);
+        fields[key] = entry.fields;
+      }
+      if (!("fields" in states)) Object.defineProperty(states, "fields", { value: fields });
+      return states as NodeStates & StateFields;
     });
   }
 

@@ -2,7 +2,7 @@
 // and the one that announces a new leader.
 import type { Moment, Period } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { isRuntimeNotice, isUnrelatedLine, stripLogPrefix } from "../../trace/log-lines.ts";
+import { isRuntimeNotice, isUnrelatedLine, stripLogPrefix, summarizeLine } from "../../trace/log-lines.ts";
 import { groupBy } from "../../data/maps.ts";
 import type { PointRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
@@ -64,7 +64,7 @@ function listDistinct(lines: readonly PointRecord[]): PointRecord[] {
   const last = lines
     .slice(-20 * PRINTED_MAX)
     .filter((line) => /\p{L}{2}/u.test(readLine(line)) && !FRAME.test(readLine(line)));
-  return last.filter((line, i) => last.findLastIndex((other) => readLine(other) === readLine(line)) === i);
+  return last.filter((line, i) => last.findLastIndex((other) => showLine(other) === showLine(line)) === i);
 }
 
 /**
@@ -104,7 +104,7 @@ function toPrinted(lines: readonly PointRecord[]): PrintedLine[] {
     .map((line) => ({
       node: line.node,
       time: line.time,
-      text: shorten(maskSecrets(readLine(line)), PRINTED_LENGTH_MAX),
+      text: shorten(maskSecrets(showLine(line)), PRINTED_LENGTH_MAX),
     }));
 }
 
@@ -156,7 +156,11 @@ export function findAnnouncement(run: ClusterRun, leader: string, { from, to }: 
 }
 
 export function quoteLine(line: PointRecord): string {
-  return truncateWords(maskSecrets(readLine(line)), QUOTE_MAX);
+  return truncateWords(maskSecrets(showLine(line)), QUOTE_MAX);
+}
+
+function showLine({ fields }: PointRecord): string {
+  return summarizeLine(String(fields["text"]));
 }
 
 const stripped = new WeakMap<PointRecord, string>();

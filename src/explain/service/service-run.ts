@@ -3,7 +3,7 @@ import { createMask } from "../../catalog/find-secrets.ts";
 import type { Span } from "../../service/regular/tally.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { replayTrace } from "../../trace/listeners.ts";
-import { isErrorLine, stripLogPrefix } from "../../trace/log-lines.ts";
+import { isErrorLine, summarizeLine } from "../../trace/log-lines.ts";
 import { getOrAdd } from "../../data/maps.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
@@ -82,7 +82,7 @@ export class ServiceRun {
   }
 
   quoteLine({ point, joined }: PointStep): string {
-    return this.quote(stripLogPrefix(this.#mask(joined ?? String(point.fields["text"]))), LINE_MAX);
+    return this.quote(summarizeLine(this.#mask(joined ?? String(point.fields["text"]))), LINE_MAX);
   }
 
   #readError(step: PointStep): ErrorLine | undefined {

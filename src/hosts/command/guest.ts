@@ -1,6 +1,6 @@
 // One boot of a command in a run: it gives the guest its turns, on the clocks and the disk of its node.
 import { stripVTControlCharacters } from "node:util";
-import type { LineListener } from "../../sim/node/loader/start-process.ts";
+import type { LineListener } from "../../sim/node/loader/observe.ts";
 import { abortRun, chargeCpu, failSetUp, onRealMachine, takeChildTurns } from "../../sim/real-processes.ts";
 import type { RealFiles } from "../../ports/disk.ts";
 import { ProcessExit } from "../../ports/errors.ts";

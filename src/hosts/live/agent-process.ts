@@ -1,7 +1,7 @@
 // The run's side of one real Node.js process: it sends the requests, and turns the events of the journal into records.
 import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LineListener } from "../../sim/node/loader/start-process.ts";
+import type { LineListener } from "../../sim/node/loader/observe.ts";
 import { FailStopError, ProcessExit } from "../../ports/errors.ts";
 import type { NodeEnv } from "../../ports/node.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";

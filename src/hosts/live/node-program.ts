@@ -1,4 +1,5 @@
 // A node that runs Node.js, as a real process: a user's file, the module of a client, or a built-in program.
+import { lineReader } from "../../sim/node/loader/observe.ts";
 import { realpathSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import type { ClientModule } from "../../sim/client-module.ts";
@@ -76,7 +77,7 @@ function startWork(
     folder: DATA_FOLDER,
     config: work.type === "program" ? config : null,
   };
-  agent.start(env, node, work.type === "program" ? undefined : work.process.onLine);
+  agent.start(env, node, work.type === "program" ? undefined : lineReader(work.process.observe ?? {}));
   if (work.type === "client")
     return work.driver.start(env, { ...(config as object), module: createModule(agent, work.process.file) } as never);
   const terminate = (): boolean => agent.terminate();

@@ -1,6 +1,6 @@
 // Turns the output of a real process into the records of its node.
 import { stripVTControlCharacters } from "node:util";
-import type { LineListener } from "../../sim/node/loader/start-process.ts";
+import type { LineListener } from "../../sim/node/loader/observe.ts";
 import type { NodeEnv } from "../../ports/node.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { decodeLog } from "../process/turns.ts";

@@ -1,6 +1,9 @@
 // The error with which a script fails its test: the script's own or that of a rule, with the report and the replay command.
 import { basename } from "node:path";
-import { inspect } from "node:util";
+import { inspect, stripVTControlCharacters } from "node:util";
+import { completeResult } from "../../explain/complete-result.ts";
+import { listBeliefs } from "../../output/console/belief-lines.ts";
+import { joinParts } from "../../output/console/line-budget.ts";
 import { formatPrinted, formatStory } from "../../output/console/failure-lines.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
@@ -69,13 +72,16 @@ export async function reportFailure(
 ): Promise<Error> {
   const { failure, test, place } = failed;
   if (reports !== undefined && failed.run.result.timing.wallMs >= SLOW_RUN_MS) announce(failed);
-  const recorded = reports === undefined ? failed.run : await addRecords(failed);
-  const judged = recorded.trace === undefined ? recorded : await explainRun(recorded);
+  const recorded = await addRecords(failed);
+  // A run in which only the script has failed needs its variables as a page does.
+  const detail = { isForPage: recorded.result.outcome !== "violated" };
+  const judged = recorded.trace === undefined ? recorded : await explainRun(recorded, detail);
   const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
   const whole = isOwn ? withVerdict(judged.result, failure) : judged.result;
   const isStall = isOwn && judged.result.exitCode === 0 && isExpiredWait(failure.error);
   const result = isStall ? await explainExpiredWait({ ...judged, result: whole }) : whole;
-  const run = { ...judged, result: { ...result, testCommand: formatTestCommand(test, variable) } };
+  const told = judged.trace === undefined ? result : completeResult(result, judged.trace);
+  const run = { ...judged, result: { ...told, testCommand: formatTestCommand(test, variable) } };
   const write = (folder: string): Promise<string> =>
     writtenRun(folder, run, { test, variable, words: nameReport(test, result) });
   const foot = [
@@ -96,6 +102,10 @@ export async function reportFailure(
     exitCode === 0
       ? [
           ...formatStory({ ...result, story: listLinesUntil(result, failure.time) }),
+          ...joinParts([listBeliefs(told.account ?? {})]).flatMap((line, i) => [
+            ...(i === 0 ? [""] : []),
+            stripVTControlCharacters(line),
+          ]),
           ...listWarnings(run.result).map((warning) => `! ${formatWarning(warning)}`),
         ]
       : [`Also, ${failureTitle(judged.result)}:`, ...failureText(judged).split("\n")];

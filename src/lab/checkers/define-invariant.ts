@@ -1,18 +1,37 @@
 import { defineChecker, type Checker } from "./checker.ts";
-import { isLink, StateTable, type NodeStates } from "../../trace/state-table.ts";
-import { sentence } from "../../text/words.ts";
+import { isLink, StateTable, type NodeStates, type StateFields } from "../../trace/state-table.ts";
+import { sentence, shorten } from "../../text/words.ts";
+
+const VALUE_MAX = 120;
+
+/**
+ * Fails an invariant in its own words.
+ *
+ * @param details.nodes  Those that break it. Default: the node whose state has just changed.
+ * @param details.key  The state, or the key in its data, that is wrong. The table of the failure begins with it.
+ */
+export type FailInvariant = (
+  message: string,
+  details?: { readonly nodes?: readonly string[]; readonly key?: string | number },
+) => false;
 
 /**
  * Defines a rule from one sentence and a predicate over the states of all nodes. The predicate runs after every change
- * of a state.
+ * of a state. A state that was an object, a list, a Map or a Set arrives as one, and any other state as a text.
  *
  * @param name   Unique name in kebab-case, for `checks`.
  * @param rule   The rule in one sentence.
- * @param holds  True if the rule passes for these nodes and clients.
+ * @param holds  True if the rule passes for these nodes and clients. A predicate that takes `fail` may also return nothing then.
  * @example
  * defineInvariant("one-leader", "At most one node leads.", (nodes) => nodes.filter((n) => n.role === "leader").length < 2);
  */
-export function defineInvariant(name: string, rule: string, holds: (nodes: readonly NodeStates[]) => boolean): Checker {
+// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- The caller states the types of its data.
+export function defineInvariant<States extends object = NodeStates>(
+  name: string,
+  rule: string,
+  // eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- A predicate may only call `fail`.
+  holds: (nodes: readonly (States & StateFields & { readonly id: string })[], fail: FailInvariant) => boolean | void,
+): Checker {
   return defineChecker(name, {
     title: rule.replace(/\.$/, ""),
     rule,
@@ -24,16 +43,25 @@ export function defineInvariant(name: string, rule: string, holds: (nodes: reado
         on(record) {
           if (record.kind !== "state" || isLink(record.key, record)) return;
           table.on(record);
-          const now = table.snapshot(ids);
           context.judged();
-          if (holds(now)) return;
+          const failures: Parameters<FailInvariant>[] = [];
+          const fail: FailInvariant = (...failure) => {
+            failures.push(failure);
+            return false;
+          };
+          const answer = holds(table.snapshot(ids) as never, fail);
+          if (failures.length === 0 && (answer ?? holds.length > 1)) return;
+          const [words, { nodes = [record.node], key } = {}] = failures[0] ?? [];
+          const reported = `${record.node} reported \`${record.key}: ${shorten(record.value, VALUE_MAX)}\`.`;
           context.violated({
             record: record.id,
             time: record.time,
-            nodes: [record.node],
-            message: `Rule failed: ${sentence(rule)} ${record.node} reported \`${record.key}: ${record.value}\`.`,
+            nodes,
+            message: `Rule failed: ${sentence(rule)} ${words === undefined ? reported : sentence(words)}`,
+            ...(words !== undefined && { headline: words }),
+            ...(key !== undefined && { facts: { key: String(key) } }),
             expected: rule,
-            observed: now.map((one) => describe(one)).join("; "),
+            observed: (words === undefined ? ids : nodes).map((id) => describe(id, table)).join("; "),
           });
         },
       };
@@ -41,7 +69,9 @@ export function defineInvariant(name: string, rule: string, holds: (nodes: reado
   });
 }
 
-function describe({ id, ...states }: NodeStates): string {
-  const shown = Object.entries(states).filter(([key]) => key !== "process" && key !== "clock");
-  return `${id} ${shown.map(([key, value]) => `${key}=${value ?? ""}`).join(" ")}`.trimEnd();
+function describe(id: string, table: StateTable): string {
+  const shown = [...table.of(id)].filter(
+    ([key, entry]) => !["process", "clock", "id"].includes(key) && !isLink(key, entry),
+  );
+  return [id, ...shown.map(([key, { value }]) => `${key}=${shorten(value, VALUE_MAX)}`)].join(" ");
 }

@@ -137,7 +137,8 @@ export async function assemble(
   };
 
   const code = codeHook?.watchCode?.({ trace, checkers });
-  const shims = await shimsFor(specs, options, code?.watcher);
+  const ofVariables = hooks.flatMap(({ variableWatcher }) => variableWatcher ?? []);
+  const shims = await shimsFor(specs, options, { ofCode: code?.watcher, ofVariables });
   const kernel = new Kernel({ ...toKernelLimits(scenario.limits), ...options, trace });
   const cluster = createCluster(scenario, { kernel, specs, seed, strict, shims, epochMs: snapshot?.epochMs });
   if (snapshot !== undefined) restoreStores(cluster, machines, snapshot);

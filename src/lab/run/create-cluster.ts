@@ -6,6 +6,7 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { findKernelRevision } from "../scenario/kernel-revision.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { listClusters } from "./clusters.ts";
+import type { VariableWatcher } from "../../sim/node/api/variable-watcher.ts";
 import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
 import { EPOCH_MS } from "../../text/units.ts";
 
@@ -64,7 +65,7 @@ export function createCluster(scenario: Scenario, parts: ClusterParts): SimWorld
 export async function shimsFor(
   specs: readonly NodeSpec[],
   { onNonDeterministicCall }: Pick<KernelOptions, "onNonDeterministicCall">,
-  watcher?: ProcessWatcher,
+  watchers: { readonly ofCode?: ProcessWatcher | undefined; readonly ofVariables?: readonly VariableWatcher[] } = {},
 ): Promise<SimWorldOptions["shims"]> {
   // A listener for escapes may let the program continue, with the timers of its node.
   if (onNonDeterministicCall === undefined && specs.every(({ program }) => program.ambient === "refuse"))
@@ -72,7 +73,8 @@ export async function shimsFor(
   const { ProcessShims } = await import("../../sim/node/api/shims.ts");
   return (env) => {
     const shims = new ProcessShims(env, outsideNodes);
-    shims.process.contexts.watcher = watcher;
+    shims.process.contexts.watcher = watchers.ofCode;
+    shims.process.variableWatchers = watchers.ofVariables ?? [];
     return shims;
   };
 }

@@ -3,6 +3,7 @@ import type { SimWorld } from "../../sim/world.ts";
 import type { FaultRun } from "../../sim/faults/schedule.ts";
 import type { CallPlace } from "../../sim/faults/trigger.ts";
 import type { Kernel } from "../../sim/kernel/kernel.ts";
+import type { VariableWatcher } from "../../sim/node/api/variable-watcher.ts";
 import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
@@ -40,6 +41,8 @@ export interface RunHooks {
   changeRule?(rule: Checker): Checker;
   /** Follows the code of programs. At most one extension of a run may have this hook. */
   watchCode?(parts: { readonly trace: TraceWriter; readonly checkers: CheckerSet }): CodeObserver;
+  /** Reads the variables of Node.js programs. */
+  readonly variableWatcher?: VariableWatcher;
   /** Called before the first event. */
   connect?(steering: Steering): void;
   /** Called after the last event, if it has decided the length of the run. @returns the scenario with that length. */

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { HostedProgram } from "../../sim/node/loader/hosted.ts";
-import { lineReader } from "../../sim/node/loader/observe.ts";
 import { findOtherRuntime } from "../../ports/node-version.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import type { HostedProgramOptions } from "../../sim/node/loader/start-process.ts";
@@ -119,6 +118,6 @@ export function describeProcess(spec: FileProgramSpec, files: RunFiles): HostedP
     args: args ?? [],
     ...(cwd === undefined ? {} : { cwd }),
     onFile: files.add,
-    ...(observe === undefined ? {} : { onLine: lineReader(observe) }),
+    ...(observe === undefined ? {} : { observe }),
   };
 }

@@ -1,4 +1,6 @@
-import { createStateParser, observedState, type LinePattern, type Observe } from "../../sim/node/loader/observe.ts";
+import { createStateParser, isNamedVariable, observedState, type Observe } from "../../sim/node/loader/observe.ts";
+import type { VariableSource, VariableWatcher } from "../../sim/node/api/variable-watcher.ts";
+import { listWords } from "../../text/words.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { StateRecord, TraceRecord, PointRecord } from "../../trace/record.ts";
 import type { LineStates } from "../checkers/states/state-rule.ts";
@@ -16,7 +18,7 @@ import type { Warning } from "../../results/warning-kinds.ts";
 export interface ObservedPattern {
   /** As it is written: `lock=held`. */
   readonly name: string;
-  readonly pattern: LinePattern;
+  readonly pattern: Observe[string];
   /** The state's name without its value. */
   readonly key: string;
   /** Nodes whose lines it reads. */
@@ -42,7 +44,7 @@ export function observedPatterns(scenario: Scenario): ObservedPattern[] {
   return [...patterns.values()];
 }
 
-function patternOf(name: string, pattern: LinePattern, nodes: readonly string[]): ObservedPattern {
+function patternOf(name: string, pattern: Observe[string], nodes: readonly string[]): ObservedPattern {
   const { key, value } = observedState(name);
   const [fixed = "", ...filled] = key.split(/\{\w+\}/);
   const isKey = (other: string): boolean =>
@@ -62,6 +64,9 @@ function patternOf(name: string, pattern: LinePattern, nodes: readonly string[])
 export class ObserveWatch implements TraceListener, RunHooks {
   readonly triggers: readonly string[];
   readonly listeners = [this];
+  readonly variableWatcher: VariableWatcher = { onProcess: (node, source) => void this.#sources.set(node, source) };
+  /** Of the latest process of each node that has probes. */
+  readonly #sources = new Map<string, VariableSource>();
   readonly #patterns: readonly ObservedPattern[];
   readonly #unmatched: Set<ObservedPattern>;
   readonly #scenario: Scenario;
@@ -120,10 +125,24 @@ export class ObserveWatch implements TraceListener, RunHooks {
     return this.#families()
       .filter(([{ key }]) => !missing.includes(familyOf(key)))
       .filter((family) => family.every((one) => this.#unmatched.has(one)))
-      .map((family) => {
-        const [{ key }] = family;
+      .flatMap((family) => {
+        const [{ key, pattern }] = family;
+        if (isNamedVariable(pattern)) return this.#describeMissingVariable(family[0]);
         return { key, text: `${missed(family)}, so nothing is known of the state "${key}".` };
       });
+  }
+
+  /** A collection that has stayed empty gives no state either, and is no mistake. */
+  #describeMissingVariable({ name, key, nodes }: ObservedPattern): { key: string; text: string }[] {
+    const sources = nodes.flatMap((node) => this.#sources.get(node) ?? []);
+    const unknown = `so nothing is known of the state "${key}".`;
+    if (sources.length === 0)
+      return [{ key, text: `Variables are read only in a simulated process of a Node.js file, ${unknown}` }];
+    const { path, nearest = [] } = sources[0]?.findMissing(name) ?? {};
+    const advice = nearest.length === 0 ? "" : ` The nearest paths are ${listWords(nearest)}.`;
+    return path === undefined
+      ? []
+      : [{ key, text: `${nameNodes(nodes)} had no variable ${path}, ${unknown}${advice}` }];
   }
 
   /** Patterns that no line matched while others of their state did, except those for bad lines: a sentence each. */
@@ -177,11 +196,15 @@ export function createStateReader(scenario: Scenario): LineStates {
 /** `No line of n1 … n3 matched "lock=held: ^holds the lock"` */
 function missed(patterns: readonly [ObservedPattern, ...ObservedPattern[]]): string {
   const [{ nodes }] = patterns;
-  const who = nodes.length === 1 ? (nodes[0] ?? "") : `${nodes[0] ?? ""} … ${nodes.at(-1) ?? ""}`;
-  return `No line of ${who} matched ${patterns.map(({ name, pattern }) => `"${name}: ${patternText(pattern)}"`).join(" or ")}`;
+  return `No line of ${nameNodes(nodes)} matched ${patterns.map(({ name, pattern }) => `"${name}: ${patternText(pattern)}"`).join(" or ")}`;
 }
 
-function patternText(pattern: LinePattern): string {
+function nameNodes(nodes: readonly string[]): string {
+  return nodes.length === 1 ? (nodes[0] ?? "") : `${nodes[0] ?? ""} … ${nodes.at(-1) ?? ""}`;
+}
+
+function patternText(pattern: Observe[string]): string {
+  if (isNamedVariable(pattern)) return JSON.stringify(pattern);
   if (typeof pattern === "object" && "json" in pattern) return `{ json: ${pattern.json} }`;
   return [pattern]
     .flat()

@@ -1,19 +1,32 @@
 import { z } from "zod";
-import { type LinePattern, type Observe, observedState, observeProblems } from "../../sim/node/loader/observe.ts";
+import { isNamedVariable, type Observe, observedState, observeProblems } from "../../sim/node/loader/observe.ts";
 import type { KnownStates } from "./state-words.ts";
 
-const PATTERN = "a pattern, a list of them, or { json: FIELD }";
+const PATTERN = "a pattern, a list of them, { json: FIELD }, { variable: PATH } or { expression: CODE }";
+
+const packageSchema = z
+  .string()
+  .optional()
+  .describe("Package whose closures and private fields the path leads through.");
 
 const patternSchema = z.union(
   [
     z.string(),
     z.array(z.string()).min(1),
     z.strictObject({ json: z.string().min(1).describe("Field of a line of JSON that holds the value: user.role.") }),
+    z.strictObject({
+      variable: z.string().min(1).describe("Variable of a Node.js program, or a field below one: state.term."),
+      package: packageSchema,
+    }),
+    z.strictObject({
+      expression: z.string().min(1).describe("Computed from variables and clocks: performance.now() < leadsUntil."),
+      package: packageSchema,
+    }),
   ],
   { error: PATTERN },
 );
 
-/** `observe` of nodes: states by name, each with how it is read off the lines that a program prints. */
+/** `observe` of nodes: states by name, each with how it is read off a variable, or off the lines that a program prints. */
 export const observeSchema = z.record(z.string(), patternSchema).superRefine((observe, context) => {
   for (const { name, expected: message } of observeProblems(observe))
     context.addIssue({ code: "custom", path: [name], message, params: { code: "SCENARIO_OBSERVE" } });
@@ -33,8 +46,8 @@ export function observedStates(observe: Observe): KnownStates {
 }
 
 /** `(leader|follower)` gives these two, any other group any text. */
-function valuesIn(key: string, pattern: LinePattern): readonly string[] | "any" {
-  if (typeof pattern === "object" && "json" in pattern) return "any";
+function valuesIn(key: string, pattern: Observe[string]): readonly string[] | "any" {
+  if (isNamedVariable(pattern) || (typeof pattern === "object" && "json" in pattern)) return "any";
   const values = [pattern].flat().map((one) => {
     const source = typeof one === "string" ? one : one.source;
     const [family = key] = key.split(">");

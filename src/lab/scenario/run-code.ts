@@ -3,7 +3,7 @@ import { readFileSync, realpathSync } from "node:fs";
 import type { GivenModules } from "./load-module.ts";
 import { valueAt, type Problem } from "./problems.ts";
 import { missingFile, runFile } from "./run-files.ts";
-import { collectDefinitions } from "./definitions.ts";
+import { collectDefinitions, define, listDefinitions, type NamedCode } from "./definitions.ts";
 import { isTestFile, loadTestFile } from "./test-files.ts";
 import { relative } from "../../text/paths.ts";
 
@@ -19,7 +19,11 @@ export interface PackageModules {
 const ran = new Map<string, string>();
 
 /** Runs a file of code, and again only when it has changed. @returns its exports. */
-export async function runCode(path: string, options: PackageModules): Promise<{ readonly default?: unknown }> {
+export async function runCode(
+  path: string,
+  options: PackageModules,
+  { isUsed = false } = {},
+): Promise<{ readonly default?: unknown }> {
   const file = realpathSync(path);
   const bytes = readFileSync(file);
   const sha256 = createHash("sha256").update(bytes).digest("hex");
@@ -32,7 +36,21 @@ export async function runCode(path: string, options: PackageModules): Promise<{ 
   const isTest = isTestFile(file, bytes.toString());
   const load = (given: GivenModules): ReturnType<typeof loadModule> =>
     loadModule({ path, modules: given, isNew, isKept: true, needsModules: isTest });
-  return collectDefinitions(file, isNew, () => (isTest ? loadTestFile(modules, load) : load(modules)));
+  return collectDefinitions(file, isNew, async () => {
+    const exports = await (isTest ? loadTestFile(modules, load) : load(modules));
+    if (isUsed) defineExportedRules(file, exports);
+    return exports;
+  });
+}
+
+/** A file in `use` need not register a rule that it exports. */
+function defineExportedRules(file: string, exports: object): void {
+  for (const code of new Set<unknown>(Object.values(exports))) {
+    const { name, create, triggers } = Object(code) as Readonly<Record<string, unknown>>;
+    if (typeof name !== "string" || typeof create !== "function" || triggers === undefined) continue;
+    if (!listDefinitions([file]).some((known) => known.kind === "checker" && known.name === name))
+      define({ kind: "checker", name, code: code as NamedCode });
+  }
 }
 
 /**
@@ -50,7 +68,7 @@ export async function runUsed(raw: unknown, options: PackageModules): Promise<Pr
     if (typeof path !== "string") continue;
     const file = runFile(path);
     if (file === undefined) problems.push(...missingFile(path, ["use", i]));
-    else await runCode(relative(".", file), options);
+    else await runCode(relative(".", file), options, { isUsed: true });
   }
   return problems;
 }

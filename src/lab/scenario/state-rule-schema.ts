@@ -28,7 +28,7 @@ export type ValueRuleInput =
   | {
       readonly state: string;
       readonly of?: string | readonly string[];
-      /** Only for `nodes-converge`. */ readonly within?: string;
+      /** For `nodes-converge` and `survives-restart`. */ readonly within?: string;
       /** Only for `nodes-converge`. */ readonly among?: Readonly<Record<string, StateValues>>;
     };
 
@@ -127,6 +127,11 @@ export const STATE_RULES = {
       "Within the time limit after the faults and the writes have ended, all nodes have the same value of this state, whichever it is.",
     words: ["of", "within"],
   },
+  "survives-restart": {
+    about:
+      "After a restart, the first value of this state is the one that the node had before. With `within`, it may come back during that time.",
+    words: ["of", "within"],
+  },
 } as const satisfies Readonly<Record<string, { readonly about: string; readonly words: readonly Word[] }>>;
 export type StateRuleKind = keyof typeof STATE_RULES;
 
@@ -134,7 +139,7 @@ export function isStateRuleKind(name: string): name is StateRuleKind {
   return Object.hasOwn(STATE_RULES, name);
 }
 
-const VALUE_RULES = ["never-decreases", "nodes-agree", "nodes-converge"] as const;
+const VALUE_RULES = ["never-decreases", "nodes-agree", "nodes-converge", "survives-restart"] as const;
 export type ValueRuleKind = (typeof VALUE_RULES)[number];
 
 /** True for a rule that names one state and judges its values, such as `never-decreases: term`. */
@@ -193,7 +198,12 @@ function valueRuleSchema(kind: StateRuleKind): z.ZodType<WrittenStateRule, State
   const within = WORDS.within
     .optional()
     .describe(`Time limit for reaching one value; default ${formatDuration(CONVERGENCE)}.`);
-  const whole = z.strictObject(hasLimit ? { ...fields, within, among: amongSchema.optional() } : fields);
+  const ofRestart = kind === "survives-restart" && {
+    within: WORDS.within.optional().describe("Time after the start in which the value may come back."),
+  };
+  const whole = z.strictObject(
+    hasLimit ? { ...fields, within, among: amongSchema.optional() } : { ...fields, ...ofRestart },
+  );
   const schema = z
     .union([nameSchema, whole], { error: A_NAME })
     .transform((written): WrittenStateRule => {
@@ -208,7 +218,8 @@ function valueRuleSchema(kind: StateRuleKind): z.ZodType<WrittenStateRule, State
         kind,
         wanted: { [given.state]: [] },
         ...who,
-        ...(hasLimit && { within: given.within ?? CONVERGENCE }),
+        ...(hasLimit && { within: CONVERGENCE }),
+        ...(given.within !== undefined && { within: given.within }),
         ...(among && { among: { key: among[0], values: [among[1]].flat() } }),
       };
       return { ...rule, name: nameOf(rule) };

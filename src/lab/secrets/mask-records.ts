@@ -1,5 +1,6 @@
 import { Column } from "../../trace/column.ts";
 import type { SegmentMessages } from "../../trace/decoder.ts";
+import type { VariableLog } from "../../trace/variables.ts";
 import type { Origins } from "../../trace/origins.ts";
 import type { Message, Plain } from "../../data/plain.ts";
 import { replaceJsonSecrets } from "../../text/secrets/fields.ts";
@@ -94,6 +95,19 @@ function maskStream(pieces: readonly string[], secrets: Secrets): readonly strin
   return shown;
 }
 
+/** A value that a client has sent is readable, and may be a password. */
+export function maskVariables(log: VariableLog, { maskValues }: Secrets): VariableLog {
+  const paths = Object.entries(log.paths).map(([path, changes]) => {
+    const masked = changes.map((change) => {
+      const text = maskValues(String(change.value));
+      return text === String(change.value) ? change : { ...change, value: text };
+    });
+    return [maskValues(path), masked] as const;
+  });
+  const lines = log.lines.map((line) => ({ ...line, code: maskSource(maskValues(line.code)) }));
+  return { ...log, paths: Object.fromEntries(paths), lines };
+}
+
 /** Source files keep their numbers of lines. */
 export function maskOrigins(origins: Origins, secrets: Secrets): Origins {
   const maskFile = (text: string): string =>
@@ -107,6 +121,7 @@ export function maskOrigins(origins: Origins, secrets: Secrets): Origins {
     ...(origins.unsent && {
       unsent: origins.unsent.map((call) => ({ ...call, kind: secrets.maskValues(call.kind) })),
     }),
+    ...(origins.variables && { variables: maskVariables(origins.variables, secrets) }),
     faults: origins.faults.map((one) => ({
       ...one,
       text: secrets.maskValues(one.text),

@@ -47,6 +47,14 @@ export function findScenarioSecrets(scenario: unknown, secrets = new Secrets()):
   return secrets;
 }
 
+/** The values that no variable of a program may show, also as numbers: all of an `envFile`, and those with the names of secrets. */
+export function listPrivateValues(scenario: unknown): string[] {
+  return listEntries(scenario)
+    .flatMap((entry) => (entry.name === "envFile" ? readEntries(entry.value) : entry))
+    .filter(({ name, parent, isFromFile }) => isFromFile ?? (parent === "env" && isSecretVariable(name)))
+    .map(({ value }) => value);
+}
+
 /** The files of `envFile` in a scenario, by their paths from the working directory. */
 export function listEnvFiles(scenario: unknown): string[] {
   return listEntries(scenario).flatMap(({ name, value }) => (name === "envFile" ? value : []));

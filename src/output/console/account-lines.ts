@@ -8,6 +8,7 @@ import { formatSeconds } from "../../text/units.ts";
 import type { ReadAccount } from "../../results/account.ts";
 import type { RunAccount } from "../../results/run-account.ts";
 import type { RunResult } from "../../results/result.ts";
+import { listBeliefs } from "./belief-lines.ts";
 import { listComparisonParts } from "./comparison-lines.ts";
 import { listExplanationParts, stripMarks } from "./explanation-lines.ts";
 import { keepFirst, labelLines, type Part } from "./line-budget.ts";
@@ -24,12 +25,14 @@ export function listAccountParts(account: ReadAccount, { clusterExplanation, exp
     ...(requests === undefined
       ? listStepParts(account, figure === "lanes" ? clusterExplanation : undefined)
       : listExplanationParts(requests)),
+    ...(requests === undefined ? [] : [listBeliefs(account)]),
     { paragraph: "evidence", rank: "advice", lines: labelLines("remedy", advice) },
     ...(comparison === undefined ? [] : listComparisonParts(comparison, requests)),
   ];
 }
 
-function listStepParts({ steps, context, code }: RunAccount, cluster: ClusterExplanation | undefined): Part[] {
+function listStepParts(account: RunAccount, cluster: ClusterExplanation | undefined): Part[] {
+  const { steps, context, code } = account;
   const { stack = [], printed = [] } = cluster ?? {};
   const width = Math.max(...[...steps, ...context].map(({ time }) => formatSeconds(time).length));
   const sentences = steps.map(
@@ -50,6 +53,7 @@ function listStepParts({ steps, context, code }: RunAccount, cluster: ClusterExp
     { paragraph: "picture", rank: "picture", lines: cluster === undefined ? [] : indent(drawClusterInText(cluster)) },
     { paragraph: "steps", lines: indent([...sentences, ...(omitted === undefined ? [] : [pc.dim(omitted)])]) },
     { paragraph: "steps", rank: "context", linesMin: 2, ...keepFirst(indent(background)) },
+    listBeliefs(account),
     { paragraph: "evidence", rank: "stack", linesMin: 3, ...keepFirst(labelLines("stack", stack)) },
     { paragraph: "evidence", rank: "code", ...keepFirst(labelLines("code", places)) },
     {

@@ -6,6 +6,7 @@ import { pc } from "./output.ts";
 const RANKS = [
   "steps",
   "warnings",
+  "beliefs",
   "code",
   "status",
   "message",

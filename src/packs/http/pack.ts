@@ -11,6 +11,7 @@
 // A *step* is one request of a client, and a *round* is one pass through its steps. A *stub* answers from a table of routes, and
 // keeps a *ledger* of what took effect. A *call* is a request with its answer, which `decoder.ts` reads from any connection. The
 // folder `list` offers the steps to `races`, and `websocket` reads the messages after an upgrade.
+import { jsonLinesDecoder } from "./json-lines.ts";
 import type { Pack } from "../../lab/pack/pack.ts";
 import { formatDuration } from "../../text/units.ts";
 import { IDLE_POINT } from "./balancer/config.ts";
@@ -35,7 +36,7 @@ export const http: Pack = {
   faults: [stubErrors, stubRateLimit, stubSlow, stubNoAnswer],
   incidents: STUB_INCIDENTS,
   callErrors: { "http-stub": { kind: "stub-errors", node: "callee", status: 503, for: "50ms" } },
-  decoders: [httpDecoder, webSocketDecoder],
+  decoders: [httpDecoder, webSocketDecoder, jsonLinesDecoder],
   drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
   scriptClient: async () => (await import("./script-client.ts")).scriptClient,
   page: { components: [{ name: "Load balancer", state: { key: "backend", words: { down: "out of service" } } }] },

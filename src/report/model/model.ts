@@ -5,6 +5,7 @@ import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
 import type { CitedRecord, Fact, Finding, Reaction, Rule, Status, StoryItem, Tone } from "./told-model.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
+import type { VariableLog } from "../../trace/variables.ts";
 import type { Interval } from "../../trace/annotations.ts";
 
 /** Index into {@link ReportModel.names}: nodes first, in lane order, then clients. */
@@ -247,6 +248,8 @@ export interface Histogram {
  * Times are µs of virtual time since the start of the run.
  */
 export interface ReportModel {
+  /** Of Node.js programs, with the paths that have a lane at first. A bare page has none. */
+  readonly variables?: { readonly log: VariableLog; readonly lanes: readonly string[] } | undefined;
   readonly scenario: string;
   readonly about: string;
   readonly seed: string;

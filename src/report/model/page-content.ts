@@ -27,6 +27,7 @@ import type { EventDetails } from "./event-details.ts";
 import { foldDetails } from "./fold-details.ts";
 import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
 import type { ReportModel } from "./model.ts";
+import { guessLanes } from "./variable-lanes.ts";
 import { addServiceLanes } from "./service-lanes.ts";
 import type { OutcomeComparison } from "../../results/comparison.ts";
 import { foldGlance, type Glance } from "./glance.ts";
@@ -92,6 +93,8 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
     ? focused
     : { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) };
   const origins = trace.origins && maskOrigins(trace.origins, secrets);
+  const recordedVariables = disclosure.isBare ? undefined : origins?.variables;
+  const variables = recordedVariables && { log: recordedVariables, lanes: guessLanes(recordedVariables, result) };
   const { outage } = trace.annotations;
   const twoLeaders = listTwoLeaders(result, trace.annotations);
   const glance = foldGlance({ ...disclosure, result, model, activity, outage, twoLeaders, stalled: ofCluster?.chart });
@@ -104,7 +107,7 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
     failedRule: account?.checker,
     regression: regression && maskTexts(regression, secrets.maskValues),
     glance: glance && maskTexts(glance, secrets.mask),
-    model: maskTexts({ ...model, ...verdict }, secrets.mask),
+    model: { ...maskTexts({ ...model, ...verdict }, secrets.mask), ...(variables && { variables }) },
     details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
     cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
     status: disclosure.isBare ? undefined : maskTexts(result.status, secrets.mask),

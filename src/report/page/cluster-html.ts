@@ -15,6 +15,7 @@ import type { ReportModel } from "../model/model.ts";
 import { CLUSTER_SVG_STYLE, drawCluster } from "../picture/cluster-svg.ts";
 import { describeOmitted } from "../words.ts";
 import { CONTEXT_HEADING } from "../../text/words.ts";
+import { beliefsHtml } from "./beliefs-html.ts";
 import { CYCLE_STYLE, cycleHtml } from "./cycle-html.ts";
 import { escapeHtml } from "./escape.ts";
 import { accountHtml, headlineHtml, stepsHtml } from "./html-parts.ts";
@@ -35,7 +36,7 @@ export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 /** @param anomaly  Of the explained violation. Its cycle is the picture, beside which the lanes only show faults. */
 export function clusterTopHtml(
   model: ReportModel,
-  { checker, headline, steps, context, code, remedy }: RunAccount,
+  { checker, headline, steps, context, code, remedy, beliefs }: RunAccount,
   { explanation, anomaly }: { readonly explanation: ClusterExplanation; readonly anomaly: Anomaly | undefined },
 ): string {
   const { stack = [], printed } = explanation;
@@ -52,6 +53,7 @@ export function clusterTopHtml(
   const story =
     list +
     notes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("") +
+    beliefsHtml(beliefs, model) +
     linesHtml(CONTEXT_HEADING, context.map(contextHtml));
   const { failure } = model.test ?? {};
   const ofTest = failure?.place;

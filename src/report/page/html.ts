@@ -6,6 +6,7 @@ import { BODIES_BYTES_MAX } from "../model/event-details.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { PageContent } from "../model/page-content.ts";
 import type { StoryItem } from "../model/told-model.ts";
+import { BELIEFS_STYLE, beliefsHtml } from "./beliefs-html.ts";
 import { CLUSTER_STYLE, clusterTopHtml } from "./cluster-html.ts";
 import { COMPARISON_STYLE, comparisonHtml } from "./comparison-html.ts";
 import { escapeHtml } from "./escape.ts";
@@ -46,6 +47,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
       (content.glance ? GLANCE_STYLE : "") +
       (model.test ? TEST_STYLE : "") +
       (regression ? REGRESSION_STYLE : "") +
+      (account?.beliefs ? BELIEFS_STYLE : "") +
       (cluster ? CLUSTER_STYLE : "") +
       ((content.status ?? content.stack) ? STATUS_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
@@ -64,7 +66,10 @@ function overviewHtml({ wide, narrow }: Overviews): string {
 /** The summary of a cluster's failure begins with its picture, that of a service's failure with its requests, and any other with the run. */
 function summaryHtml(content: PageContent, picture: string): string {
   const { model, glance, explanation, cluster, latency, comparison, regression, hasCluster = false } = content;
-  const nodes = stackHtml(content.stack ?? []) + (content.status ?? []).map(statusHtml).join("");
+  const nodes =
+    (cluster === undefined ? beliefsHtml(content.account?.beliefs, model) : "") +
+    stackHtml(content.stack ?? []) +
+    (content.status ?? []).map(statusHtml).join("");
   const chart = glance && glanceHtml(glance, model);
   const dots = latency === undefined || chart ? "" : "<p>Each dot is a request, and each cross is one that failed.</p>";
   const whole = `<section class="sec" id="whole"><header><h2>The whole run</h2>${dots}</header>${chart ?? picture}</section>`;

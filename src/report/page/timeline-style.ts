@@ -45,6 +45,10 @@ const LISTS = `
 .item[aria-selected=true] :is(.time,.dim){color:var(--ink2)}.item .mono{font-size:11.5px;font-weight:400}.item .end{white-space:nowrap;font-weight:400}.item .pair{margin-right:6px}
 .item.violation{background:var(--bad-t);color:var(--bad);font-weight:600}.item.violation :is(.time,.dim){color:var(--bad)}
 .event{grid-template-columns:62px 124px 16px 200px minmax(0,1fr) auto}.event .spread{grid-column:span 2}.event>.i{color:var(--ink3)}.event>.i:is(.fault,.dropped){color:var(--fault-x)}.event>.i.failed{color:var(--bad)}
+#variables .values{flex:1;min-height:0;overflow:auto;scrollbar-width:thin}#variables table{width:auto;min-width:100%;font-size:12px}
+#variables :is(th,td){padding:2px 8px;white-space:nowrap;text-align:left;vertical-align:middle;border-top:0;border-bottom:1px solid var(--panel)}#variables th:first-child{padding-left:16px}#variables thead th{position:sticky;top:0;background:var(--bg)}
+#variables tbody tr{cursor:pointer}#variables tbody tr:hover{background:var(--panel)}#variables .one-line{display:inline;overflow:visible}#variables td .dim{margin-left:8px;font-size:11px}
+#variables button{color:var(--ink);font-weight:400}#variables [aria-pressed=true]{font-weight:700}#variables .odd .mono{padding:0 3px;border-radius:3px;background:var(--fault);color:var(--on-fault);font-weight:700}#observe-entry{user-select:all;color:var(--ink)}
 .split{flex:1;min-height:0;display:grid;grid-template-columns:minmax(0,2fr) minmax(0,3fr);grid-template-rows:minmax(0,1fr)}
 .item.request{grid-template-columns:17px 54px minmax(0,1fr) fit-content(64px) 48px;padding:0 10px}
 .fall{display:flex;min-width:0;border-left:1px solid var(--edge)}.item.span{grid-template-columns:17px minmax(0,1fr) 14% 17% 82px;padding:0 10px}

@@ -5,6 +5,7 @@ import { firstBandAfter } from "../model/state-at.ts";
 import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup } from "../model/lane-bands.ts";
 import { findLaneMarks, findSidesAt } from "../model/reachability.ts";
 import { listTestRows } from "../model/test-rows.ts";
+import { createVariableTrack } from "./variable-tracks.ts";
 import { groupBy } from "../../data/maps.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
@@ -72,15 +73,19 @@ export class LanePlanner {
   /** The most important node first. */
   readonly keyNodes: readonly number[];
 
-  constructor(model: ReportModel) {
+  /** @param variableLanes  Paths of the variables that get a track on each node. */
+  constructor(model: ReportModel, variableLanes: readonly string[] = []) {
     this.#model = model;
+    const { variables, endTime } = model;
+    const listVariables = (node: string): Track[] =>
+      variableLanes.flatMap((path) => (variables && createVariableTrack(variables.log, { path, node, endTime })) ?? []);
     this.#nodes = model.nodes.map((lane, index) => ({
       kind: "node",
       name: lane.id,
       note: lane.note || noteOf(lane),
       members: [index],
       bands: listHeadBands(lane, model.endTime),
-      tracks: listLaneTracks(lane, model.endTime),
+      tracks: [...listVariables(lane.id), ...listLaneTracks(lane, model.endTime)],
     }));
     this.#testRows = listTestRows(model);
     this.keyNodes = listKeyNodes(model);

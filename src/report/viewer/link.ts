@@ -52,5 +52,5 @@ function decoded(text: string): string {
 
 /** True for a link to a moment, a record or a filter, and for the sections of earlier releases that the timeline has replaced. */
 export function opensTimeline(hash: string): boolean {
-  return /^#(?:timeline|main|state|search|requests|logs)$|[#&](?:t|z|sel|f|x)=/.test(hash);
+  return /^#(?:timeline|main|state|search|requests|variables|logs)$|[#&](?:t|z|sel|f|x)=/.test(hash);
 }

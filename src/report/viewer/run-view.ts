@@ -44,6 +44,8 @@ export class RunView {
   /** The chain of the selected reaction. It stays while the reader selects its steps. */
   reaction: Reaction | undefined;
   result: SearchResult | undefined;
+  /** The paths of the variables that have lanes. */
+  variableLanes: readonly string[];
   #planner: LanePlanner | undefined;
   /** Nodes that the next layout unfolds. */
   #wanted: readonly number[] = [];
@@ -59,10 +61,22 @@ export class RunView {
     this.index = new MessageIndex(model);
     this.events = new RunEvents(model);
     this.selection = new Selection(model);
+    this.variableLanes = comparison === undefined ? (model.variables?.lanes ?? []) : [];
   }
 
   get planner(): LanePlanner {
-    return (this.#planner ??= new LanePlanner(this.model));
+    return (this.#planner ??= new LanePlanner(this.model, this.variableLanes));
+  }
+
+  /** Adds or removes the lane of a variable. A new lane unfolds the nodes that have it. */
+  toggleVariable(path: string): void {
+    const { nodes, variables } = this.model;
+    const isNew = !this.variableLanes.includes(path);
+    this.variableLanes = isNew ? [...this.variableLanes, path] : this.variableLanes.filter((other) => other !== path);
+    this.#planner = undefined;
+    const having = new Set(isNew ? variables?.log.paths[path]?.map(({ node }) => node) : []);
+    const opened = [...nodes.keys()].filter((node) => having.has(nodes[node]?.id ?? ""));
+    this.#fold({ open: new Set([...(this.#folding?.open ?? []), ...opened]) });
   }
 
   /** False on a bare page. */

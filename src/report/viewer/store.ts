@@ -47,7 +47,7 @@ export interface Settings {
   /** The groups that the list leaves out, without and with a filter. */
   readonly hiddenGroups: ReadonlySet<EventGroup>;
   readonly hiddenMatches: ReadonlySet<EventGroup>;
-  readonly tab: "events" | "requests";
+  readonly tab: "events" | "requests" | "variables";
   /** The pane under the lanes of a phone. */
   readonly pane: "details" | "cluster" | "events";
   readonly dialog: "export" | "help" | undefined;
@@ -254,6 +254,7 @@ export class Store {
       if (this.loading === undefined) this.#startTimeline();
       if (hash.includes("=")) this.#readPlace(hash);
       if (hash === "#requests" && this.requests !== undefined) this.set({ tab: "requests", pane: "events" });
+      if (hash === "#variables") this.set({ tab: "variables", pane: "events" });
       this.isTimelineShown = true;
     } else if (this.player.isPlaying) this.player.toggle();
     this.onChange();

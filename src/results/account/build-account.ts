@@ -34,6 +34,7 @@ export function buildAccount(result: RunResult, added: readonly Contribution[] =
   const { time, record } = outline.steps.findLast((step) => step.isBad && step.time <= violation.time) ?? violation;
   const moment = { time, record };
   const parts = [outline, ...added];
+  const { beliefs } = parts.find((part) => part.beliefs !== undefined) ?? {};
   return {
     checker: main.checker,
     headline,
@@ -45,6 +46,7 @@ export function buildAccount(result: RunResult, added: readonly Contribution[] =
     context: parts.flatMap(({ context = [] }) => context).sort(byMoment),
     neededFaults: [...new Set([...listNeededFaults(result), ...neededFaults])],
     code: listDistinctLines(parts.toReversed().flatMap(({ code = [] }) => code)),
+    ...(beliefs && { beliefs }),
     ...(remedy !== undefined && { remedy }),
     otherFailures: violated.flatMap(({ checker }) => (checker === main.checker ? [] : checker)),
   };

@@ -4,6 +4,7 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import { UDP_DATAGRAM } from "../../ports/machine.ts";
 import { MessageTracker } from "../../trace/calls/message-tracker.ts";
+import { nameDatagram } from "../../trace/calls/message-names.ts";
 import type { StreamMessage } from "../../trace/calls/message.ts";
 import { createNodeMatcher, createStepMatcher, parseCallPattern } from "../../trace/calls/pattern.ts";
 import { findMessageShape } from "../../trace/calls/shape.ts";
@@ -60,16 +61,25 @@ export class MessageLog {
     this.#scenario = scenario;
     const tracker = new MessageTracker(scenario.catalog.decoders);
     tracker.listen((message, phase) => {
-      if (phase !== "received") return;
-      const arrival = new Arrival(message, { from: message.from, to: message.to, time: world.kernel.now });
-      if (this.#arrivals.length === KEPT_MAX) this.#arrivals.splice(0, KEPT_MAX / 4);
-      this.#arrivals.push(arrival);
-      for (const onArrival of this.#watchers) onArrival(arrival);
+      if (phase === "received") this.#keep(new Arrival(message, { ...message, time: world.kernel.now }));
     });
     world.trace.listen(tracker);
+    world.trace.listen({
+      triggers: [`delivered:${UDP_DATAGRAM}`],
+      on: ({ message, from, node, time }: DeliveredRecord) => {
+        const named = nameDatagram(message["data"]);
+        if (named !== undefined) this.#keep(new Arrival(named, { from, to: node, time }));
+      },
+    });
   }
 
-  /** The decoded messages that have arrived. Datagrams are too many to keep. */
+  #keep(arrival: Arrival): void {
+    if (this.#arrivals.length === KEPT_MAX) this.#arrivals.splice(0, KEPT_MAX / 4);
+    this.#arrivals.push(arrival);
+    for (const onArrival of this.#watchers) onArrival(arrival);
+  }
+
+  /** The decoded messages that have arrived. Of datagrams, only those of JSON are kept. */
   get arrivals(): readonly Arrival[] {
     return this.#arrivals;
   }
@@ -111,6 +121,7 @@ export class MessageLog {
   #onDelivered({ type, message, from, node, time }: DeliveredRecord): void {
     if (type.startsWith("tcp.")) return;
     const data = type === UDP_DATAGRAM ? (message["data"] as string) : undefined;
+    if (nameDatagram(data) !== undefined) return;
     const read =
       data === undefined
         ? { name: type, body: message }

@@ -6,6 +6,7 @@
 // 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
 // 2. The rule asks which tasks made those calls. A run for a page has followed them. Any other is repeated, also for its explanation.
 // 3. The explanation runs the seed without its faults, to compare the answers. That also tells both explanations that the fault is needed.
+import type { VariableLog } from "../../trace/variables.ts";
 import type { BaselineReading, OtherRuns, Probe, ProbeResult, Reading } from "../../lab/checkers/other-runs.ts";
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
@@ -166,6 +167,14 @@ export class RelatedRuns implements OtherRuns {
       keepTrace: true,
       purpose: "explanation",
     });
+  }
+
+  /** @returns `undefined` if no variable has changed, or if the probes have changed the run. */
+  async readVariables(): Promise<VariableLog | undefined> {
+    const { VariableRecorder } = await import("../../lab/run/variables/record-variables.ts");
+    const recorder = new VariableRecorder(this.#run.loaded);
+    const { result } = await this.#repeat(recorder.extension, { keepTrace: false, purpose: "explanation" });
+    return result.digest === this.#run.digest ? recorder.finish() : undefined;
   }
 
   async #repeat(

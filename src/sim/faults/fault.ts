@@ -39,11 +39,13 @@ export const commonFields = {
     .optional()
     .describe("Instead of `at`: the fault starts when a node enters this state."),
   since: z
-    .enum(["ready", "start"])
+    .union([z.enum(["ready", "start"]), durationSchema()], {
+      error: 'ready, start, or beside when a time such as "2s"',
+    })
     .meta({ id: "FaultOrigin" })
     .optional()
     .describe(
-      "With `ready`, its times and calls count from the moment when the stack is ready. By default they count from the start of the run, and `start` says that it is meant to hit the start-up.",
+      "With `ready`, its times and calls count from the moment when the stack is ready. By default they count from the start of the run, and `start` says that it is meant to hit the start-up. Beside `when`, a time: the state is awaited only from then on.",
     ),
   for: durationSchema({ min: 1 }).optional().describe("Duration of the fault, counted from its actual start."),
   until: durationSchema({ min: 1 })

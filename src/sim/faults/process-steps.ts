@@ -1,5 +1,8 @@
 // Steps that are not on a connection. A fault `before` one starts inside the event of the process. Program code cannot be
 // interrupted, but nothing that an ended process does reaches the disk or the network.
+import { UDP_DATAGRAM } from "../../ports/machine.ts";
+import { nameDatagram } from "../../trace/calls/message-names.ts";
+import { describeMessage } from "../../trace/calls/message.ts";
 import { maskIds } from "../../trace/calls/call.ts";
 import { findLineShape } from "../../trace/calls/shape.ts";
 import type { Step } from "../../trace/calls/step.ts";
@@ -13,10 +16,12 @@ const DRAFT_SUFFIX = /\.[0-9a-f]{16}\.new$/;
 
 export function tapMessages(cluster: SimWorld, match: MatchStep): void {
   const operations = new Map<string, string>();
-  cluster.network.onSend = (from, to, { type }) => {
+  cluster.network.onSend = (from, to, { type, [UDP_DATAGRAM]: data }) => {
     let operation = operations.get(type);
     if (operation === undefined) operations.set(type, (operation = `message ${type}`.trimEnd()));
-    startFaults(cluster, match, { type: "message", from, to, operation, kind: operation });
+    const message = nameDatagram(data);
+    const named = message && { operation: `message ${describeMessage(message)}`, message };
+    startFaults(cluster, match, { type: "message", from, to, operation, kind: operation, ...named });
   };
 }
 

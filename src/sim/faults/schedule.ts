@@ -209,8 +209,9 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   /** @param isNext  Its call is the next one that matches. */
   schedule(calls: () => StepTriggers, isNext = false): void {
     const { cluster, spec } = this;
+    const since = typeof spec.since === "number" ? spec.since : 0;
     if (spec.at === undefined)
-      awaitState(cluster, spec.when as When, { start: this.#onTrigger, findOrigin: () => this.#origin });
+      awaitState(cluster, spec.when as When, { start: this.#onTrigger, findOrigin: () => this.#origin + since });
     if (!countsFromReady(spec)) this.scheduleFrom(0, calls, isNext);
     else if (isAtCall(spec.at)) calls().prepare(spec.at);
   }

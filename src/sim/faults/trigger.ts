@@ -106,7 +106,13 @@ export function isTriggered(spec: object): boolean {
 
 /** For `superRefine`: one of `at` and `when`. */
 export function needsStart(fault: unknown, context: z.RefinementCtx): void {
-  const spec = fault as { readonly at?: unknown; readonly when?: unknown };
+  const spec = fault as { readonly at?: unknown; readonly when?: unknown; readonly since?: unknown };
+  if (typeof spec.since === "number" && spec.when === undefined)
+    context.addIssue({
+      code: "custom",
+      message: "ready or start; a time belongs beside when, or inside at",
+      path: ["since"],
+    });
   if ((spec.at === undefined) !== (spec.when === undefined)) return;
   if (spec.at !== undefined) context.addIssue({ code: "custom", message: "either at or when", path: ["when"] });
   else {

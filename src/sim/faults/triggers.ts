@@ -109,6 +109,8 @@ export class StepTriggers {
   /** Begins to follow the steps of one type. */
   tap(wanted: StepType): void {
     const type = wanted === "write" ? "call" : wanted;
+    // A bare name may also be that of a datagram.
+    if (wanted === "call") this.tap("message");
     if (this.#tapped.has(type)) return;
     this.#tapped.add(type);
     if (type === "call") new ConnectionSteps(this.#cluster, this.#options.decoders, this.#match);

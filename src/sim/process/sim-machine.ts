@@ -198,7 +198,8 @@ export class SimMachine implements HostSystem, TimerHost {
   #maySend(to: NodeId, datagram: Message): boolean {
     const host = this.#host;
     const isRunning = (): boolean => host.state !== "down";
-    if (isRunning()) this.#world.network.onSend?.(host.id, to, { type: findMessageShape(datagram["data"] as string) });
+    const data = datagram["data"] as string;
+    if (isRunning()) this.#world.network.onSend?.(host.id, to, { type: findMessageShape(data), [UDP_DATAGRAM]: data });
     return isRunning();
   }
 

@@ -44,12 +44,16 @@ export function createStepMatcher(pattern: CallPattern, names: NodeNames): (step
   const matches = createCallMatcher(pattern, names);
   const wanted = findStepType(pattern.operation);
   const namesMessage = wanted === "message" || (wanted === "call" && !pattern.operation.startsWith("*"));
-  const spell = (text: string): string => text.replace("write ", wanted === "call" ? "" : "message ");
+  const spell = (text: string): string => text.replace(/^(write|message) /, wanted === "call" ? "" : "message ");
   const siteStart = `${pattern.operation.split(" ", wanted === "write" ? 2 : 1).join(" ")} `;
   return ({ type, from, to, operation, kind, message, rawKind, site }) => {
     if (site !== undefined && `${site} `.startsWith(siteStart) && matches(from, to, site)) return true;
-    if (message !== undefined && namesMessage)
-      return matches(from, to, spell(operation)) || matches(from, to, spell(kind));
+    if (
+      message !== undefined &&
+      namesMessage &&
+      (matches(from, to, spell(operation)) || matches(from, to, spell(kind)))
+    )
+      return true;
     if (type !== "call" && type !== wanted) return false;
     if (rawKind !== undefined && matches(from, to, rawKind)) return true;
     return matches(from, to, operation) || (kind !== operation && matches(from, to, kind));

@@ -33,7 +33,7 @@ describe("observe of a scenario", () => {
     [{ "the role": "is (.+)" }, 'the name of a state, such as role, or one with its value, such as "lock=held"'],
     [{ "process=down": "^bye" }, 'another name: the simulator records "process" of every node'],
     [{ "role=leader": { json: "role" } }, "only role as its name, because the field has the value"],
-    [{ role: 5 }, "a pattern, a list of them, or { json: FIELD }"],
+    [{ role: 5 }, "a pattern, a list of them, { json: FIELD }, { variable: PATH } or { expression: CODE }"],
   ])("refuses %o, and says why", (observe, reason) => {
     const { error } = observeSchema.safeParse(observe);
     expect(error?.issues.map(({ path, message }) => [path, message])).toEqual([[Object.keys(observe), reason]]);

@@ -22,6 +22,8 @@ export function sentenceOf(rule: StateRule): string {
   switch (kind) {
     case "never-decreases":
       return `The ${Object.keys(wanted).join()} of ${who === undefined ? "a node" : nodes} never decreases.`;
+    case "survives-restart":
+      return `After a restart, ${who === undefined ? "a node" : nodes} has the same ${Object.keys(wanted).join()} as before${rule.within === undefined ? "" : ` within ${formatDuration(within)}`}.`;
     case "nodes-agree":
       return `${who === undefined ? "All nodes" : nodes} agree on each ${Object.keys(wanted).join()}.`;
     case "nodes-converge":

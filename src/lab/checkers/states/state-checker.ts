@@ -7,6 +7,7 @@ import { OnePerValue } from "./one-per-value.ts";
 import { NeverDecreases, NodesAgree } from "./values.ts";
 import { sentenceOf, wantedText } from "./rule-text.ts";
 import type { StateRule, StateRuleKind } from "./state-rule.ts";
+import { SurvivesRestart } from "./survives-restart.ts";
 import { Throughout } from "./throughout.ts";
 import type { Assumption } from "../assumption.ts";
 
@@ -25,6 +26,7 @@ const JUDGES: Readonly<Record<StateRuleKind, Judge>> = {
   "never-decreases": NeverDecreases,
   "nodes-agree": NodesAgree,
   "nodes-converge": NodesConverge,
+  "survives-restart": SurvivesRestart,
 };
 
 /** The checker of a rule that the scenario wrote. It was asked for: having judged nothing is no pass, whatever else `checks` holds. */
@@ -40,6 +42,7 @@ export function stateChecker(rule: StateRule): Checker {
     ...(rule.fresh === undefined ? [] : ["point:stdout", "point:stderr"]),
     ...(judge.triggers ?? []),
   ];
+  const hasDeadline = rule.kind === "eventually" || (rule.within ?? rule.lasting) !== undefined;
   return defineChecker(rule.name, {
     title: sentence.replace(/\.$/, ""),
     ...(headline !== undefined && { headline }),
@@ -47,13 +50,14 @@ export function stateChecker(rule: StateRule): Checker {
     triggers: [...new Set(triggers)],
     ...(judge.assumptions && { assumptions: judge.assumptions }),
     isAsked: true,
-    live: rule.kind === "eventually" || (rule.within ?? rule.lasting) !== undefined ? "deadline" : "safety",
+    ...(rule.kind !== "survives-restart" && { live: hasDeadline ? "deadline" : "safety" }),
     create: (context) => new judge(context, rule),
   });
 }
 
 function findHeadline({ kind, wanted, per }: StateRule): string | undefined {
   if (kind === "never-decreases") return `The ${Object.keys(wanted).join()} of a node went back`;
+  if (kind === "survives-restart") return `A node lost its ${Object.keys(wanted).join()} in a restart`;
   if (kind === "nodes-agree") return `One ${Object.keys(wanted).join()} had two values`;
   if (kind !== "at-most-one") return undefined;
   return `Two nodes were ${wantedText(wanted)} ${per === undefined ? "at once" : `with the same ${per}`}`;

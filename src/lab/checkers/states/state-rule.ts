@@ -8,7 +8,8 @@ export type StateRuleKind =
   | "never"
   | "never-decreases"
   | "nodes-agree"
-  | "nodes-converge";
+  | "nodes-converge"
+  | "survives-restart";
 
 /** Keys of states, each with the values that count. `lock` also means every `lock>NAME`, each for itself. A rule about the
  * values of a state lists none. */

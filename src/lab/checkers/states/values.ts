@@ -1,4 +1,5 @@
 // Rules about the values that one state takes in a whole run. Unlike the state itself, a value is not forgotten when its process ends.
+import { NO_VALUE } from "../../../data/state-data.ts";
 import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../text/units.ts";
 import { shorten } from "../../../text/words.ts";
@@ -6,15 +7,15 @@ import type { CheckerContext, CheckerFold } from "../checker.ts";
 import type { StateRule } from "./state-rule.ts";
 import type { Assumption } from "../assumption.ts";
 
-const VALUE_MAX = 80;
+export const VALUE_MAX = 80;
 
-const KEEPS_DISK: Assumption = {
+export const KEEPS_DISK: Assumption = {
   text: "A node keeps its disk. With a new one, it has nothing to remember.",
   brokenBy: ["wipe"],
   isExpected: true,
 };
 
-abstract class ValueRule implements CheckerFold {
+export abstract class ValueRule implements CheckerFold {
   protected readonly context: CheckerContext;
   readonly #state: string;
   readonly #nodes: readonly string[] | undefined;
@@ -57,10 +58,11 @@ export class NeverDecreases extends ValueRule {
 
   protected judge(record: StateRecord): void {
     const { node, key, value, time } = record;
+    if (value === NO_VALUE) return;
     const number = parseNumber(value);
     if (number === undefined)
       return this.context.inconclusive(
-        `${node} recorded ${key}="${shorten(value, VALUE_MAX)}" at ${formatSeconds(time)}, which is not a number. Make the capture group of its pattern match only the digits`,
+        `${node} recorded ${key}="${shorten(value, VALUE_MAX)}" at ${formatSeconds(time)}, which is not a number. Name a variable that holds a number, or make the capture group of its pattern match only the digits`,
       );
     const own = this.#latest.get(node) ?? new Map<string, { record: StateRecord; number: bigint | number }>();
     const before = own.get(key);

@@ -3,7 +3,7 @@
 import type { MessageReader, StreamMessage, Upgrade } from "../../../trace/calls/message.ts";
 import type { Decoder } from "../../../trace/decoder.ts";
 import { FrameParser, type Payload } from "./frames.ts";
-import { nameBinary, nameEnginePacket, nameText } from "./names.ts";
+import { nameBinary, nameEnginePacket, nameText } from "../../../trace/calls/message-names.ts";
 
 export const webSocketDecoder: Decoder = {
   protocol: "websocket",

@@ -107,11 +107,12 @@ export function ListTabs({ store }: { readonly store: Store }): JSX.Element {
       />
     );
   }
-  if ((requests?.table.requests.first.length ?? 0) === 0) return <h2 class="desktop">Events</h2>;
   const options = [
-    ["events", "Events"],
-    ["requests", "Requests"],
-  ] as const;
+    ["events", "Events"] as const,
+    ...((requests?.table.requests.first.length ?? 0) > 0 ? [["requests", "Requests"] as const] : []),
+    ...(store.run.model.variables === undefined ? [] : [["variables", "Variables"] as const]),
+  ];
+  if (options.length === 1) return <h2 class="desktop">Events</h2>;
   return (
     <Choice id="list-tabs" label="List" value={settings.tab} options={options} onChoose={(tab) => store.set({ tab })} />
   );

@@ -9,6 +9,7 @@ import { Overview } from "./overview.tsx";
 import { Choice, type PaneProps } from "./parts.tsx";
 import { RequestsPane } from "./requests.tsx";
 import { Toolbar } from "./toolbar.tsx";
+import { VariablesPane } from "./variables.tsx";
 
 const PANES = [
   ["details", "Details"],
@@ -20,6 +21,7 @@ const PANES = [
 export function TimelineView(props: PaneProps): JSX.Element {
   const { store } = props;
   const { pane, tab } = store.settings;
+  const { variables } = store.run.model;
   return (
     <div class="panes" data-pane={pane}>
       <h1 class="unseen">Timeline</h1>
@@ -41,6 +43,8 @@ export function TimelineView(props: PaneProps): JSX.Element {
         <Divider pane="list" />
         {tab === "requests" && store.requests !== undefined ? (
           <RequestsPane store={store} index={store.requests} />
+        ) : tab === "variables" && variables !== undefined ? (
+          <VariablesPane store={store} log={variables.log} />
         ) : (
           <EventsPane {...props} />
         )}

@@ -12,6 +12,7 @@ import { Timeline } from "./clock/timeline.ts";
 import { PolledClock } from "./clock/waiting.ts";
 import { EventLoop } from "./event-loop.ts";
 import { ThreadPool } from "./thread-pool.ts";
+import type { Probes, VariableWatcher } from "./variable-watcher.ts";
 
 export type OutputName = "stdout" | "stderr";
 
@@ -47,6 +48,9 @@ export class NodeProcess {
   umask = 0o22;
   /** Folder on the host of the file that it runs, if it runs one. */
   programFolder: string | undefined;
+  variableWatchers: readonly VariableWatcher[] = [];
+  /** Present if the run reads the variables of its program. */
+  probes: Probes | undefined;
   /** Global object of a process that has one of its own. */
   globals: object = {};
   /** Receives each chunk that is written to standard output or error. */
@@ -78,7 +82,7 @@ export class NodeProcess {
     this.scheduler = scheduler;
     const clock = new PolledClock(env.clock, scheduler);
     this.env = { ...env, clock, timers: this.loop };
-    this.time = new ProcessTime(clock);
+    this.time = new ProcessTime(clock, env.clock);
     this.timers = new ProcessTimers(this.loop, this.contexts, (...args) => this.emitWarning(...args));
     const { loop, contexts, variables } = this;
     this.pool = new ThreadPool({ loop, contexts, variables, random: scheduler.random });
@@ -107,11 +111,13 @@ const RUNTIME_START_US = 25_000;
 /** Time readings of one process. */
 class ProcessTime {
   readonly #clock: Clock;
+  readonly #unpolled: Clock;
   readonly #startUs: number;
   #origin: number | undefined;
 
-  /** To be made when the process starts. */
-  constructor(clock: Clock) {
+  /** To be made when the process starts. @param unpolled  The same clock, without the cost of a reading. */
+  constructor(clock: Clock, unpolled: Clock) {
+    this.#unpolled = unpolled;
     this.#clock = clock;
     this.#startUs = this.#machineUs();
   }
@@ -131,13 +137,18 @@ class ProcessTime {
     return (this.sinceBootUs() - this.#startUs) / 1_000;
   }
 
+  /** As {@link now}, for the simulator. It does not count as a reading of the program. */
+  peek(): number {
+    return (this.#machineUs(this.#unpolled) + RUNTIME_START_US - this.#startUs) / 1_000;
+  }
+
   /** Start of the process, ms since the Unix epoch, by the wall clock at the first read. */
   get origin(): number {
     this.#origin ??= this.#clock.wall() - this.now();
     return this.#origin;
   }
 
-  #machineUs(): number {
-    return this.#clock.monotonicMicros?.() ?? this.#clock.monotonic() * 1_000;
+  #machineUs(clock = this.#clock): number {
+    return clock.monotonicMicros?.() ?? clock.monotonic() * 1_000;
   }
 }

@@ -1,5 +1,7 @@
 // The meaning of what a program publishes on Faultline's channels of `node:diagnostics_channel`, in a simulated or a live process.
 import { inspect } from "node:util";
+import { isObject } from "../../../data/read-safely.ts";
+import { DATA_ENTRIES_MAX, encodeData, SHAPE_FIELD } from "../../../data/state-data.ts";
 import { EVENT_CHANNEL, INSTANCE_CHANNEL, type InstanceRequest } from "../../../ports/events.ts";
 import type { Observer } from "../../../ports/observer.ts";
 import type { Fields } from "../../../ports/transport.ts";
@@ -30,7 +32,7 @@ export class PublishedEvents {
 
   /**
    * The channel `faultline` carries the events of components. On the channel of a state, a message is the state's value, or an object
-   * with `value` and further fields.
+   * with `value` and further fields. A value may be an object, a list, a Map or a Set.
    *
    * An event that no rule can read is recorded like any other, because a scenario may wait for it. The point `event.unreadable`
    * comes before the first one of its kind, and gives the run a warning.
@@ -50,6 +52,11 @@ export class PublishedEvents {
     const kept = toFields(fields);
     if (typeof state === "string" && isValue(value)) observer.state(state, String(value), kept);
     else if (typeof point === "string") observer.point(point, kept);
+    else if (channel !== EVENT_CHANNEL && isObject(value)) {
+      const data = encodeData(value);
+      if (data === undefined) this.#report(channel, message, `data with at most ${DATA_ENTRIES_MAX} entries`);
+      else observer.state(state as string, data.text, { ...kept, [SHAPE_FIELD]: data.shape });
+    }
   }
 
   #report(channel: string, message: unknown, expected: string): void {
@@ -60,8 +67,11 @@ export class PublishedEvents {
   }
 }
 
-function toStateEvent(channel: string, { value, ...fields }: Entries): Entries {
-  return { state: channel.slice(PREFIX.length), value, fields };
+function toStateEvent(channel: string, message: Entries): Entries {
+  const state = channel.slice(PREFIX.length);
+  if (!("value" in message)) return { state, value: message };
+  const { value, ...fields } = message;
+  return { state, value, fields };
 }
 
 /** Keeps the flat values. A bigint, such as a fencing token, becomes decimal text. */

@@ -38,6 +38,10 @@ export class ThreadPool {
     this.#options = options;
   }
 
+  get isIdle(): boolean {
+    return this.#idle === undefined || this.#idle >= parseSize(this.#options.variables["UV_THREADPOOL_SIZE"]);
+  }
+
   /** True if a new lookup would have to wait. */
   get isFullForLookUps(): boolean {
     return this.#idle === 0 || this.#lookUps >= this.#lookUpsMax;

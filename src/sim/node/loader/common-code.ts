@@ -23,16 +23,17 @@ type Factory = (
   global: unknown,
   load: Load,
   power: unknown,
+  probe: unknown,
 ) => CommonBody;
 
 const BEFORE =
-  "(function (process, console, globalThis, global, $fload, $fpow) { return function (exports, require, module, __filename, __dirname) { ";
+  "(function (process, console, globalThis, global, $fload, $fpow, $fsee) { return function (exports, require, module, __filename, __dirname) { ";
 const AFTER = "\n} })";
 
 const createCodeCache = (): Map<string, { readonly text: string; readonly factory: Factory }> => new Map();
 
 /** Compiles a CommonJS file once; each simulated process instantiates it. @throws {SyntaxError} */
-export function commonBody(filename: string, text: string): (scope: Scope, load: Load) => CommonBody {
+export function commonBody(filename: string, text: string): (scope: Scope, load: Load, probe?: object) => CommonBody {
   const compiled = sandbox.cached(createCodeCache);
   let code = compiled.get(filename);
   // Loader hooks may return another text for the same file.
@@ -52,7 +53,8 @@ export function commonBody(filename: string, text: string): (scope: Scope, load:
     compiled.set(filename, code);
   }
   const { factory } = code;
-  return ({ process, console, globals }, load) => factory(process, console, globals, globals, load, raise);
+  return ({ process, console, globals }, load, probe) =>
+    factory(process, console, globals, globals, load, raise, probe);
 }
 
 /** Redirects `**`, and `import(…)` to this loader. The native one would share the module between simulated processes. */

@@ -1,6 +1,7 @@
 import { dirname, extname } from "node:path/posix";
 import { Script } from "node:vm";
 import { toFilePath } from "../api/border.ts";
+import type { Probes } from "../api/variable-watcher.ts";
 import type { ProcessWatcher } from "../api/process-watcher.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { type ResolveOptions, nativeModuleClass as runtime } from "./resolve-require.ts";
@@ -17,6 +18,7 @@ export interface ModuleHost {
   readonly onFile: (path: string, file: CodeFile) => void;
   readonly addons: Addons;
   readonly watcher: ProcessWatcher | undefined;
+  readonly probes: Probes | undefined;
   /** A module of Node.js, by its name without `node:`. */
   builtin(name: string): unknown;
   requireModule(path: string): unknown;
@@ -181,8 +183,9 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
     _compile(text: string, filename: string): unknown {
       const script = border.toHost(filename);
       host.watcher?.onFile(script, text);
-      const code = outside(() => commonBody(script, text));
-      const body = code(host.scope, (specifier, options) => host.import(specifier, options, filename));
+      const probed = outside(() => host.probes?.prepare(script, text, "script"));
+      const code = outside(() => commonBody(script, probed?.text ?? text));
+      const body = code(host.scope, (specifier, options) => host.import(specifier, options, filename), probed?.probe);
       return Reflect.apply(body, this.exports, [this.exports, requireOf(this), this, filename, dirname(filename)]);
     }
   }

@@ -23,11 +23,18 @@ type Body = (
   meta: object | undefined,
   load: (specifier: unknown, options?: unknown) => Promise<unknown>,
 ) => ModuleRun;
-type Factory = (process: unknown, console: unknown, globalThis: unknown, global: unknown, power: unknown) => Body;
+type Factory = (
+  process: unknown,
+  console: unknown,
+  globalThis: unknown,
+  global: unknown,
+  power: unknown,
+  probe: unknown,
+) => Body;
 
 /** A compiled ES module, which each simulated process instantiates. */
 export interface EsCode extends ModuleShape {
-  body(scope: Scope): Body;
+  body(scope: Scope, probe?: object): Body;
 }
 
 const createCodeCache = (): Map<string, EsCode & { readonly source: string }> => new Map();
@@ -49,7 +56,7 @@ export function esCode(url: string, text: string): EsCode {
     code = {
       ...rewritten,
       source: text,
-      body: ({ process, console, globals }) => factory(process, console, globals, globals, raise),
+      body: ({ process, console, globals }, probe) => factory(process, console, globals, globals, raise, probe),
     };
     compiled.set(url, code);
   }

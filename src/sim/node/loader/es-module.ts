@@ -15,6 +15,7 @@ import { isTypeScript } from "./typescript.ts";
 export interface ModuleContext {
   readonly scope: Scope;
   readonly meta: object;
+  readonly probe: object | undefined;
   /** Called when a module without top-level await has run. */
   readonly onRun: () => void;
   readonly load: (specifier: unknown, options?: unknown) => Promise<unknown>;
@@ -38,12 +39,12 @@ export class EsModule implements Importable, ModuleLink {
   /** Resolved re-exports. */
   readonly #reExports = new Map<string, Binding | Unresolved>();
 
-  constructor(url: string, code: EsCode, { scope, meta, load, onRun }: ModuleContext) {
+  constructor(url: string, code: EsCode, { scope, meta, load, onRun, probe }: ModuleContext) {
     this.#onRun = onRun;
     this.url = url;
     this.code = code;
     this.#bindings = code.variables.map(() => new Binding());
-    this.#run = code.body(scope)(this, meta, load);
+    this.#run = code.body(scope, probe)(this, meta, load);
     // Instantiates the module, which hoists its functions.
     const first = this.#run.next();
     this.ready = code.isAsync ? (first as Promise<unknown>) : undefined;

@@ -1,5 +1,6 @@
-import { dirname } from "node:path/posix";
+import { basename, dirname } from "node:path/posix";
 import { toFilePath, toFileUrl } from "../api/border.ts";
+import type { Probes } from "../api/variable-watcher.ts";
 import type { ProcessWatcher } from "../api/process-watcher.ts";
 import { outsideNodes as outside, refuse } from "../patches/sandbox.ts";
 import { esCode } from "./es-code.ts";
@@ -13,11 +14,15 @@ import type { CodeFile } from "./code-file.ts";
 import type { NodeFiles } from "./node-files.ts";
 
 /** All paths and URLs are those of the node. */
+/** The name of the file in which the lines of a shell run. */
+export const REPL_FILE = "[repl]";
+
 export interface EsHost {
   readonly files: NodeFiles;
   readonly scope: Scope;
   readonly onFile: (path: string, file: CodeFile) => void;
   readonly watcher: ProcessWatcher | undefined;
+  readonly probes: Probes | undefined;
   /** A module of Node.js, by its name without `node:`. */
   builtin(name: string): unknown;
   require(path: string): unknown;
@@ -42,7 +47,10 @@ export class EsModules {
 
   async import(specifier: unknown, options: unknown, from: string): Promise<object> {
     const type = (options as { readonly with?: { readonly type?: string } } | undefined)?.with?.type;
-    return this.#run(this.#graph((added) => this.#request({ specifier: String(specifier), type }, from, added)));
+    const graph = this.#graph((added) => this.#request({ specifier: String(specifier), type }, from, added));
+    // A main file may end in a loop with `await`. The shell wants its exports now, and not when that loop has ended.
+    const isRunning = graph.modules.length === 0 && basename(from) === REPL_FILE;
+    return isRunning ? graph.root.namespace : this.#run(graph);
   }
 
   /** Runs a file as `node FILE` would. @returns its exports, or a promise of them after top-level await. */
@@ -125,9 +133,10 @@ export class EsModules {
   #loadModule(url: string, path: string, added: string[]): EsModule {
     const { scope, files, onFile } = this.#host;
     const file = files.read(path);
-    const code = outside(() => {
+    const { code, probe } = outside(() => {
       onFile(path, file);
-      return esCode(files.border.toHostUrl(url), file.text);
+      const probed = this.#host.probes?.prepare(files.border.toHost(path), file.text, "module");
+      return { code: esCode(files.border.toHostUrl(url), probed?.text ?? file.text), probe: probed?.probe };
     });
     const meta = Object.assign(Object.create(null) as object, {
       dirname: dirname(path),
@@ -137,7 +146,7 @@ export class EsModules {
     });
     const load = (specifier: unknown, options: unknown): Promise<object> => this.import(specifier, options, path);
     const onRun = (): void => this.#host.watcher?.onExports(files.border.toHost(path), () => module.namespace);
-    const module: EsModule = new EsModule(url, code, { scope, meta, load, onRun });
+    const module: EsModule = new EsModule(url, code, { scope, meta, load, onRun, probe });
     this.#modules.set(url, module);
     added.push(url);
     for (const request of code.requests) module.requests.push(this.#request(request, path, added));

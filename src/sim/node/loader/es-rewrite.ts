@@ -159,7 +159,7 @@ class ModuleRewriter {
     const setters = imports.map((name, index) => `case ${index}: ${name} = $fvalue; break;`);
     const readers = [...this.#variables.keys()].map((name, index) => `case ${index}: return ${name};`);
     return [
-      `(function (process, console, globalThis, global, ${POWER}) {`,
+      `(function (process, console, globalThis, global, ${POWER}, $fsee) {`,
       `return ${isAsync ? "async " : ""}function* (${LINK}, ${META}, ${IMPORT}) { "use strict";`,
       imports.length === 0 ? "" : `let ${imports.join(", ")};`,
       `${LINK}.bind(($fplace, $fvalue) => { switch ($fplace) { ${setters.join(" ")} } },`,

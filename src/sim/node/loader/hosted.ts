@@ -5,7 +5,7 @@ import type { NodeEnv, Program } from "../../../ports/node.ts";
 import { callerFile } from "./caller-file.ts";
 import type { FileListener } from "./code-file.ts";
 import { hostedProgram, type HostedProgramOptions } from "./start-process.ts";
-import { lineReader, type Observe, observeProblems } from "./observe.ts";
+import { type Observe, observeProblems } from "./observe.ts";
 import { isFile } from "./stat-path.ts";
 
 export type { Observe };
@@ -64,7 +64,7 @@ export function hosted<Exports = never>(options: HostedOptions<Exports>): Hosted
     name: options.name ?? basename(file),
     ...(cwd === undefined ? {} : { cwd: toPath(cwd, base) }),
     ...(start === undefined ? {} : { start }),
-    ...(observe === undefined ? {} : { onLine: lineReader(observe) }),
+    ...(observe === undefined ? {} : { observe }),
   };
   const withLoadListener = (onFile: FileListener): Program => hostedProgram({ ...settings, onFile });
   return {

@@ -66,6 +66,7 @@ export class Modules {
       onFile,
       builtin,
       watcher,
+      probes: node.probes,
       require: (path) => this.#common._load(path, undefined),
     });
     this.#common = makeModuleClass({
@@ -75,6 +76,7 @@ export class Modules {
       builtin,
       addons: this.addons,
       watcher,
+      probes: node.probes,
       requireModule: (path) => this.#es.require(path),
       import: (specifier, options, from) => this.import(specifier, options, from),
     });

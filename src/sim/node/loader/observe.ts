@@ -1,16 +1,36 @@
 import { stripVTControlCharacters } from "node:util";
+import type { NodeEnv } from "../../../ports/node.ts";
 import type { Fields } from "../../../ports/transport.ts";
 import { matchSafely } from "./safe-match.ts";
-import type { LineListener } from "./start-process.ts";
+import { parseExpression } from "./variables/expression.ts";
+
+/** Receives each complete line that a process prints; runs as node code. */
+export type LineListener = (stream: "stdout" | "stderr", line: string, env: NodeEnv) => void;
 
 /** Way to read a state from a line: a pattern, one of several, or a value in a line of JSON (`json: user.role`). */
 export type LinePattern = string | RegExp | readonly (string | RegExp)[] | { readonly json: string };
 
+/** A variable of a Node.js program, such as `raft.term`, or a value that is computed from variables and clocks. */
+export type NamedVariable = ({ readonly variable: string } | { readonly expression: string }) & {
+  /** A package whose closures and private fields the path leads through. */
+  readonly package?: string | undefined;
+};
+
+export function isNamedVariable(source: Observe[string]): source is NamedVariable {
+  return typeof source === "object" && ("variable" in source || "expression" in source);
+}
+
+export function listNamedVariables(observe: Observe): (readonly [name: string, source: NamedVariable])[] {
+  return Object.entries(observe).flatMap(([name, source]) =>
+    isNamedVariable(source) ? [[name, source] as const] : [],
+  );
+}
+
 /**
- * States read off printed lines. `{ "lock=held": "^holds" }` gives the state `lock` the value `held` at a line that matches; without a value,
+ * States read off variables, or off printed lines. `{ "lock=held": "^holds" }` gives the state `lock` the value `held` at a line that matches; without a value,
  * as in `{ role: "^I am (\\w+)" }`, it is the group that is called like the state, or else the first that fills no placeholder.
  */
-export type Observe = Readonly<Record<string, LinePattern>>;
+export type Observe = Readonly<Record<string, LinePattern | NamedVariable>>;
 
 interface Reading {
   readonly value: string;
@@ -26,7 +46,7 @@ export interface ObservedState {
 }
 
 /** Placeholders in a state's name, filled from named groups or JSON fields. */
-const PLACEHOLDERS = /\{(\w+)\}/g;
+export const PLACEHOLDERS = /\{(\w+)\}/g;
 
 export function observedState(name: string): ObservedState {
   const equals = name.indexOf("=");
@@ -49,9 +69,9 @@ interface ParsedState {
 
 /** Creates a function that returns the states of a printed line. @throws {SyntaxError} for an invalid pattern. */
 export function createStateParser(observe: Observe): (text: string) => ParsedState[] {
-  const readers = Object.entries(observe).map(([name, pattern]) => {
+  const readers = Object.entries(observe).flatMap(([name, pattern]) => {
     const state = observedState(name);
-    return { key: state.key, read: createReader(state, pattern) };
+    return isNamedVariable(pattern) ? [] : { key: state.key, read: createReader(state, pattern) };
   });
   return (text) => {
     const line = new Line(text);
@@ -170,7 +190,8 @@ const TAKEN = /^(process|clock|link>.*)$/;
 /** Finds invalid entries of `observe`: name of the entry and expected form. */
 export function observeProblems(observe: Observe): { readonly name: string; readonly expected: string }[] {
   return Object.entries(observe).flatMap(([name, pattern]) => {
-    const expected = nameProblem(name) ?? patternProblem(name, pattern);
+    const expected =
+      nameProblem(name) ?? (isNamedVariable(pattern) ? variableProblem(name, pattern) : patternProblem(name, pattern));
     return expected === undefined ? [] : [{ name, expected }];
   });
 }
@@ -179,6 +200,20 @@ function nameProblem(name: string): string | undefined {
   const { key } = observedState(name);
   if (!NAME.test(name)) return 'the name of a state, such as role, or one with its value, such as "lock=held"';
   return TAKEN.test(key) ? `another name: the simulator records "${key}" of every node` : undefined;
+}
+
+const PATH = /^(?:[^\s:]+:)*[\p{L}_$][\p{L}\d_$]*(?:\(\d+\))?(?:\.#?[\p{L}\d_$-]+|>[^\s.>]+)*$/u;
+
+function variableProblem(name: string, source: NamedVariable): string | undefined {
+  const { key, value } = observedState(name);
+  if (value !== undefined)
+    return `only ${key} as its name, because the variable has the value. For a condition, write { expression: 'role === "${value}"' }`;
+  if (!("expression" in source))
+    return PATH.test(source.variable)
+      ? undefined
+      : "a path such as isLeader, state.term, Store.#epoch or peers>n2. For anything computed, write expression in place of variable";
+  const parsed = parseExpression(source.expression);
+  return "expected" in parsed ? parsed.expected : undefined;
 }
 
 function patternProblem(name: string, pattern: LinePattern): string | undefined {

@@ -1,3 +1,4 @@
+import { REPL_FILE } from "./es-modules.ts";
 import { Console } from "node:console";
 import { join } from "node:path/posix";
 import { BCRYPT_ROUNDS, createBcryptRounds } from "../api/codecs/password-hashes.ts";
@@ -89,7 +90,7 @@ export class Runtime {
 
   /** Runs CommonJS code beside the program, in its working directory. @returns its exports. */
   evaluate(source: string): unknown {
-    return this.#modules.evaluate(source, join(this.#node.cwd, "[repl]"));
+    return this.#modules.evaluate(source, join(this.#node.cwd, REPL_FILE));
   }
 
   /** Passes an uncaught error to the program's handlers. @returns true if the process goes on. */

@@ -5,7 +5,7 @@ import { dirname, posix, resolve, sep } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { inspect, isDeepStrictEqual, stripVTControlCharacters } from "node:util";
 import { Border } from "../api/border.ts";
-import type { NodeProcess, OutputName } from "../api/node-process.ts";
+import type { NodeProcess } from "../api/node-process.ts";
 import { ProcessShims } from "../api/shims.ts";
 import { FaultlineError } from "../../../ports/errors.ts";
 import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
@@ -15,6 +15,8 @@ import type { FileListener } from "./code-file.ts";
 import { findEntryFile, findPackageFolder } from "./entry-file.ts";
 import { placeFiles, type GivenFiles } from "./given-files.ts";
 import { Network } from "../api/net/network.ts";
+import { lineReader, type Observe } from "./observe.ts";
+import { watchVariables } from "./variables/watch-variables.ts";
 import { Lines } from "./own-process.ts";
 import { fillPlaceholders, type EnvValue } from "./environment.ts";
 import type { Runtime } from "./runtime.ts";
@@ -22,9 +24,6 @@ import { openStandardInput } from "./standard-input.ts";
 import { createRuntime } from "./workers/create-runtime.ts";
 import { Subprocess } from "./workers/subprocess.ts";
 import { USER } from "../api/facts.ts";
-
-/** Receives each complete line that a process prints; runs as node code. */
-export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => void;
 
 export interface ProcessOptions {
   /** Absolute path of the file that a node runs, as `node FILE` would. */
@@ -48,7 +47,7 @@ export interface ProcessOptions {
   readonly start?: (exports: never, env: NodeEnv) => unknown;
   /** Called for each file that a node loads, at each start. */
   readonly onFile?: FileListener;
-  readonly onLine?: LineListener;
+  readonly observe?: Observe | undefined;
 }
 
 /** A record keeps this many characters of a longer line. */
@@ -72,6 +71,7 @@ export function createProcess(env: NodeEnv, options: ProcessOptions): { runtime:
     outside(() => placeProject(options)),
   );
   if (options.files !== undefined) placeFiles(node, options.files);
+  watchVariables(node, options.observe ?? {});
   const flush = printLines(node, options, env.streams);
   const launch = { file: node.border.toNode(file), args: args.map(fill), onExit: flush, onFile };
   return { runtime: createRuntime(shims, launch), node };
@@ -128,8 +128,9 @@ function findShims(file: string): ProcessShims {
 }
 
 /** Records each printed line, without its colours, as an event of the node. @returns a function that flushes the last line. */
-function printLines(node: NodeProcess, { onLine }: ProcessOptions, streams: NodeEnv["streams"]): () => void {
+function printLines(node: NodeProcess, { observe }: ProcessOptions, streams: NodeEnv["streams"]): () => void {
   const { env } = node;
+  const onLine = observe && lineReader(observe);
   const linesOf = (stream: "stdout" | "stderr"): Lines =>
     new Lines((line) => {
       if (stream === "stdout" && streams !== undefined) return streams.takeLine(line);

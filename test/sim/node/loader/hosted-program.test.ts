@@ -49,18 +49,12 @@ describe("a hosted program", () => {
     const file = join(folder, "main.js");
     const world = new HostedWorld(file, {
       program: {
-        onLine: (stream, line, env) => heard.push([stream, line, env.id]),
         onFile: (path, sha256) => heard.push([path, sha256]),
       },
     });
     await world.run(10);
     expect(world.printed).toEqual(["0 n1 a", "0 n1 !c", "0 n1 bd"]);
-    expect(heard).toEqual([
-      [file, createHash("sha256").update(readFileSync(file)).digest("hex")],
-      ["stdout", "a", "n1"],
-      ["stderr", "c", "n1"],
-      ["stdout", "bd", "n1"],
-    ]);
+    expect(heard).toEqual([[file, createHash("sha256").update(readFileSync(file)).digest("hex")]]);
   });
 
   it("tells the package of each file, once", async () => {

@@ -154,6 +154,15 @@ export const servicePairs = [
     }),
   },
   { rule: "never-decreases", scenario: printing("forgets-term", () => ({ "never-decreases": "term" })) },
+  {
+    rule: "survives-restart",
+    scenario: (s) => ({
+      nodes: [{ name: s.node("app"), ...service(s, "forgets-vote", { PRINTS: 1 }), observe: { vote: "^vote (\\w+)" } }],
+      faults: [{ kind: "kill", node: s.node("app"), at: s.at(1_000), for: s.ms(500) }],
+      checks: ["all", { "survives-restart": "vote" }],
+      duration: s.at(4_000),
+    }),
+  },
   { rule: "nodes-agree", scenario: printing("diverges", () => ({ "nodes-agree": "entry" })) },
   {
     rule: "nodes-converge",

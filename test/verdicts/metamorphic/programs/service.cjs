@@ -52,6 +52,11 @@ if (ENDS !== undefined)
   });
 
 if (PRINTS !== undefined) {
+  const fs = require("node:fs");
+  // A vote is cast in the first life only.
+  const isFirstLife = !fs.existsSync("voted");
+  fs.writeFileSync("voted", "");
+  console.log(`vote ${isFirstLife || !has("forgets-vote") ? "cast" : "open"}`);
   let charges = 0;
   every(500, () => {
     if (has("stalls")) return;

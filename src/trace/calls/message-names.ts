@@ -1,7 +1,7 @@
-// The name and the body of a WebSocket message: from JSON, from the packets of Socket.IO, or from the shape of other text.
-import type { StreamMessage } from "../../../trace/calls/message.ts";
-import { findMessageShape } from "../../../trace/calls/shape.ts";
-import type { Plain } from "../../../data/plain.ts";
+// The name and the body of a message in a frame, a line or a datagram: from JSON, from the packets of Socket.IO, or from the shape of other text.
+import type { StreamMessage } from "./message.ts";
+import { findMessageShape } from "./shape.ts";
+import type { Plain } from "../../data/plain.ts";
 
 /** The fields that say what a message is, in the order of their preference. ShareDB has `a`, and Meteor `msg`. */
 const NAME_FIELDS = ["type", "event", "kind", "op", "cmd", "command", "method", "action", "_type", "a", "t", "msg"];
@@ -34,6 +34,13 @@ export function nameBinary(bytes: Buffer): StreamMessage {
   const text = bytes.toString("latin1", 0, BINARY_SHOWN).replace(/[^ -~]/g, "·");
   const name = first === undefined ? "binary" : `binary 0x${first.toString(16).padStart(2, "0")}`;
   return { name, body: { length: bytes.length, text } };
+}
+
+/** @param data  One character for each byte. @returns `undefined` unless the datagram is JSON. */
+export function nameDatagram(data: unknown): StreamMessage | undefined {
+  const isJson = typeof data === "string" && /^[[{]/.test(data);
+  const body = isJson ? parseJson(Buffer.from(data, "latin1").toString()) : undefined;
+  return body === undefined ? undefined : { name: nameJson(body), body };
 }
 
 /** A text on a connection of Engine.IO, whose messages are usually packets of Socket.IO. */

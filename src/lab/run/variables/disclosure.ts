@@ -1,0 +1,85 @@
+// Decides what a page may show of variables that nobody has named. Masks can only hide what looks like a secret, and a variable may hold
+// anything. So this is a list of what is allowed, and everything else gets a label, which still shows whether two values are equal.
+import { getOrAdd } from "../../../data/maps.ts";
+import {
+  AN_OBJECT,
+  formatPath,
+  NOT_FOLLOWED,
+  type PathStep,
+  type SampledValue,
+} from "../../../sim/node/api/variable-watcher.ts";
+import { isSecretField, isSecretVariable } from "../../../text/secrets/names.ts";
+import { looksLikeKey } from "../../../text/secrets/spelling-index.ts";
+import { OBJECT_TEXT, UNKNOWN_TEXT, type VariableValue } from "../../../trace/variables.ts";
+
+const TEXT_MAX = 40;
+/** A field that reads as a name in code, and not as an id. */
+const FIELD_NAME = /^#?[A-Za-z_$]{1,30}\d{0,2}$/;
+/** `n2`, `n2:7000` or `http://n2:8000`. */
+const ADDRESS = /^(?:[a-z]+:\/\/)?([\w-]+)(?::\d{2,5})?\/?$/;
+
+export interface HarmlessTexts {
+  readonly nodes: ReadonlySet<string>;
+  readonly literals: ReadonlySet<string>;
+  readonly sent: Pick<ReadonlySet<string>, "has">;
+  /** The values of secret variables and of `envFile`. */
+  readonly privateValues: readonly string[];
+}
+
+export class Disclosure {
+  readonly #texts: HarmlessTexts;
+  readonly #private: ReadonlySet<string | number>;
+  readonly #labels = new Map<string, string>();
+  readonly #secretPaths = new Map<PathStep, boolean>();
+
+  constructor(texts: HarmlessTexts) {
+    this.#texts = texts;
+    const parts = texts.privateValues.flatMap((value) => [value, ...value.split(/[\s,;]+/)]);
+    this.#private = new Set(parts.flatMap((part) => [part, Number.parseFloat(part), Number(part)]));
+  }
+
+  showPath(path: PathStep): string {
+    return formatPath(path, ({ type, name, parent }) => {
+      const isField = type === "field" && FIELD_NAME.test(name) && !this.#private.has(name);
+      const isNumber = /^\d{1,15}$/.test(name) && (name.length < 3 || !this.#private.has(Number(name)));
+      const isBelowSecret = type === "entry" && parent !== undefined && this.#isSecret(parent);
+      return !isBelowSecret && (isField || isNumber || this.#isHarmless(name)) ? name : this.#label(name);
+    });
+  }
+
+  /** @param before  The earlier value of the variable on this node. */
+  showValue(path: PathStep, value: SampledValue, before: SampledValue): VariableValue {
+    if (value === AN_OBJECT) return OBJECT_TEXT;
+    if (value === NOT_FOLLOWED) return UNKNOWN_TEXT;
+    if (value === undefined || value === null || typeof value === "boolean" || value === "") return value ?? null;
+    if (path.type === "size") return value;
+    if (this.#isSecret(path)) return this.#label(String(value));
+    if (typeof value === "string") return this.#isHarmless(value) ? value : this.#label(value);
+    // A counter may pass through any number.
+    const isComputed = value === 0 || (typeof before === "number" && Math.abs(value - before) === 1);
+    if (this.#private.has(value) && !isComputed && !Number.isNaN(value)) return this.#label(String(value));
+    return Number.isFinite(value) ? value : String(value);
+  }
+
+  #isHarmless(text: string): boolean {
+    const { nodes, literals, sent } = this.#texts;
+    if (nodes.has(ADDRESS.exec(text)?.[1] ?? "")) return true;
+    if (text.length > TEXT_MAX) return false;
+    return (literals.has(text) && !looksLikeKey(text)) || (sent.has(text) && !this.#private.has(text));
+  }
+
+  #isSecret(path: PathStep): boolean {
+    return getOrAdd(this.#secretPaths, path, () => {
+      const names = path.type === "entry" && !FIELD_NAME.test(path.name) ? [] : path.name.split(/[.:#]/);
+      // `key` is the key of an entry in a store, and a fencing token is no secret.
+      const isNamed = names.some(
+        (name) => !/^keys?$|fenc/i.test(name) && (isSecretField(name) || isSecretVariable(name)),
+      );
+      return isNamed || (path.parent !== undefined && this.#isSecret(path.parent));
+    });
+  }
+
+  #label(text: string): string {
+    return getOrAdd(this.#labels, text, () => `‹${this.#labels.size + 1}›`);
+  }
+}

@@ -1,0 +1,33 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { DATA_ENTRIES_MAX, decodeData, encodeData } from "../../src/data/state-data.ts";
+
+const { data } = fc.letrec<{ data: unknown; container: object }>((tie) => ({
+  data: fc.oneof({ maxDepth: 3 }, fc.integer(), fc.string(), fc.boolean(), tie("container")),
+  container: fc.oneof(
+    fc.array(tie("data"), { maxLength: 3 }),
+    fc.dictionary(fc.string(), tie("data"), { maxKeys: 3, noNullPrototype: true }),
+    fc.array(fc.tuple(fc.nat(20), tie("data")), { maxLength: 3 }).map((entries) => new Map(entries)),
+    fc.array(fc.tuple(fc.string(), tie("data")), { maxLength: 3 }).map((entries) => new Map(entries)),
+    fc.array(fc.string(), { maxLength: 3 }).map((items) => new Set(items)),
+  ),
+}));
+
+it("restores objects, lists, Maps and Sets", () => {
+  fc.assert(
+    fc.property(data, (value) => {
+      expect(decodeData(encodeData([value])!)).toEqual([value]);
+    }),
+  );
+});
+
+it("gives equal data one text, whatever the order of its insertions", () => {
+  expect(encodeData({ b: new Set([2, 1]), a: 1 })).toEqual({ text: '{"a":1,"b":[1,2]}', shape: "os" });
+});
+
+it("refuses too many entries, and ends a cycle", () => {
+  const ring: unknown[] = [];
+  ring.push(ring);
+  expect(encodeData(ring)!.text).toBe('["{…}"]');
+  expect(encodeData(Array.from({ length: DATA_ENTRIES_MAX + 1 }))).toBeUndefined();
+});
