@@ -25,12 +25,14 @@ export const FAMILIES = {
   takeover: ["replicas|standby", "refuse|kill", "store1"],
   fallback: ["api-fallback|side-loop", "refuse|kill", "side"],
   harmless: ["solo|api", "delay|skew|bystander", "store"],
+  "uneven-replicas": ["consumers", "kill|pause", "worker1|worker2|worker2"],
+  "uneven-shards": ["partitions", "kill|pause", "worker2"],
 };
 
 /** No work is down in these families. */
-export const HARMLESS = ["takeover", "fallback", "harmless"];
+export const HARMLESS = ["takeover", "fallback", "harmless", "uneven-replicas"];
 
-const PROGRAMS = { components: "components", shop: "shop", api: "api", "api-shards": "api", "api-fallback": "api" };
+const PROGRAMS = { consumers: "consumer", partitions: "consumer", components: "components", shop: "shop", api: "api", "api-shards": "api", "api-fallback": "api" };
 
 const findProgram = (name) => join(import.meta.dirname, "programs", `${name}.mjs`);
 
@@ -55,6 +57,7 @@ export function draw(set, index) {
 }
 
 function drawProgram({ family, shape }, { pick, between, random }) {
+  if (hasQueue(shape)) return drawConsumers(shape, { pick, random });
   const hasClients = /^(api|shop|ha-node|pos-adapter)/.test(shape);
   const ratesByShape = { "rare-job": [2, 5], components: [0.5, 1, 2, 5], shop: [2, 5], "ha-node": [2, 5, 10] };
   const rates = hasClients ? [0.5, 1, 2, 5, 10] : [0.05, 0.2, 0.5, 1, 1, 2, 2, 5, 5, 20];
@@ -83,6 +86,32 @@ function drawProgram({ family, shape }, { pick, between, random }) {
     retries: family === "repeated-orders" || random() < 0.3,
   };
   return { config, usualGap };
+}
+
+function hasQueue(shape) {
+  return shape === "consumers" || shape === "partitions";
+}
+
+/**
+ * Two workers poll one queue, and the second one gets few jobs. As `consumers`, either may take any job, and the second polls just
+ * after the first. As `partitions`, each `nth` job is for the second alone.
+ */
+function drawConsumers(shape, { pick, random }) {
+  const gap = pick([200, 500, 1000, 3000]);
+  const config = {
+    shape,
+    hosts: ["store"],
+    gap,
+    arrival: pick(["regular", "regular", "random"]),
+    poll: gap * pick([0.3, 0.7, 1]),
+    lag: pick([0.03, 0.1, 0.25]),
+    nth: pick([3, 5]),
+    backlog: pick([0, 2, 4, 8]),
+    keepAlive: random() < 0.6,
+    timeout: 2000,
+    rest: 0,
+  };
+  return { config, usualGap: shape === "partitions" ? gap * config.nth : gap };
 }
 
 /** The kind of work whose truth is known, where the run has several. */
@@ -115,17 +144,19 @@ function findMain(shape) {
 
 function writeNodes({ shape, fault, victim, config }) {
   const { length: count } = config.hosts;
+  const env = { CONFIG: JSON.stringify(config), ...(hasQueue(shape) && { INDEX: "{index}" }) };
   const hasSide = victim === "side" || fault === "bystander" || shape === "rare-job";
   return [
     { name: "store", run: findProgram("store"), ...(count > 1 && { count }) },
     ...(hasSide ? [{ name: "side", run: findProgram("store") }] : []),
+    ...(hasQueue(shape) ? [{ name: "queue", run: findProgram("queue"), env }] : []),
     ...(shape === "components" ? [{ name: "redis", program: "redis" }] : []),
     {
       name: findMain(shape),
       run: findProgram(PROGRAMS[shape] ?? "worker"),
-      env: { CONFIG: JSON.stringify(config) },
+      env,
       after: "store",
-      ...((shape === "components" || shape === "workers") && { count: 2 }),
+      ...((shape === "components" || shape === "workers" || hasQueue(shape)) && { count: 2 }),
     },
   ];
 }

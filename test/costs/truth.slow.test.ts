@@ -4,7 +4,7 @@ import { runScenario } from "../../src/index.ts";
 import { longCount } from "../long-count.ts";
 import { scoreRun, sumScores, type ScoredRun } from "./score.mjs";
 
-const FAMILIES = 21;
+const FAMILIES = 23;
 
 async function score(set: string, count: number) {
   const runs: ScoredRun[] = [];

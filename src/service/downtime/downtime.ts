@@ -6,7 +6,8 @@
 //
 // 1. `service-work.ts` hands each call to `work-log.ts`. The *route* from the worker to shard2 has a failure in its `backlog.ts`.
 // 2. At the next success of that route, the log keeps the gap before it as an *interruption*. It keeps nothing of the good calls.
-// 3. After the run, this file compares the interruption with the `rhythm.ts` of the baseline.
+// 3. After the run, this file compares the interruption with the `rhythm.ts` of the baseline, of which `steady.ts` leaves out a
+//    backlog at the start.
 // 4. `takeover.ts` finds that shard1 got no more rows than before, so the outage lasted 30 s. If shard1 had got ten rows a second
 //    meanwhile, the outage would have ended with the first of them.
 //
@@ -75,17 +76,18 @@ function listRouteOutages(name: string, { calm, interruptions }: RouteHistory, u
   // Another replica may lead in the baseline.
   const ofBaseline = rhythm.routes[name];
   const own = [ofBaseline, calm].find((known) => known !== undefined && known.successes >= 2) ?? rhythm;
+  const { steady } = rhythm;
+  const successes = steady.routes[name] ?? 0;
   const limits = { meanGap: own.meanGap, latency: Math.max(rhythm.latency, calm.latency), errors: rhythm.errors };
   return interruptions.flatMap((interruption) => {
     const { after, heldSince, to: end } = interruption;
-    const isPastStartUp = (ofBaseline?.successes ?? 0) >= 2;
-    const share = isPastStartUp ? own.successes / rhythm.successes : interruption.share;
+    const share = successes >= 2 ? successes / steady.successes : interruption.share;
     const failedAt = findOnset(interruption, interruption, limits);
     // Other trouble counts only since the work was due.
     const heldAt = forgiveDelay(Math.max(heldSince, skipRests(interruption, usual) + own.gap), end);
     const from = Math.max(Math.min(failedAt, heldAt), after === -Infinity ? firstAt : 0);
     if (from >= end || share === 0) return [];
-    const to = findTakeover({ ...interruption, share }, { kind: rhythm, route: own });
+    const to = findTakeover({ ...interruption, share }, { kind: steady, route: own });
     return { from, to, isOpen: interruption.isOpen && to === end, isSilent: failedAt >= end };
   });
 }

@@ -5,6 +5,8 @@
 import type { Micros } from "../../trace/record.ts";
 import type { Rhythm } from "./rhythm.ts";
 
+type Pace = Pick<Rhythm, "meanGap" | "gap">;
+
 /** A success of another route, and the number of such successes before it. Plain data. */
 export type Candidate = readonly [time: Micros, count: number];
 
@@ -62,7 +64,7 @@ const GIVE_UP_SHARE = 0.02;
 /** @returns the end of the silence if nobody has taken over. */
 export function findTakeover(
   evidence: Evidence,
-  { kind: usual, route }: { readonly kind: Rhythm; readonly route: Rhythm },
+  { kind: usual, route }: { readonly kind: Pace; readonly route: Pace },
 ): Micros {
   const { candidates, share } = evidence;
   const [[start]] = candidates as [Candidate];
@@ -91,6 +93,6 @@ function weighRetries({ afterFailures, afterSuccesses }: Evidence): number {
 }
 
 /** 0 for a timer, and 1 for random arrivals. */
-function measureDispersion({ gap, meanGap }: Rhythm): number {
+function measureDispersion({ gap, meanGap }: Pace): number {
   return meanGap === 0 ? 0 : Math.max(0, gap / meanGap - 1);
 }

@@ -7,6 +7,7 @@ import type { Micros } from "../../trace/record.ts";
 import { findPauseMax } from "../times.ts";
 import { Backlog, findOnset, PATIENCE_US, type Begun, type Trouble } from "./backlog.ts";
 import { NO_RHYTHM, RhythmTally, type Rhythm } from "./rhythm.ts";
+import { Opening, type SteadyRhythm } from "./steady.ts";
 import { Candidates, type Evidence } from "./takeover.ts";
 
 const REFUSED = "no connection";
@@ -53,6 +54,7 @@ export interface KindHistory {
 /** The rhythm of a kind of work, and of each of its routes by {@link nameRoute}. Plain data. */
 export interface WorkRhythm extends Rhythm {
   readonly routes: Readonly<Partial<Record<string, Rhythm>>>;
+  readonly steady: SteadyRhythm;
 }
 
 export interface WorkAttempt extends Begun {
@@ -62,12 +64,15 @@ export interface WorkAttempt extends Begun {
 class Kind {
   readonly routes: Route[] = [];
   readonly tally = new RhythmTally();
+  readonly opening = new Opening();
   readonly silences: Gap[] = [];
   calm = NO_RHYTHM;
 }
 
 class Link {
   readonly ends: Ends;
+  /** {@link nameRoute} */
+  readonly name: string;
   readonly routes = new Map<string, Route>();
   readonly backlog = new Backlog();
   readonly tally = new RhythmTally();
@@ -79,6 +84,7 @@ class Link {
 
   constructor(ends: Ends) {
     this.ends = ends;
+    this.name = nameRoute(ends);
   }
 }
 
@@ -196,6 +202,7 @@ export class WorkLog {
     route.candidates.clear();
     route.tally.addSuccess(begunAt, time);
     kind.tally.addSuccess(begunAt, time);
+    kind.opening.add(time, route.link.name);
     stint.last = kind.tally.successes;
     if (stint.successes++ === 0) stint.first = stint.last;
     for (const other of kind.routes) if (other !== route) other.candidates.add(time);
@@ -249,11 +256,10 @@ export class WorkLog {
   }
 
   readRhythm(name: string): WorkRhythm {
-    const { tally, routes = [] } = this.#kinds.get(name) ?? {};
-    return {
-      ...(tally?.read() ?? NO_RHYTHM),
-      routes: Object.fromEntries(routes.map((route) => [nameRoute(route.link.ends), route.tally.read()])),
-    };
+    const { tally, opening, routes } = this.#kinds.get(name) ?? new Kind();
+    const whole = tally.read();
+    const parts = routes.map((route) => [route.link.name, route.tally.read()] as const);
+    return { ...whole, routes: Object.fromEntries(parts), steady: opening.leaveOut(whole, parts) };
   }
 
   /** @param blocks  Those that still last. @returns the history of each kind, by its name. */
