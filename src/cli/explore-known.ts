@@ -6,7 +6,6 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
 import { listAllKnownFailures } from "../suite/known-failures.ts";
 import { readAccepted } from "../suite/accepted-file.ts";
-import { listLengths } from "../suite/plan-suite.ts";
 import type { SweepOptions } from "../search/sweep/sweep.ts";
 import { eachFile } from "./scenario-files.ts";
 
@@ -28,6 +27,6 @@ export async function readKnown(
       return isOwn && found.fixedBy === undefined ? (found.failures ?? []) : [];
     });
     const ids = [...listAllKnownFailures(accepted), ...ofCases];
-    return { known: loaded.input.strict === true ? [] : [...new Set(ids)].sort(), lengths: listLengths(accepted) };
+    return { known: loaded.input.strict === true ? [] : [...new Set(ids)].sort(), lengths: accepted ?? new Map() };
   });
 }

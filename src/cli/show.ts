@@ -72,7 +72,7 @@ function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "inpu
     const { id, kind, at, for: length, until, optional: _, ...rest } = (input.faults?.[i] ?? {}) as WrittenFault;
     const when = [
       Array.isArray(at) ? `between ${at.join(" and ")}` : `at ${String(at)}`,
-      ...(length === undefined ? [] : [`for ${length}`]),
+      ...(length === undefined ? [] : [`for ${[length].flat().join(" to ")}`]),
       ...(until === undefined ? [] : [`until ${until}`]),
     ];
     const details = Object.entries(rest).map(([key, value]) => `${key}: ${JSON.stringify(value).replaceAll('"', "")}`);

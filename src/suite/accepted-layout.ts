@@ -26,6 +26,7 @@ import type { Accepted, Cost, Range, Settings, WorkCost } from "./suite.ts";
 
 const ENDLESS = "never ends";
 const RANGE_TEXT = "three rising counts or durations, such as [1s, 1.5s, 4s]";
+const LENGTH_TEXT = "a duration, or two rising ones, such as [30s, 45s]";
 const SETTINGS = ["faultline", "revision", "timings", "checks", "margin", "nodes", "promises"] as const;
 /** A row has this in place of a setting that the head has and the row lacks. */
 const DEFAULT = "default";
@@ -35,6 +36,9 @@ const rangesSchema = z.record(
   z.unknown().refine((range) => parseRange(range) !== undefined, { error: RANGE_TEXT }),
 );
 const conditions = { length: durationSchema().optional(), load: z.string().optional(), faults: z.string().optional() };
+const lengthSchema = z
+  .union([durationSchema(), z.tuple([durationSchema({ min: 1 }), durationSchema()])], { error: LENGTH_TEXT })
+  .refine((length) => typeof length === "number" || length[0] <= length[1], { error: LENGTH_TEXT });
 const settings = {
   faultline: z.string().optional(),
   revision: z.int().min(0).optional(),
@@ -72,6 +76,7 @@ export const version2Schema = z.strictObject({
     z.string(),
     z.strictObject({
       ...conditions,
+      length: lengthSchema.optional(),
       ...settings,
       /** Of a row that an update of other rows has carried over from version 1. */
       version: z.literal(1).optional(),
@@ -94,8 +99,9 @@ export function readVersion2(file: File): Accepted {
 }
 
 function readRow(row: File["rows"][string], head: File): Cost {
-  const { length, load, faults, unmeasured } = row;
-  const common = { ...omitAbsent({ length, load, faults }), fails: row.fails.map(({ id }) => id) };
+  const { load, faults, unmeasured } = row;
+  const [length, lengthMax] = [row.length].flat();
+  const common = { ...omitAbsent({ length, lengthMax, load, faults }), fails: row.fails.map(({ id }) => id) };
   if (row.version === 1) return { ...common, metrics: parseRanges(row.metrics) };
 
   const withZeros = (listed: readonly string[], written: Record<string, unknown>, work?: string): Cost["metrics"] => {
@@ -180,9 +186,9 @@ export function layOutVersion2(accepted: Accepted): object {
 }
 
 function layOutRow(cost: Cost, head: { readonly shared: Settings; readonly slots: readonly Slot[] }): object {
-  const { length, load, faults, fails, failedTimings, metrics, byWork } = cost;
+  const { load, faults, fails, failedTimings, metrics, byWork } = cost;
   const common = {
-    length: length === undefined ? undefined : formatDuration(length),
+    length: layOutLength(cost),
     load,
     faults,
     fails: omitEmpty(fails.toSorted(byCodeUnit).map((id) => ({ id, timings: failedTimings?.[id] }))),
@@ -208,6 +214,11 @@ function layOutRow(cost: Cost, head: { readonly shared: Settings; readonly slots
     metrics: formatRanges(overall.filter(hasCost)),
     work: toSortedMap(costly),
   };
+}
+
+function layOutLength({ length, lengthMax }: Cost): string | string[] | undefined {
+  if (length === undefined) return undefined;
+  return lengthMax === undefined ? formatDuration(length) : [length, lengthMax].map(formatDuration);
 }
 
 function isOfWork(metric: string, { byWork = {} }: Cost): boolean {

@@ -313,15 +313,17 @@ function formatTypical({ typical, unit, isOpen }: Range): string {
 }
 
 function listChangedConditions(accepted: Cost, now: Cost): string[] {
-  const format = (value: string | number | undefined): string =>
-    typeof value === "number" ? formatLength(value) : `"${value ?? "none"}"`;
+  const format = (cost: Cost, key: "load" | "faults" | "length"): string => {
+    const value = cost[key];
+    return typeof value === "number" ? formatLength(value, cost.lengthMax) : `"${value ?? "none"}"`;
+  };
   const isSame = {
     load: areSameLoads(accepted.load, now.load),
     faults: areSameFaults(accepted.faults, now.faults),
-    length: accepted.length === now.length,
+    length: accepted.length === now.length && accepted.lengthMax === now.lengthMax,
   };
   return (["load", "faults", "length"] as const).flatMap((key) =>
-    isSame[key] ? [] : `the ${key} changed from ${format(accepted[key])} to ${format(now[key])}`,
+    isSame[key] ? [] : `the ${key} changed from ${format(accepted, key)} to ${format(now, key)}`,
   );
 }
 

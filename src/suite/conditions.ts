@@ -124,6 +124,7 @@ function countPerSecond({ count, per }: Scenario["workload"][number]["rate"]): n
 
 function listAmounts(entry: Entry, isWanted: (key: string) => boolean): string[] {
   const amounts = Object.entries(entry).flatMap(([key, value]) => {
+    if (key === "for" && Array.isArray(value)) return isWanted(key) ? `for ${value.join(" to ")}` : [];
     const isAmount = typeof value === "number" || (typeof value === "string" && AMOUNT.test(value));
     return isAmount && isWanted(key) ? `${key} ${value}` : [];
   });

@@ -18,7 +18,7 @@ import type { RunResult } from "../results/result.ts";
 import { readAccepted } from "./accepted-file.ts";
 import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
 import { findFirstFailure } from "./first-failure.ts";
-import { checkIncidentNames, chooseIncidents, type Lengths } from "./incidents/choose-incidents.ts";
+import { checkIncidentNames, chooseIncidents } from "./incidents/choose-incidents.ts";
 import {
   findIncidentBase,
   isSurveyedAsWritten,
@@ -97,14 +97,13 @@ async function planIncidents(loaded: LoadedScenario): Promise<SuitePlan> {
   const labels = scenario.nodeList.groups.map(({ label }) => label);
   const renames = findRenames(stored, incidents, labels);
   const accepted = applyRenames(stored, renames);
-  const lengths = listLengths(accepted);
   const acceptedPromises = listAcceptedPromises(accepted);
   const hasRuns = incidents.length > 0 && hasPassed(faultless);
   const taught = hasRuns ? await runExclusively(() => learnPromises(base, { seed: SURVEY_SEED })) : undefined;
   const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught) : undefined;
   return {
-    rows: chooseIncidents(base, lengths).map((incident) => {
-      const row = { ...planRow(incident, base), ...(data?.promises && { promises: data.promises }) };
+    rows: chooseIncidents(base, accepted).map((incident) => {
+      const row = { ...planRow(incident, base, accepted), ...(data?.promises && { promises: data.promises }) };
       const { length = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
       return length > incident.length ? { ...row, outgrown: { length, longestTimer: describeLease(base) } } : row;
     }),
@@ -124,23 +123,22 @@ async function planIncidents(loaded: LoadedScenario): Promise<SuitePlan> {
   };
 }
 
-function planRow(incident: Incident, { loaded, template }: IncidentBase): PlannedRow {
+function planRow(incident: Incident, { loaded, template }: IncidentBase, accepted: Accepted): PlannedRow {
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const { name, target, length, describe, obstacle, isUnused, own, timingsMax = timings } = incident;
   const count = isUnused === true ? 1 : Math.min(timings, timingsMax);
+  // One timing shows only the shortest length, so its costs could not stand for a range.
+  const lengthMax = count > 1 || accepted.get(name)?.lengthMax !== undefined ? incident.lengthMax : undefined;
   return {
     name,
-    title: describe(formatLength(length)),
+    title: describe(formatLength(length, lengthMax)),
     target,
     timings: obstacle === undefined ? count : 0,
     obstacle,
     isUnused,
     load: describeLoad(template.scenario),
     ...(own ? { faults: describeFaults(own.faults) } : length > 0 && { length }),
+    ...(lengthMax !== undefined && { lengthMax }),
     ...describeSettings(loaded),
   };
-}
-
-export function listLengths(accepted: Accepted = new Map()): Lengths {
-  return new Map([...accepted].map(([name, { length }]) => [name, length]));
 }

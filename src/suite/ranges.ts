@@ -75,9 +75,11 @@ export function exceeds(now: Range, old: Range, subject: Subject): boolean {
 /**
  * True if the timings differ by clearly more than the margin, so that luck may decide a comparison. Under a load of one request a
  * second, even a steady service differs by that second and a few milliseconds.
+ *
+ * @param stretch  The longest fault as a multiple of the shortest. A cost that grows in that proportion owes nothing to luck.
  */
-export function varies(range: Range, subject: Subject): boolean {
-  return range.isOpen !== true && range.most - range.least > (1 + SHARE) * findMargin(range, subject);
+export function varies(range: Range, subject: Subject, stretch = 1): boolean {
+  return range.isOpen !== true && range.most - stretch * range.least > (1 + SHARE) * findMargin(range, subject);
 }
 
 /** The counts of work that no row has accepted. */

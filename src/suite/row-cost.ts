@@ -26,7 +26,7 @@ export function measureCost(
   outcomes: readonly TimingOutcome[],
   further: readonly TimingOutcome[] = [],
 ): Cost {
-  const { length, load, faults, timings, checks, margin, nodes, promises } = row;
+  const { length, lengthMax, load, faults, timings, checks, margin, nodes, promises } = row;
   const samples = groupBy(
     [...outcomes, ...further].flatMap((outcome) => listSamples(outcome)),
     ({ work }) => work,
@@ -52,6 +52,7 @@ export function measureCost(
   const failedTimings = [...groupBy(failures, (id) => id)].map(([id, own]) => [id, own.length] as const);
   return {
     length,
+    ...(lengthMax !== undefined && { lengthMax }),
     load,
     faults,
     fails: [...new Set(failures)],
@@ -111,7 +112,9 @@ function listRanges({ metrics, byWork = {} }: Cost, margins: Margins): (Subject 
 }
 
 export function hasVaryingCost(cost: Cost, margins: Margins): boolean {
-  return listRanges(omitNoise(cost, margins), margins).some((subject) => varies(subject.range, subject));
+  const { length = 1, lengthMax = length } = cost;
+  const ranges = listRanges(omitNoise(cost, margins), margins);
+  return ranges.some((subject) => varies(subject.range, subject, lengthMax / length));
 }
 
 /** True if the highest value of some cost has fallen by more than its margin, so that the accepted limit would hide its return. */

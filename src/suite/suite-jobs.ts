@@ -150,7 +150,7 @@ async function runPart(
       ? undefined
       : { ...findIncidentBase(loaded, survey as Survey), acceptedPromises: job.promises };
   const incident =
-    base && chooseIncidents(base, new Map([[row.name, row.length]])).find(({ name }) => name === row.name);
+    base && chooseIncidents(base, new Map([[row.name, row]])).find(({ name }) => name === row.name);
   const subject = base &&
     incident && {
       base,
@@ -250,7 +250,7 @@ export interface ResolvedTiming {
 export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<ResolvedTiming> {
   const { rows, survey, acceptedPromises } = await planSuite(loaded, { hasIncidents: true });
   const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
-  const incidents = chooseIncidents(base, new Map(rows.map(({ name, length }) => [name, length])));
+  const incidents = chooseIncidents(base, new Map(rows.map((row) => [row.name, row])));
   const incident = findBySeed(incidents, seed);
   const timing = parseTimingSeed(seed) ?? 1;
   if (incident === undefined || incident.obstacle !== undefined)

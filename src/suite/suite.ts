@@ -91,6 +91,8 @@ export interface Settings {
 export interface Conditions {
   /** Of a built-in incident. */
   readonly length?: Micros | undefined;
+  /** If the length varies over the timings: the longest one. `length` is then the shortest. */
+  readonly lengthMax?: Micros | undefined;
   readonly load?: string | undefined;
   /** Those that the scenario writes itself. */
   readonly faults?: string | undefined;

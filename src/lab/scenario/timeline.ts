@@ -1,5 +1,5 @@
 // The times of a scenario that follow from its workloads, where it has no `duration` or has a `finally`.
-import { fixedEnd, startRange } from "../../sim/faults/fault.ts";
+import { fixedEnd, lengthRange, startRange } from "../../sim/faults/fault.ts";
 import { isAtCall, isTriggered } from "../../sim/faults/trigger.ts";
 import { parseDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -81,7 +81,7 @@ export function defaultWindow(scenario: Scenario): readonly [Micros, Micros] {
 
 /** The latest time at which a written fault is due to start or to end. */
 export function faultsEnd({ faults, plan, explore }: Timed): Micros {
-  const ends = faults.map((fault) => fixedEnd(fault) ?? startRange(fault)[1] + (fault.for ?? 0));
+  const ends = faults.map((fault) => fixedEnd(fault) ?? startRange(fault)[1] + (lengthRange(fault)?.[1] ?? 0));
   return Math.max(0, plan?.window?.[1] ?? 0, explore?.window?.[1] ?? 0, ...ends.filter(Number.isFinite));
 }
 

@@ -103,7 +103,7 @@ export class ScriptWriter {
     if (fields["optional"] !== true) this.#required.push(draft);
     // A record has `for`, but not `until`, which an earlier heal can therefore replace.
     const until =
-      draft.for === undefined || step !== undefined ? undefined : time + (parseDuration(draft.for) as Micros);
+      typeof draft.for !== "string" || step !== undefined ? undefined : time + (parseDuration(draft.for) as Micros);
     if (until !== undefined) {
       delete draft.for;
       draft.until = formatDuration(until);

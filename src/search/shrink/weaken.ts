@@ -25,6 +25,7 @@ export function* listWeakerFaults(fault: PlainObject): Generator<PlainObject> {
     if (key === "at") yield* listWeakerMoments(value).map((at) => ({ ...fault, at }));
     else if (key === "until") yield* listEarlierEnds(fault).map((until) => ({ ...fault, until }));
     else if (key === "for" && fault["until"] === "overtaken") continue;
+    else if (key === "for" && Array.isArray(value)) yield* (value as Plain[]).map((end) => ({ ...fault, for: end }));
     else if (key === "when" && fault["at"] === undefined) continue;
     else if (!isFixed(key, value)) for (const weaker of listWeakerValues(value)) yield { ...fault, [key]: weaker };
   }

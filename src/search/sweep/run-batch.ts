@@ -296,6 +296,6 @@ export function findStrategy(source: SweepSource, index: number): Promise<Strate
   const known = strategies.get(source) ?? [];
   strategies.set(source, known);
   const { survey, list, incidents = [] } = plan.scenarios[index] ?? {};
-  const lengths = new Map(incidents.map(({ name = "", length }) => [name, length]));
+  const lengths = new Map(incidents.map(({ name = "", length }) => [name, { length }]));
   return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, list, lengths, budget: local?.budget }));
 }

@@ -3,7 +3,7 @@ import {
   countsFromReady,
   fixedEnd,
   mayStartBefore,
-  startRange,
+  lengthRange, startRange,
   type CommonSpec,
   type Contradiction,
   type FaultKind,
@@ -38,6 +38,8 @@ function timeProblems(spec: CommonSpec, kind: FaultKind<never>): Contradiction[]
   ];
   if (earliest > latest)
     return problem("at", "The end of the start range is before its beginning.", "[earliest, latest]");
+  const [shortest = 0, longest = 0] = lengthRange(spec) ?? [];
+  if (shortest > longest) return problem("for", "The range of durations begins with the longer one.", "[shortest, longest]");
   if (kind.endsItself && (spec.for ?? spec.until) !== undefined) {
     const key = spec.for === undefined ? "until" : "for";
     return problem(key, `A fault of kind ${spec.kind} ends by itself.`, "neither for nor until");

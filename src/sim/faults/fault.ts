@@ -47,7 +47,13 @@ export const commonFields = {
     .describe(
       "With `ready`, its times and calls count from the moment when the stack is ready. By default they count from the start of the run, and `start` says that it is meant to hit the start-up. Beside `when`, a time: the state is awaited only from then on.",
     ),
-  for: durationSchema({ min: 1 }).optional().describe("Duration of the fault, counted from its actual start."),
+  for: z
+    .union([durationSchema({ min: 1 }), z.tuple([durationSchema({ min: 1 }), durationSchema({ min: 1 })])], {
+      error: 'a duration with a unit, such as "10s", or a range for a random one, such as ["20s", "40s"]',
+    })
+    .meta({ id: "FaultLength" })
+    .optional()
+    .describe("Duration of the fault, counted from its actual start, or a range from which the seed picks a duration."),
   until: durationSchema({ min: 1 })
     .optional()
     .describe(
@@ -67,7 +73,7 @@ export interface CommonSpec {
   readonly kind: string;
   /** Absent for a fault that starts at a state. */
   readonly at?: Micros | readonly [Micros, Micros] | AtCall | undefined;
-  readonly for?: Micros | undefined;
+  readonly for?: Micros | readonly [Micros, Micros] | undefined;
   /** `Infinity` for a hold that lasts until its call is overtaken. */
   readonly until?: Micros | undefined;
   readonly optional: boolean;
@@ -76,7 +82,8 @@ export interface CommonSpec {
 /** Facts and functions for an active fault. */
 export interface FaultContext<Spec> {
   readonly id: string;
-  readonly spec: Spec;
+  /** A range in `for` has been replaced by the duration that the seed has picked. */
+  readonly spec: Spec & { readonly for?: Micros | undefined };
   readonly cluster: SimWorld;
   /** The stream `faults/<id>`. */
   readonly random: RngStream;
@@ -265,6 +272,11 @@ export function startRange(spec: CommonSpec): readonly [Micros, Micros] {
   return typeof at === "number" ? [at, at] : at;
 }
 
+/** The shortest and the longest duration of a fault, if it has the key `for`. */
+export function lengthRange({ for: length }: CommonSpec): readonly [Micros, Micros] | undefined {
+  return typeof length === "number" ? [length, length] : length;
+}
+
 /** The moment at which a fault ends, if it states one. */
 export function fixedEnd({ until }: CommonSpec): Micros | undefined {
   return until === Infinity ? undefined : until;
@@ -273,7 +285,7 @@ export function fixedEnd({ until }: CommonSpec): Micros | undefined {
 /** Interval in which a fault is certainly active, if it starts on time; empty when `from` ≥ `to`. */
 export function certainInterval(spec: CommonSpec): { readonly from: Micros; readonly to: Micros } {
   const [earliest, latest] = startRange(spec);
-  return { from: latest, to: fixedEnd(spec) ?? (spec.for === undefined ? Infinity : earliest + spec.for) };
+  return { from: latest, to: fixedEnd(spec) ?? earliest + (lengthRange(spec)?.[0] ?? Infinity) };
 }
 
 export function endAll(ends: readonly (() => void)[]): () => void {

@@ -3,7 +3,7 @@ import type { Plain } from "../../data/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../results/result.ts";
 import type { SimWorld } from "../world.ts";
-import type { RngStream } from "../kernel/rng.ts";
+import type { Rng, RngStream } from "../kernel/rng.ts";
 import {
   countsFromReady,
   fixedEnd,
@@ -152,11 +152,19 @@ export interface ActiveFaultOptions {
   readonly hidesEnds?: boolean;
 }
 
+/** Replaces a range in `for` by one duration. It is drawn in whole milliseconds, since stories and titles print it. */
+function pickLength(spec: ActiveFaultOptions["spec"], rng: Rng): FaultContext<FaultSpec>["spec"] {
+  if (!Array.isArray(spec.for)) return spec as FaultContext<FaultSpec>["spec"];
+  const [shortest, longest] = spec.for;
+  const extraMs = rng.stream(`faults/${spec.id}/for`).integer(0, Math.floor((longest - shortest) / 1_000));
+  return { ...spec, for: shortest + 1_000 * extraMs };
+}
+
 /** One fault of one run, from its timetable to its outcome. Writes its records; everything it does has one of them as its cause. */
 export class ActiveFault implements FaultContext<FaultSpec> {
   readonly id: string;
   /** From its start on, with the default targets of its trigger, and with `until` as a time of the run. */
-  spec: FaultSpec;
+  spec: FaultContext<FaultSpec>["spec"];
   call: Trigger["call"];
   readonly cluster: SimWorld;
   readonly random: RngStream;
@@ -180,11 +188,11 @@ export class ActiveFault implements FaultContext<FaultSpec> {
 
   constructor(options: ActiveFaultOptions) {
     this.id = options.spec.id;
-    this.spec = options.spec;
+    this.spec = pickLength(options.spec, options.cluster.rng);
     this.cluster = options.cluster;
     this.random = options.cluster.rng.stream(`faults/${this.id}`);
     this.#kind = options.kinds.of<FaultSpec>(options.spec);
-    this.#written = options.kinds.write(options.spec);
+    this.#written = options.kinds.write(this.spec);
     const { until: _, ...withoutEnd } = this.#written as Readonly<Record<string, Plain>>;
     this.#recorded = options.hidesEnds === true ? withoutEnd : this.#written;
   }

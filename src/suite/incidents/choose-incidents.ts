@@ -5,14 +5,14 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readIncidentChoice, type OwnIncident } from "../../lab/scenario/suite-schema.ts";
 import { measureDisruption } from "../../runner/plans/settling.ts";
 import { nearest } from "../../text/nearest.ts";
-import type { Micros } from "../../trace/record.ts";
+import type { Conditions } from "../suite.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
 import { listIncidentNames, listIncidents } from "./list/list-incidents.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 
 /** The lengths to use in place of the derived ones, by the names of incidents. */
-export type Lengths = ReadonlyMap<string, Micros | undefined>;
+export type Lengths = ReadonlyMap<string, Pick<Conditions, "length" | "lengthMax">>;
 
 /** An incident of the scenario's own replaces a built-in one of its name. @throws {ScenarioError} for a pattern that matches nothing. */
 export function chooseIncidents(base: IncidentBase, lengths: Lengths = new Map()): Incident[] {
@@ -28,12 +28,18 @@ export function chooseIncidents(base: IncidentBase, lengths: Lengths = new Map()
     !add.some(({ name }) => name === incident.name);
   const chosen = builtIn.filter(isChosen).map((incident) => ({
     ...incident,
-    length: lengths.get(incident.name) ?? incident.length,
+    ...chooseLengths(incident, lengths),
     ...(obstacle !== undefined && { obstacle, isUnused: false }),
   }));
   // Patterns are meant for the built-in list, so only its whole name skips an added incident, unless that replaces a built-in one.
   const isSkipped = ({ name }: Incident): boolean => skip.includes(name) && builtIn.every((row) => row.name !== name);
   return [...chosen, ...added.filter((incident) => !isSkipped(incident))];
+}
+
+/** A given length without a range stays a single length. */
+function chooseLengths(incident: Incident, lengths: Lengths): Pick<Incident, "length" | "lengthMax"> {
+  const { length, lengthMax } = lengths.get(incident.name) ?? {};
+  return length === undefined ? { length: incident.length, lengthMax: incident.lengthMax } : { length, lengthMax };
 }
 
 /** A search breaks single calls at injection points of its own. */

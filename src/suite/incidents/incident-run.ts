@@ -26,7 +26,7 @@ import { findLease } from "./list/lengths.ts";
 import { OpenEnd, withOpenEnd } from "./open-end.ts";
 import { ChartRecorder } from "./outage-chart.ts";
 import { IncidentPlayer, type PlayerOptions } from "./player.ts";
-import { aimTiming, findPhase, type Aim } from "./timings.ts";
+import { aimTiming, findPhase, fixLength, type Aim } from "./timings.ts";
 import type { RunOptions } from "../../runner/run-options.ts";
 import { WatcherSpan, withProbes } from "./watcher-span.ts";
 import { isAudited, withAudit } from "./audited-table.ts";
@@ -65,7 +65,7 @@ export async function playTiming(
 ): Promise<IncidentRun> {
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
-    const aim = aimTiming(incident, timing, { work, window: base.survey.window });
+    const aim = aimTiming(fixLength(incident, timing), timing, { work, window: base.survey.window });
     const watch = timing === 1 ? incident.watch : undefined;
     return playIncidents(base, [{ ...aim, timing, watch }], options);
   }

@@ -72,7 +72,10 @@ export interface Incident {
   readonly takesTurns?: boolean | undefined;
   /** True if it tells most before a write, and not after one. */
   readonly strikesBefore?: boolean;
+  /** That of its first timing. */
   readonly length: Micros;
+  /** If its length varies over its timings: the longest one. */
+  readonly lengthMax?: Micros | undefined;
   /** @param length  As a scenario writes it. */
   readonly draftFaults: (victim: string, length: string, timing?: number) => readonly FaultDraft[];
   /** @param timing  From 1. */
@@ -122,6 +125,7 @@ export interface PlannedIncident extends Partial<
   readonly kinds?: readonly string[];
 }
 
-export function formatLength(length: Micros): string {
-  return `${length / 1_000_000} s`;
+/** `30.3 s`, or `30.3 to 45.3 s` */
+export function formatLength(length: Micros, lengthMax?: Micros): string {
+  return `${length / 1_000_000}${lengthMax === undefined ? "" : ` to ${lengthMax / 1_000_000}`} s`;
 }

@@ -9,6 +9,9 @@ import { formatDuration } from "../../text/units.ts";
 
 /** Any first few multiples of this are spread evenly between 0 and 1, so more timings leave the earlier ones as they are. */
 const GOLDEN_SHARE = 0.618_033_988_75;
+/** The same for the lengths of timings, which must not follow their starts. */
+const SILVER_SHARE = 0.414_213_562_37;
+const LENGTH_STEP: Micros = 1_000;
 /** Busy work has gaps of milliseconds, but its retries and health checks come about once a second. */
 const CYCLE_MIN: Micros = 1_000_000;
 /** Waiting costs CPU time under a load, so a longer job of many calls is hit only in a part of its cycle. */
@@ -59,6 +62,17 @@ export function findBySeed<Named extends { readonly name?: string }>(
 /** From 0 to 1. */
 export function findPhase(timing: number): number {
   return ((timing - 1) * GOLDEN_SHARE) % 1;
+}
+
+/**
+ * An incident with the one length of a timing. The first two timings have the ends of its range, so that its highest cost does not
+ * depend on the number of timings.
+ */
+export function fixLength({ lengthMax, ...incident }: Incident, timing: number): Incident {
+  const { length } = incident;
+  const share = timing === 1 ? 0 : 1 - (((timing - 2) * SILVER_SHARE) % 1);
+  const extra = share * ((lengthMax ?? length) - length);
+  return { ...incident, length: length + Math.round(extra / LENGTH_STEP) * LENGTH_STEP };
 }
 
 interface Rhythm extends Pick<Survey, "window"> {

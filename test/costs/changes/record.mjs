@@ -35,12 +35,13 @@ async function* recordProgram(set, index) {
     const { survey, rows, margins } = await planSuite(loaded, { hasIncidents: true });
     const base = findIncidentBase(loaded, survey);
     const incidents = chooseIncidents(base, lengths);
-    lengths ??= new Map(incidents.map(({ name, length }) => [name, length]));
+    lengths ??= new Map(incidents.map((incident) => [incident.name, incident]));
     const lacking = affected.find((name) => !lengths?.has(name));
     if (lacking !== undefined) throw new Error(`No row "${lacking}" among: ${[...lengths.keys()].join()}`);
     const isWhole = variant.factor === 1 && !SLOW_FAMILIES.includes(family);
     for (const row of rows.filter(({ name, timings }) => timings > 0 && (isWhole || affected.includes(name)))) {
       const incident = incidents.find(({ name }) => name === row.name);
+      const range = incident.lengthMax && { length: incident.length, lengthMax: incident.lengthMax };
       const outcomes = [];
       const truths = [];
       for (let timing = 1, count = row.timings; timing <= count; timing++) {
@@ -57,9 +58,9 @@ async function* recordProgram(set, index) {
         const printed = [...lines.values()];
         const end = run.trial.result.endTime / 1e6;
         truths.push(family === "cluster" ? findTruth(printed, end).downtime : findLongestPause(printed));
-        if (timing === row.timings && timing > 2 && hasVaryingCost(measureCost(row, outcomes), margins)) count *= 3;
+        if (timing === row.timings && timing > 2 && hasVaryingCost(measureCost({ ...row, ...range }, outcomes), margins)) count *= 3;
       }
-      const place = { program: `${family} ${index}`, ...variant, row: row.name, timings: row.timings };
+      const place = { program: `${family} ${index}`, ...variant, row: row.name, timings: row.timings, ...range };
       yield { ...place, requestRate: margins.requestRate, ...packRow(outcomes, truths) };
     }
   }

@@ -10,6 +10,9 @@ export interface RecordedRow extends Variant {
   readonly program: string;
   readonly row: string;
   readonly timings: number;
+  /** Of a row whose length varies, µs. */
+  readonly length?: number;
+  readonly lengthMax?: number;
   readonly requestRate: number;
   /** The mean outage of the planned timings by the program's own log, in seconds. */
   readonly truth: number;

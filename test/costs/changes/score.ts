@@ -14,8 +14,8 @@ export function readRecording(file: string | URL): RecordedRow[] {
 }
 
 function judge(recorded: RecordedRow, accepted: Accepted | undefined) {
-  const { row: name, timings, requestRate } = recorded;
-  const row = { name, title: name, target: "", timings };
+  const { row: name, timings, requestRate, length, lengthMax } = recorded;
+  const row = { name, title: name, target: "", timings, length, lengthMax };
   const margins = { own: {}, requestRate, neverSeen: listNeverSeen(accepted) };
   const context: RowContext = { accepted, margins, isStrict: false, isUpdate: accepted === undefined };
   const outcomes = unpackRow(recorded);

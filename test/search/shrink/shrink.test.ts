@@ -28,7 +28,7 @@ function failsWith(candidate: ScenarioInput): CandidateFailure | "passes" | "inv
   if (checkScenario(candidate, createCatalog()).loaded === undefined) return "invalid";
   const faults = candidate.faults ?? [];
   const isLong = (id: string): boolean =>
-    faults.some((fault) => fault.id === id && (parseDuration(fault.for ?? "0s") ?? 0) >= 400_000);
+    faults.some((fault) => fault.id === id && (parseDuration(String(fault.for ?? "0s")) ?? 0) >= 400_000);
   const isLate = (parseDuration(candidate.duration ?? "") ?? 0) > 9_000_000;
   if (!isLong("b") || !isLong("e") || !isLate || (candidate.nodes[0]?.count ?? 0) < 3) return "passes";
   return { fingerprint: "two leaders", time: 9_000_000 };

@@ -148,6 +148,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     // Most clients first try to connect again within this time.
     length: "restart",
     faults: (parts) => [reset(parts)],
+    variesLength: false,
     reconnectResets: RECONNECT_RESETS,
     needsConnections: true,
     fits: ({ sites }) => sites.some(({ mayWait, type }) => mayWait === true || type === "write"),
@@ -182,6 +183,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     ...UNANSWERED,
     kind: "no-answer",
     name: "{target} never answers some calls",
+    variesLength: false,
     timingsMax: 4,
   },
   {

@@ -26,6 +26,8 @@ const LIMITS = {
 const BREAKER_CALLS = 10;
 /** An election may split its vote twice. */
 const FAILOVERS = 3;
+const OFF_BEAT_US: Micros = 300_000;
+const STRETCH = 1.5;
 
 export type Lengths = Readonly<Record<IncidentLength, Micros>>;
 
@@ -34,7 +36,16 @@ export type Lengths = Readonly<Record<IncidentLength, Micros>>;
  * just after it, and the recovery then shows the period.
  */
 export function offBeat(length: Micros): Micros {
-  return length + 300_000;
+  return length + OFF_BEAT_US;
+}
+
+/**
+ * The longest length of a row whose length varies. A worker that retries every 16 s is back 1.7 s after an outage of 30.3 s, and one that
+ * retries every 14 s only after 11.7 s. Over 30.3 to 45.3 s, each shows its whole wait. The shortest length has to outlast timers and
+ * locks, so the range lies above it.
+ */
+export function stretch(length: Micros): Micros {
+  return offBeat(roundUp(STRETCH * (length - OFF_BEAT_US)));
 }
 
 /** The longest time for which one node may keep others waiting: the lifetime of a lock, or else the longest timer. */

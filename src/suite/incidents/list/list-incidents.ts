@@ -12,6 +12,7 @@ import type { SearchedScenario } from "../../../runner/faults/variations.ts";
 import { formatLength, type Incident } from "../incident.ts";
 import { CLUSTER_ROWS } from "./cluster-rows.ts";
 import { CONTROLLER_ROW, DEPENDENCY_ROWS } from "./dependency-rows.ts";
+import { stretch } from "./lengths.ts";
 import { listMemberRows, MEMBER_NAMES } from "./member-rows.ts";
 import type { Row } from "./row.ts";
 import { CLIENTS_ROW, listServiceRows, SERVICE_NAMES } from "./service-rows.ts";
@@ -108,7 +109,7 @@ class IncidentList {
       ...listCallRows(dependency, this.#packs.map(({ callErrors }) => callErrors?.[program]).find(Boolean)),
     ];
     const possible = rows.filter(({ needsConnections }) => hasConnections || needsConnections !== true);
-    const aimed = possible.map((row) => ({ aim: "connection" as const, ...row }));
+    const aimed = possible.map((row) => ({ aim: "connection" as const, variesLength: true, ...row }));
     return this.create(aimed, dependency, users).map((incident) => ({ ...incident, isUnused: sites.length === 0 }));
   }
 
@@ -196,12 +197,13 @@ class IncidentList {
   }
 
   #createOne<Subject extends SurveyedSubject>(row: Row<Subject>, subject: Subject, users: readonly string[]): Incident {
-    const { kind, name, title = name, length, remedies, otherRemedies, unless, aim } = row;
+    const { kind, name, title = name, remedies, otherRemedies, unless, aim } = row;
     const { position, reconnectResets, isEarly, restartsUsers, timingsMax, hitCalls, namesVictim, surgingGroup } = row;
     const { target } = subject;
     const fill = (text: string): string => text.replaceAll("{target}", target).replaceAll("{victim}", subject.victim);
     const draftFaults: Incident["draftFaults"] = (victim, written, timing = 1) =>
       row.faults(createParts(victim, written, users), subject, timing);
+    const length = typeof row.length === "string" ? subject.lengths[row.length] : row.length(subject);
     const kinds = draftFaults("", "1s").map((fault) => fault.kind);
     const permits = (node: string, needs = NEEDS): boolean =>
       row.families.every((family) =>
@@ -221,7 +223,8 @@ class IncidentList {
       nodes,
       sites: aim === "any-time" ? [] : rankSites(row.sites?.(subject) ?? subject.sites, aim),
       strikesBefore: aim === "before-write",
-      length: typeof length === "string" ? subject.lengths[length] : length(subject),
+      length,
+      lengthMax: row.variesLength === true && length > 0 ? stretch(length) : undefined,
       draftFaults,
       draftPrelude: (timing, written) => row.prelude?.(createParts("", written, users), subject, timing),
       hitCalls,

@@ -25,6 +25,8 @@ export interface Row<Subject>
       | "takesTurns"
     > {
   readonly length: IncidentLength | ((subject: Subject) => Micros);
+  /** True if callers retry until its faults end. Its timings then differ in length, so that they end at different points of a wait. */
+  readonly variesLength?: boolean;
   readonly faults: (parts: IncidentParts, subject: Subject, timing: number) => readonly Draft[];
   readonly prelude?: (parts: IncidentParts, subject: Subject, timing: number) => Prelude | undefined;
   /** The calls at which it may begin. Default: all calls of the subject. */

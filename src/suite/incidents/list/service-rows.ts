@@ -68,6 +68,7 @@ const PROCESS_ROWS: readonly Row<Service>[] = [
     kind: "cut",
     name: "{target} is cut off",
     title: "{victim} is cut off for {length}",
+    variesLength: true,
     families: ["partitions"],
     length: "lease",
     faults: ({ victim, length }) => [{ kind: "partition", shape: "isolate", node: victim, for: length }],

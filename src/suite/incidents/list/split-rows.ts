@@ -11,6 +11,7 @@ const COMMON = {
     return isAtHolder || solo.length === 0 ? sites : solo;
   },
   aim: "before-write",
+  variesLength: true,
   timingsMax: 4,
 } as const satisfies Partial<Row<Service>>;
 
