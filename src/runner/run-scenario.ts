@@ -173,6 +173,8 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
     seed: SURVEY_SEED,
     extensions,
     listeners,
+    // The surveyor has hooks in the clocks and timers of the nodes, and would count what happens after the end.
+    createOtherRuns: (run) => createOtherRuns({ ...run, assume: undefined }),
   });
   const survey = withShortClusterWindow((surveyor as Surveyor).finish(result), template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);

@@ -73,6 +73,10 @@ export class Listeners implements Subscriptions {
     listener.attach?.(this);
   }
 
+  list(): TraceListener[] {
+    return [...new Set(this.#byKind.flat().map(({ listener }) => listener))];
+  }
+
   remove(listeners: readonly TraceListener[]): void {
     for (const listener of listeners) this.#removed.add(listener);
     this.reroute();

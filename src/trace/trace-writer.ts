@@ -60,6 +60,13 @@ export class TraceWriter {
     this.#listeners.add(listener);
   }
 
+  /** @internal Calls a function. @returns the listeners that it has added. */
+  listAddedBy(connect: () => void): TraceListener[] {
+    const earlier = new Set(this.#listeners.list());
+    connect();
+    return this.#listeners.list().filter((listener) => !earlier.has(listener));
+  }
+
   /** @internal These listeners get no further record. */
   unlisten(listeners: readonly TraceListener[]): void {
     this.#listeners.remove(listeners);

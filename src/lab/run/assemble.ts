@@ -88,7 +88,8 @@ export async function assemble(
   let machines = await loadStartingMachines(scenario, files, options);
   const extending: RunHooks[] = [];
   for (const extend of options.extensions ?? []) extending.push(await extend(scenario));
-  const hooks: RunHooks[] = [...createBuiltInHooks(scenario), analysis, ...extending];
+  const own: RunHooks[] = [...createBuiltInHooks(scenario), analysis];
+  const hooks = [...own, ...extending];
   for (const hook of hooks) machines = hook.changeMachines?.(machines) ?? machines;
   const { specs, nodes, devices } = machines;
 
@@ -183,13 +184,16 @@ export async function assemble(
     readiness: stack.readiness,
     script: stack.script,
   };
-  for (const hook of hooks) hook.connect?.(steering);
-  const mayGoOn = !sharesRecordsWithProject(scenario) && extending.every(({ allowsLongRun }) => allowsLongRun === true);
+  for (const hook of own) hook.connect?.(steering);
+  const watchers = trace.listAddedBy(() => {
+    for (const hook of extending) hook.connect?.(steering);
+  });
+  const mayGoOn = !sharesRecordsWithProject(scenario) && options.pacer === undefined;
   const stopJudging = (): void => {
     code?.stop();
     trace.stopKeeping();
     const others = judges.filter((judge) => !checkers.listeners.includes(judge));
-    trace.unlisten([...checkers.rules, ...others, ...(options.listeners ?? [])]);
+    trace.unlisten([...checkers.rules, ...others, ...watchers, ...(options.listeners ?? [])]);
   };
   return {
     kernel,

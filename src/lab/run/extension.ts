@@ -1,4 +1,7 @@
 // The one way in which a feature takes part in a run. The run calls each hook of each extension, in the order of this file.
+//
+// A run may go on after its verdicts, to see whether its work comes back. The listeners and the observer of an extension see nothing of
+// that. Views do, so an extension reads them in `review` at the latest.
 import type { SimWorld } from "../../sim/world.ts";
 import type { FaultRun } from "../../sim/faults/schedule.ts";
 import type { CallPlace } from "../../sim/faults/trigger.ts";
@@ -29,8 +32,6 @@ export type RunExtension = (scenario: Scenario) => RunHooks | Promise<RunHooks>;
 export interface RunHooks {
   /** True if it calls {@link Steering.addFault}. Rules then prepare for faults that the scenario does not list. */
   readonly addsFaults?: boolean;
-  /** True if nothing that it observes would change if the run went on after its verdicts, without further faults. */
-  readonly allowsLongRun?: boolean;
   /** Views that it reads from the rules, whether or not a rule needs them. */
   readonly views?: readonly View<TraceListener>[];
   /** Receive records at the same time as the rules, which may be in batches. */

@@ -49,7 +49,7 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
     const assumption = { isWrong: false };
     const attemptOptions: RunOnceOptions = {
       ...options,
-      onWrongAssumption: attempt === 1 && attemptsMax > 1 ? () => (assumption.isWrong = true) : undefined,
+      onWrongAssumption: attempt === 1 && attemptsMax > 1 ? () => (assumption.isWrong = true) : options.onWrongAssumption,
       timeoutFactor,
       listeners: typeof listeners === "function" ? listeners() : listeners,
       onErrors: (thrown) => {

@@ -26,7 +26,6 @@ export function endAtViolation(rule: string | undefined, interruption: AbortSign
     extension: () => {
       let isJudged = false;
       return {
-        allowsLongRun: true,
         connect({ cluster, listViolated }) {
           const poll = (): void => {
             if (isJudged) return;

@@ -119,7 +119,10 @@ export class ScriptRun {
     try {
       const options = { ...VISITED_RUN, seed, keepTrace, signal: stop.signal, extensions: [this.#extension] };
       const analysis = analyseService({ createOtherRuns: this.#createOtherRuns });
-      run = await runReliably(this.#loaded, { ...options, analysis });
+      const assumption = { isWrong: false };
+      const onWrongAssumption = (): void => void (assumption.isWrong = true);
+      run = await runReliably(this.#loaded, { ...options, analysis, onWrongAssumption });
+      if (assumption.isWrong && !signal.aborted) run = await runReliably(this.#loaded, { ...options, analysis });
     } finally {
       signal.removeEventListener("abort", onAbort);
       this.#endScript();
@@ -132,7 +135,9 @@ export class ScriptRun {
   /** Further runs are made from the written scenario, because the script runs only once. */
   readonly #createOtherRuns = (run: JudgedRun): OtherRuns => {
     const { loaded = run.loaded } = checkScenario(this.#parts?.writer.written, this.#loaded.scenario.catalog);
-    return createOtherRuns({ ...run, loaded });
+    // A script that still awaits a step would wake up in a world that goes on.
+    const hasEnded = this.#parts?.turns.end !== undefined;
+    return createOtherRuns({ ...run, loaded, assume: hasEnded ? run.assume : undefined });
   };
 
   readonly #extension: RunExtension = (): RunHooks => ({
@@ -182,7 +187,7 @@ export class ScriptRun {
     this.#driver = parts.turns.run(() => this.#script(sim), onEnd);
   }
 
-  /** The search for an endless loop starts the run again. A script runs only once, so that run gets its actions. */
+  /** A wrong assumption, or the search for an endless loop, starts the run again. A script runs only once, so that run gets its actions. */
   #repeat(steering: Steering, { writer }: Parts): void {
     const faults = new FaultWriter(steering, this.#loaded.scenario);
     for (const fault of writer.faults) faults.start(fault);

@@ -23,21 +23,26 @@ export function hasLostLock(catalog: Catalog, trace: Trace): boolean {
 /** Follows the locks and fences in the runs of a case, one run at a time. */
 export class LockLosses {
   #hasLoss = false;
-  #readLocks = (): HeldLease[] => [];
+  /** Of the latest run. */
+  #hasLocks = false;
 
-  readonly extension = (): RunHooks => ({
-    views: [leasesView],
-    connect: ({ readView }) => {
-      this.#hasLoss ||= this.#readLocks().some(hasEndedEarly);
-      const leases = readView(leasesView);
-      this.#readLocks = () => listLocks(leases);
-    },
-  });
+  readonly extension = (): RunHooks => {
+    let leases: Leases;
+    return {
+      views: [leasesView],
+      connect: ({ readView }) => (leases = readView(leasesView)),
+      review: (findings) => {
+        const locks = listLocks(leases);
+        this.#hasLocks = locks.length > 0;
+        this.#hasLoss ||= locks.some(hasEndedEarly);
+        return findings;
+      },
+    };
+  };
 
   /** True if the programs hold locks, and no run has lost one. */
   areAllKept(): boolean {
-    const locks = this.#readLocks();
-    return !this.#hasLoss && locks.length > 0 && !locks.some(hasEndedEarly);
+    return this.#hasLocks && !this.#hasLoss;
   }
 }
 

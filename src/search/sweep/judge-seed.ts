@@ -12,7 +12,7 @@ import { listDisruptions } from "../strategies/disruptions.ts";
 /** Records are kept in the first run if at least this share of the runs so far has failed. They cost far less than a repetition. */
 const KEEPING_SHARE = 1 / 5;
 
-/** What one process has seen of a scenario's search. It saves repetitions, and the long waits for a rule that has failed before. */
+/** What one process has seen of a scenario's sweep or search. It saves repetitions, and the long waits for a rule that has failed before. */
 export class SeenFailures {
   /** The signatures that a repetition has confirmed. */
   readonly #confirmed = new Set<string>();

@@ -154,8 +154,9 @@ async function runTrial(
   const known = findSeenFailures(source, loaded);
   const isBrief = judge.readsAllRecords !== true && known?.areFrequent === true;
   const keepTrace = judge.readsAllRecords === true || isBrief;
-  // The row of an incident must not depend on what else this process has run.
-  const confirmedRules = parseTimingSeed(seed) === undefined ? (known?.rules ?? []) : [];
+  // Neither the seed of a sweep nor the row of an incident may depend on what else this process has run.
+  const isSweep = source.plan.plans !== "search";
+  const confirmedRules = isSweep || parseTimingSeed(seed) !== undefined ? [] : (known?.rules ?? []);
   const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules };
   const trial = await runExclusively(() => strategy.run(options));
   if (isOver()) return undefined;
@@ -172,7 +173,6 @@ async function runTrial(
   checkMachine(result);
   const { family } = trial;
   if (family !== undefined && failed.length > 0) keepFailedRuns(loaded, failed);
-  const isSweep = source.plan.plans !== "search";
   const drawn = isSweep && failed.length > 0 ? listDrawn(loaded, result) : [];
   const failures = failed.map(({ failure }) => ({ place, ...failure, ...(drawn.length > 0 && { drawn }) }));
   known?.addRun(failures);
@@ -244,9 +244,9 @@ function listDrafts(failed: readonly FailedRun[], place: RunNumber): NonNullable
 
 const seenFailures = new WeakMap<SweepSource, Map<LoadedScenario, SeenFailures>>();
 
-/** Absent outside a search, and for the project's own programs on ports, whose repetition also shows that they change a sent message. */
+/** Absent for the project's own programs on ports, whose repetition also shows that they change a sent message. */
 function findSeenFailures(source: SweepSource, loaded: LoadedScenario): SeenFailures | undefined {
-  if (source.plan.plans !== "search" || loaded.scenario.catalog.code.program.size > 0) return undefined;
+  if (loaded.scenario.catalog.code.program.size > 0) return undefined;
   const ofSource = seenFailures.get(source) ?? new Map<LoadedScenario, SeenFailures>();
   seenFailures.set(source, ofSource);
   return getOrAdd(ofSource, loaded, () => new SeenFailures());

@@ -19,5 +19,5 @@ export interface JudgedRun {
   /** Its tasks, if it has followed them itself. */
   readonly readTasks?: () => FollowedTasks | undefined;
   /** {@link OpenWorld.assume} */
-  readonly assume?: OpenWorld["assume"];
+  readonly assume?: OpenWorld["assume"] | undefined;
 }

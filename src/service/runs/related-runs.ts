@@ -30,6 +30,7 @@ import { RunCache } from "./run-cache.ts";
 import { OWN_CALLS } from "../regular/own-calls.ts";
 import { USUAL } from "../outages/usual.ts";
 import { LEARNED_WORK } from "../units/learn.ts";
+import { USUAL_WRITES } from "../serving/standbys.ts";
 import { analyseService } from "../analyse-service.ts";
 import type { JudgedRun } from "./judged-run.ts";
 
@@ -43,6 +44,12 @@ const withoutSubject: NonNullable<RunHooks["changeRule"]> = (rule) => ({
   ...rule,
   premises: () => "another run is being judged",
 });
+
+/** What the engine may ask of any baseline. Each baseline answers all of it, so that none is made twice. */
+function listCommonReadings(): Reading<TraceListener, unknown>[] {
+  const readings: object[] = [ROUTINE, USUAL, LEARNED_WORK, OWN_CALLS, USUAL_WRITES];
+  return readings as Reading<TraceListener, unknown>[];
+}
 
 export function createOtherRuns(run: JudgedRun): OtherRuns {
   return new RelatedRuns(run);
@@ -70,11 +77,8 @@ export class RelatedRuns implements OtherRuns {
       const baseline = loadBaseline(loaded, input);
       const read = baseline && (await this.#runBaseline(baseline, reading));
       if (read === undefined) return { problem: "the scenario is invalid without its faults" };
-      // Every service is asked for its regular work, its usual errors and its units, so no baseline is made twice for those.
-      this.#cache.set(ROUTINE, name, read(ROUTINE));
-      this.#cache.set(USUAL, name, read(USUAL));
-      if (this.#cache.peek(LEARNED_WORK, name) === undefined) this.#cache.set(LEARNED_WORK, name, read(LEARNED_WORK));
-      if (this.#cache.peek(OWN_CALLS, name) === undefined) this.#cache.set(OWN_CALLS, name, read(OWN_CALLS));
+      for (const common of listCommonReadings())
+        if (this.#cache.peek(common, name) === undefined) this.#cache.set(common, name, read(common));
       return read(reading);
     });
   }
@@ -243,7 +247,7 @@ export class RelatedRuns implements OtherRuns {
     const follower = createFollower({ hasSteps: true, hasLines: false });
     let steering: Steering;
     const hooks: RunHooks = {
-      views: [view, ROUTINE.view, USUAL.view, LEARNED_WORK.view, OWN_CALLS.view],
+      views: [view, ...listCommonReadings().map((common) => common.view)],
       changeRule: withoutSubject,
       connect: (own) => (steering = own),
     };

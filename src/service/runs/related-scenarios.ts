@@ -2,6 +2,7 @@
 import { findKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { WrittenStep } from "../../lab/scenario/script-schema.ts";
 import { UNTIL, workloadsEnd } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { withFaultIds } from "../../sim/faults/registry.ts";
@@ -59,13 +60,24 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
   const defaults = input.kernelRevision === findKernelRevision({}) ? ["kernelRevision"] : [];
   return {
     // A finding has these keys in another order, and the text of a baseline is its name in the cache.
-    ...omit(input, [...UNUSED_KEYS, ...defaults, "$schema", "name", "nodes", "faults", "workload", "duration"]),
+    ...omit(input, [...UNUSED_KEYS, ...defaults, "$schema", "name", "nodes", "faults", "workload", "duration", "script"]),
     name: "baseline",
     nodes,
     faults: input.faults?.filter(isStartOrder) ?? [],
     ...(workload && { workload }),
+    ...(input.script && { script: keepRequests(input.script) }),
     ...(input.duration !== undefined && { duration: roundUp(findBaselineEnd(scenario)) }),
   };
+}
+
+/** Only its requests and its length matter without faults, so the tests of one stack share a baseline. */
+function keepRequests(script: readonly WrittenStep[]): WrittenStep[] {
+  const kept = script.filter(({ request, aborts }) => (request ?? aborts) !== undefined);
+  const steps = kept.map(({ aborts, ...step }) =>
+    aborts === undefined ? step : { ...step, aborts: kept.indexOf(script[aborts] as WrittenStep) },
+  );
+  const end = script.reduce((latest, { at }) => Math.max(latest, parseDuration(at) ?? 0), 0);
+  return [...steps, { at: roundUp(end), text: "The script ends." }];
 }
 
 /** The clients of a baseline go on for longer, and its final checks must still begin before its end. */

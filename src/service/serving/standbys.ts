@@ -1,7 +1,7 @@
 // Confirms that the nodes which acknowledged no write before the first fault are standbys, and learns the statuses of a leader.
 //
 // An early fault may find them still starting. If they then serve beside the first node, that only looks like a split brain. The
-// baseline tells the two apart, and is read only for a run that shows an overlap.
+// baseline tells the two apart, and is asked only for a run that shows an overlap.
 import type { OtherRuns, Reading } from "../../lab/checkers/other-runs.ts";
 import { listOverlaps } from "./overlaps.ts";
 import { servingLog, type Answer, type ServedLoad, type ServingLog } from "./serving-log.ts";
@@ -13,7 +13,8 @@ interface UsualWrites {
 }
 
 /** For each workload. */
-const USUAL_WRITES: Reading<ServingLog, readonly UsualWrites[]> = {
+export const USUAL_WRITES: Reading<ServingLog, readonly UsualWrites[]> = {
+  sharedAs: "usual writes",
   view: servingLog,
   read: ({ loads }) =>
     loads.map(({ answers }) => ({

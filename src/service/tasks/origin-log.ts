@@ -78,7 +78,6 @@ export async function noteOrigins(
   let log: OriginLog | undefined;
   return {
     views: [callsView],
-    allowsLongRun: true,
     watchCode({ trace, checkers }) {
       log = new OriginLog(trace, {
         tracker: checkers.read(callsView),

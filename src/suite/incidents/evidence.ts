@@ -61,7 +61,6 @@ export class ActivityWatch {
     let countActivity = (): number => 0;
     let countAtFault = Infinity;
     return {
-      allowsLongRun: true,
       connect({ cluster: { trace } }) {
         countActivity = () => ACTIVITY.reduce((sum, kind) => sum + (trace.counts[kind] ?? 0), 0);
         trace.listen({ triggers: ["fault"], on: () => (countAtFault = Math.min(countAtFault, countActivity())) });

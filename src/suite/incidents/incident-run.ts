@@ -127,7 +127,6 @@ export async function playIncidents(
     const audit = new WatcherSpan(open, "audit");
     return {
       addsFaults: true,
-      allowsLongRun: true,
       views: IncidentPlayer.views,
       changeMachines: (machines) => audit.changeMachines(probes.changeMachines(end.changeMachines(machines))),
       connect(steering) {

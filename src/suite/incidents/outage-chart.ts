@@ -61,7 +61,6 @@ export class ChartRecorder {
   #meter: OutageMeter | undefined;
 
   readonly extension = (): RunHooks => ({
-    allowsLongRun: true,
     views: [workCounts, outageMeter],
     connect: ({ readView }) => {
       this.#counts = readView(workCounts);

@@ -27,7 +27,6 @@ it.each([
   const interruption = new AbortController();
   let attempts = 0;
   const interrupt: RunExtension = () => ({
-    allowsLongRun: true,
     connect({ cluster }) {
       if (++attempts === attempt) cluster.at(time, () => interruption.abort(130));
     },

@@ -7,6 +7,7 @@ import { LinePrinter } from "../../../src/output/console/printed-lines.ts";
 import { runScenario } from "../../../src/index.ts";
 import type { Steering } from "../../../src/lab/run/extension.ts";
 import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { createOtherRuns } from "../../../src/service/runs/related-runs.ts";
 import { encodeTrace } from "../../../src/trace/codec.ts";
 import { createScenario } from "./scenarios.ts";
 
@@ -39,7 +40,8 @@ async function runForPage(loaded: ReturnType<typeof createWorker>, { allowsLongR
     isForPage,
     listeners: printer.createListeners,
     onExposed: printer.mute,
-    extensions: [() => ({ allowsLongRun, connect: (steering) => void starts.push(steering) })],
+    extensions: [() => ({ connect: (steering) => void starts.push(steering) })],
+    ...(!allowsLongRun && { createOtherRuns: (run) => createOtherRuns({ ...run, assume: undefined }) }),
   });
   return {
     shown: { result: { ...result, timing: undefined }, records: encodeTrace(trace!), origins: trace!.origins, lines },

@@ -137,7 +137,7 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
     };
     const views = strategy.next?.some(isAtHolder) === true ? [leasesView] : [];
     const extensions =
-      strategy.actions.length > 0 ? [() => ({ addsFaults: true, allowsLongRun: true, views, connect, review })] : [];
+      strategy.actions.length > 0 ? [() => ({ addsFaults: true, views, connect, review })] : [];
     const run = await runWritten(loaded, { ...options, extensions });
     const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
     const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];
