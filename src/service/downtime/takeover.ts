@@ -3,6 +3,7 @@
 // An example. Four servers each get a quarter of 20 calls a second, and one of them dies. If it was a shard, 15 calls a second
 // remain. If it was a replica, the others soon get all 20. The takeover is the likeliest moment at which the rate went from 15 to 20.
 import type { Micros } from "../../trace/record.ts";
+import { findPauseMax } from "../times.ts";
 import type { Rhythm } from "./rhythm.ts";
 
 type Pace = Pick<Rhythm, "meanGap" | "gap">;
@@ -72,11 +73,14 @@ export function findTakeover(
   const logLikelihood = ([time, count]: Candidate): number =>
     (share * (time - start)) / usual.meanGap + count * Math.log(1 - share);
   const none = candidates.at(-1) as Candidate;
+  // Once all routes are silent, as after the end of the load, their rate says nothing about a takeover.
+  const [lastAt] = candidates.at(-2) ?? none;
+  const seen: Candidate = [Math.min(none[0], lastAt + findPauseMax(usual.gap)), none[1]];
   // The more irregular the work or its choice of a server is, the less a count says.
   const prior = weighRetries(evidence) * Math.max(measureDispersion(usual), measureDispersion(route));
   // A caller that has retried elsewhere has made up for its first failure already.
   const score = (candidate: Candidate): number => {
-    if (candidate === none) return logLikelihood(none);
+    if (candidate === none) return logLikelihood(seen);
     return logLikelihood(candidate) + (prior < 0 || candidate[0] === start ? prior : 0);
   };
   return candidates.reduce((best, next) => (score(next) > score(best) ? next : best))[0];

@@ -88,12 +88,15 @@ export class OutageMeter implements TraceListener {
     if (this.#faults.length === 0 || this.#log === undefined || this.#log.run.isLive === true) return;
     await this.consultAboutCluster(runs);
     if (this.#log.kinds.size === 0 || !isPlainService(this.#log)) return;
-    const { work = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
+    const { work: guessed = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
+    const readControl = async (): Promise<RegularWork[] | undefined> =>
+      (await runs.probeSharedControl(measureSharedControl(guessed), findGapMax(guessed))).value;
+    const control = guessed.every(showsRhythm) ? undefined : await readControl();
+    const work = guessed.filter((kind) => showsRhythm(kind) || (control?.some(({ id }) => id === kind.id) ?? true));
     this.#rare = rare;
     this.baseline = { work, replies: (await runs.readBaseline(USUAL)).value, ownCalls: await readOwnCalls(runs, work) };
     // Of two timers that fire together the same one always wins, which only looks like a leader.
-    if (this.readReplicas(Infinity)?.writes !== undefined)
-      this.#control = (await runs.probeSharedControl(measureSharedControl(work), findGapMax(work))).value;
+    if (this.readReplicas(Infinity)?.writes !== undefined) this.#control = await readControl();
   }
 
   /** The part of {@link consult} that needs no service. */
@@ -189,6 +192,14 @@ export class OutageMeter implements TraceListener {
 }
 
 export const outageMeter = defineView((views) => new OutageMeter(views));
+
+/**
+ * False if one gap is most of what the baseline has seen of some work. That may be a slow job. But a client that connects at the start,
+ * and again for its final reads, looks the same. Only a longer run tells the two apart.
+ */
+function showsRhythm({ rhythm: { successes, meanGap, gapMax } }: RegularWork): boolean {
+  return gapMax <= (2 / 3) * meanGap * (successes - 1);
+}
 
 /**
  * The work whose pauses are downtime. A service that answers without its cache is not down, and the messages of an unknown protocol may

@@ -118,6 +118,9 @@ export function readWorkSeries(work: RegularWork, history: WorkHistory, circumst
     // it may have recovered at any time during that rest, so its outage ends where the rest began.
     const endsWithRest = needsLoad && outage.to >= finalRest.to && outage.to <= finalRest.to + pauseMax;
     const loadEnd = needsLoad ? (history.loadEnd ?? Infinity) : Infinity;
+    // A route cannot come back while no route has anything to do.
+    if (outage.isOpen && isWorkBack && isLongRun && history.now - lastSuccessAt > pauseMax)
+      return [{ ...outage, to: Math.min(lastSuccessAt, loadEnd), isOpen: false }];
     const to = Math.min(endsWithRest ? finalRest.from : outage.to, outage.isOpen ? loadEnd : Infinity);
     return [{ ...outage, to, isOpen: outage.isOpen && (!outage.isSilent || to - outage.from > pauseMax) }];
   });
