@@ -20,6 +20,8 @@ export interface Comparison {
   readonly differences: readonly string[];
   /** Those of the differences that are for the better. */
   readonly gains: readonly string[];
+  /** True if a cost has fallen only to what some accepted timings had too, so that luck may explain that gain. */
+  readonly hasNarrowGain: boolean;
   /** The costs that are beyond their margins, from the largest growth. */
   readonly regressions: readonly Move[];
   /** The costs that exceed their limits at too few timings to be worse. */
@@ -73,6 +75,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const rare = list((pair, after) => judgeRange(after, findAllowed(pair), pair) === "rare");
   const lowered = list((pair, after) => !isRedefined(pair) && isGain(pair, after, options));
   const gains = [...resolved, ...lowered.map(describeMove)];
+  const hasNarrowGain = lowered.some(({ before, after }) => before.least <= after.most);
   // Work that has stopped for good has no downtime to measure, and its timing may not count its units.
   const isWhole = now.fails.every(isDamage);
   const lacking = !isWhole ? [] : pairs.filter(({ after }) => after === undefined);
@@ -114,7 +117,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   ];
   const worseFailures = [...fresh, ...spread.map(({ id }) => id)];
   const uncompared = needsBase ? [...new Set(grown)] : [];
-  return { change: decide(), differences, gains, regressions, rare, uncompared, worseFailures, notices };
+  return { change: decide(), differences, gains, hasNarrowGain, regressions, rare, uncompared, worseFailures, notices };
 }
 
 /** A component may be removed on purpose, so the loss of its metric is only listed, unless a margin names the metric. */

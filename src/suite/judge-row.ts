@@ -125,17 +125,18 @@ export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], cont
 
 /**
  * The number of timings that a row needs. A new failure may end the row. Only a row whose costs vary gets further timings: to find its
- * highest cost before that is stored, or to tell luck from harm. Fewer than three timings ask for a quick answer.
+ * highest cost before that is stored, or to tell luck from harm and from a gain. Fewer than three timings ask for a quick answer.
  */
 export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): number {
   const { timings } = row;
   if (outcomes.length < timings) return judgeRow(row, outcomes, context).failedAt ?? timings;
   if (timings < 3) return timings;
-  const { cost, differences, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
+  const { cost, change, differences, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
   if (cost === undefined) return timings;
   const { accepted, margins, isUpdate } = context;
   const old = accepted?.get(row.name);
-  const isClose = old !== undefined && compareCosts(old, cost, margins).rare.length + regressions.length > 0;
+  const { rare = [], hasNarrowGain = false } = old === undefined ? {} : compareCosts(old, cost, margins);
+  const isClose = rare.length + regressions.length > 0 || (hasNarrowGain && change === "better");
   const isKept = old?.revision === REVISION && differences.length === 0 && !hasLooseLimit(old, cost, margins);
   const isOpen = isUpdate
     ? isClose || !isKept

@@ -223,6 +223,19 @@ describe("the rule", () => {
     expect(countNeededTimings(ROW, eight(usage(30)), context)).toBe(24);
   });
 
+  it("is not better if only its first timings are cheap, as they were when it was accepted", () => {
+    const unchanged = [...cheap, ...lock(30), ...eight(usage(30))];
+    const own = { ...context, accepted: accept(unchanged) };
+    expect(countNeededTimings(ROW, cheap, own)).toBe(24);
+    expect(judge(unchanged, own.accepted).change).toBe("same");
+    expect(judge([...cheap, ...cheap, ...cheap], own.accepted).change).toBe("better");
+  });
+
+  it("shows the higher cost in a warning about one timing, although the typical cost has fallen", () => {
+    const { warnings } = judge(eight(usage(2), [usage(9)]), accept(eight(usage(3.4))));
+    expect(warnings).toEqual([expect.stringContaining("downtime 3.4 s → 9 s (+165%)")]);
+  });
+
   it("is worse only if the further timings confirm it", () => {
     expect(judge([...lock(60), ...lock(60), ...cheap], accepted).change).toBe("worse");
     expect(judge([...lock(60), ...cheap, ...cheap], accepted).change).toBe("same");

@@ -117,7 +117,7 @@ export function listStepOutages(
   for (const history of steps) {
     const usual = findUsual(history);
     const own = getOrAdd(outages, history.step, () => []);
-    if (!usual.isRefused) for (const span of history.refusals) own.push({ ...span, isOpen: false });
+    if (!usual.isRefused) for (const span of history.refusals) own.push({ isOpen: false, ...span });
     for (const interruption of history.interruptions) {
       const { to, isOpen, others } = interruption;
       const from = findOnset(interruption, interruption, { ...usual, meanGap: gap });

@@ -20,7 +20,7 @@ export interface StepHistory {
   readonly calm: Rhythm;
   readonly interruptions: readonly StepInterruption[];
   /** From each refusal, such as a 409, to the next good answer. Empty if it was also refused before the first fault. */
-  readonly refusals: readonly Span[];
+  readonly refusals: readonly (Span & { readonly isOpen?: true })[];
   /** The longest waits for any answer under faults. Each is longer than all later ones. */
   readonly waits: readonly Wait[];
 }
@@ -156,7 +156,7 @@ export class StepLog {
         step: name,
         calm,
         interruptions: [...step.interruptions, open],
-        refusals: refusedSince < end ? [...step.refusals, { from: refusedSince, to: end }] : [...step.refusals],
+        refusals: refusedSince < end ? [...step.refusals, { from: refusedSince, to: end, isOpen: true }] : [...step.refusals],
         waits: waiting ? [...step.waits, { from: waiting.begunAt, to: now, isOpen: true }] : [...step.waits],
       };
     });
