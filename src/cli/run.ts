@@ -162,7 +162,7 @@ async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd
  */
 async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Promise<TestEnd> {
   const { seed, folder } = planned;
-  const { loaded, row } = await resolveTimingSeed(planned.loaded, seed);
+  const { loaded, row } = await resolveTimingSeed(planned.loaded, seed, { isJudged: true });
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;

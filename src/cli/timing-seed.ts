@@ -5,8 +5,9 @@ import type { ResolvedTiming } from "../suite/suite-jobs.ts";
 export async function resolveTimingSeed(
   loaded: LoadedScenario,
   seed: string,
-): Promise<Pick<ResolvedTiming, "loaded"> & Partial<ResolvedTiming>> {
+  options = { isJudged: false },
+): Promise<ResolvedTiming> {
   if (!/^incident\..+\.\d+$/.test(seed) || loaded.input.found !== undefined) return { loaded };
   await import("../catalog/all-packs.ts");
-  return (await import("../suite/suite-jobs.ts")).writeOutTiming(loaded, seed);
+  return (await import("../suite/suite-jobs.ts")).writeOutTiming(loaded, seed, options);
 }

@@ -52,11 +52,13 @@ export interface PlanJob {
   readonly hasIncidents: boolean;
   /** The caller needs no rows of a scenario that fails without faults. */
   readonly endsAtFailure?: boolean;
+  /** The caller judges no data, and so needs no control runs to learn what a cluster promises. */
+  readonly skipsPromises?: boolean;
 }
 
 export async function planSuite(
   loaded: LoadedScenario,
-  { hasIncidents, endsAtFailure = false }: PlanJob,
+  { hasIncidents, endsAtFailure = false, skipsPromises = false }: PlanJob,
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<SuitePlan> {
   const withoutRows = { rows: [], renames: [], margins: findMargins(loaded.scenario), notes: [] };
@@ -68,7 +70,7 @@ export async function planSuite(
     if (failure !== undefined) return { ...withoutRows, faultless: failure.result, failedStart: failure.written };
     if (signal?.aborted === true) return withoutRows;
   }
-  const plan = await planIncidents(loaded);
+  const plan = await planIncidents(loaded, { skipsPromises });
   return { ...plan, rows: [...plan.rows, ...planWrittenRow(loaded)] };
 }
 
@@ -82,7 +84,10 @@ function planWrittenRow(loaded: LoadedScenario): PlannedRow[] {
   return [{ name: WRITTEN_ROW, title, target: "", timings, ...describeSettings(loaded), ...conditions }];
 }
 
-async function planIncidents(loaded: LoadedScenario): Promise<SuitePlan> {
+async function planIncidents(
+  loaded: LoadedScenario,
+  { skipsPromises }: { readonly skipsPromises: boolean },
+): Promise<SuitePlan> {
   const { scenario } = loaded;
   const surveyed = await runExclusively(() => surveyScenario(loaded));
   const measured = await runExclusively(() => measureFailover(loaded, surveyed.survey));
@@ -98,7 +103,7 @@ async function planIncidents(loaded: LoadedScenario): Promise<SuitePlan> {
   const renames = findRenames(stored, incidents, labels);
   const accepted = applyRenames(stored, renames);
   const acceptedPromises = listAcceptedPromises(accepted);
-  const hasRuns = incidents.length > 0 && hasPassed(faultless);
+  const hasRuns = !skipsPromises && incidents.length > 0 && hasPassed(faultless);
   const taught = hasRuns ? await runExclusively(() => learnPromises(base, { seed: SURVEY_SEED })) : undefined;
   const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught) : undefined;
   return {

@@ -149,8 +149,7 @@ async function runPart(
     row.name === WRITTEN_ROW
       ? undefined
       : { ...findIncidentBase(loaded, survey as Survey), acceptedPromises: job.promises };
-  const incident =
-    base && chooseIncidents(base, new Map([[row.name, row]])).find(({ name }) => name === row.name);
+  const incident = base && chooseIncidents(base, new Map([[row.name, row]])).find(({ name }) => name === row.name);
   const subject = base &&
     incident && {
       base,
@@ -242,13 +241,17 @@ function readInput({ input }: LoadedScenario, _job: object): Promise<ScenarioInp
 export interface ResolvedTiming {
   /** The timing as an ordinary scenario. */
   readonly loaded: LoadedScenario;
-  /** What its table says about it, without accepted results. */
-  readonly row: NonNullable<RunResult["row"]>;
+  /** What its table says about it, without accepted results. Present if it was judged. */
+  readonly row?: NonNullable<RunResult["row"]>;
 }
 
 /** Plays the timing for which a seed stands, as its table does. @throws {ScenarioError} `SEED` if it names no incident that can run. */
-export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<ResolvedTiming> {
-  const { rows, survey, acceptedPromises } = await planSuite(loaded, { hasIncidents: true });
+export async function writeOutTiming(
+  loaded: LoadedScenario,
+  seed: string,
+  { isJudged }: { readonly isJudged: boolean },
+): Promise<ResolvedTiming> {
+  const { rows, survey, acceptedPromises } = await planSuite(loaded, { hasIncidents: true, skipsPromises: !isJudged });
   const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
   const incidents = chooseIncidents(base, new Map(rows.map((row) => [row.name, row])));
   const incident = findBySeed(incidents, seed);
@@ -272,7 +275,7 @@ export async function writeOutTiming(loaded: LoadedScenario, seed: string): Prom
       playTiming(
         base,
         { incident: { ...incident, finishedSites }, timing: number },
-        { seed: nameTimingSeed(incident.name, number) },
+        { seed: nameTimingSeed(incident.name, number), ...(!isJudged && { createOtherRuns: undefined }) },
       ),
     );
   const runs =
@@ -280,6 +283,7 @@ export async function writeOutTiming(loaded: LoadedScenario, seed: string): Prom
       ? [await play(timing)]
       : await playParts(play, { readBreaks: ({ cost }) => cost.breaks, last: timing });
   const run = runs.at(-1) as IncidentRun;
+  if (!isJudged) return { loaded: run.trial.written() };
   const { verdict, reason } = judgeTiming(run, { base, incident });
   const row = { name: incident.name, verdict: VERDICT_WORDS[verdict].verdictText, ...(reason && { reason }) };
   return { loaded: run.trial.written(), row };
