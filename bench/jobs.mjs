@@ -6,8 +6,13 @@ export function describeRun({ outcome, verdicts, nodes, faults, endTime }) {
   return { outcome, failed, nodes: nodes.length, faults: faults.length, endTime };
 }
 
+function describeSuite({ rows }) {
+  return rows.map(({ name, verdict, ran }) => ({ name, verdict, ran }));
+}
+
 export const DESCRIBE_JOB = {
-  run: describeRun,
+  run: (result) => (result.suite === undefined ? describeRun(result) : describeSuite(result.suite)),
+  explore: ({ tallies }) => tallies.map(({ runs }) => runs),
   sweep: ({ tallies }) => tallies.map(({ runs, outcomes }) => ({ runs, passed: outcomes.holds })),
   shrink: ({ faults, failsAlone, recurs }) => ({ faults, failsAlone, recurs }),
 };

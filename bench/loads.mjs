@@ -96,7 +96,7 @@ function writePostgresService(checkout, folder) {
 }
 
 /** A whole command, in a new process each time. Its figures are the sums over that process and its workers. */
-function openCommand(checkout, args) {
+export function openCommand(checkout, args) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-bench-"));
   const file = join(folder, "usage.jsonl");
   const preload = new URL("usage.mjs", import.meta.url).href;
