@@ -131,7 +131,13 @@ export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOut
   const { timings } = row;
   if (outcomes.length < timings) return judgeRow(row, outcomes, context).failedAt ?? timings;
   if (timings < 3) return timings;
-  const { cost, change, differences, regressions = [], worseFailures } = judgeRow(row, outcomes.slice(0, timings), context);
+  const {
+    cost,
+    change,
+    differences,
+    regressions = [],
+    worseFailures,
+  } = judgeRow(row, outcomes.slice(0, timings), context);
   if (cost === undefined) return timings;
   const { accepted, margins, isUpdate } = context;
   const old = accepted?.get(row.name);

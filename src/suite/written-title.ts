@@ -30,7 +30,9 @@ function describeFault(written: Entry, { catalog }: Scenario): string {
   const groups = parsed?.success === true ? (definition?.groups(parsed.data) ?? []) : [];
   const narration = createNarration({ id: kind, kind, spec: written, groups });
   const { nodes, who } = narration;
-  const [length, lengthMax] = [written["for"]].flat().map((end) => (typeof end === "string" ? parseDuration(end) : undefined));
+  const [length, lengthMax] = [written["for"]]
+    .flat()
+    .map((end) => (typeof end === "string" ? parseDuration(end) : undefined));
   const lasts = length === undefined ? "" : ` for ${formatLength(length, lengthMax)}`;
   if (definition === undefined || nodes.length === 0) return `${kind}${lasts}`;
   if (hasFreeText(written, nodes)) return `${kind} at ${who}${lasts}`;

@@ -32,7 +32,15 @@ export const FAMILIES = {
 /** No work is down in these families. */
 export const HARMLESS = ["takeover", "fallback", "harmless", "uneven-replicas"];
 
-const PROGRAMS = { consumers: "consumer", partitions: "consumer", components: "components", shop: "shop", api: "api", "api-shards": "api", "api-fallback": "api" };
+const PROGRAMS = {
+  consumers: "consumer",
+  partitions: "consumer",
+  components: "components",
+  shop: "shop",
+  api: "api",
+  "api-shards": "api",
+  "api-fallback": "api",
+};
 
 const findProgram = (name) => join(import.meta.dirname, "programs", `${name}.mjs`);
 

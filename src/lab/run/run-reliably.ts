@@ -49,7 +49,8 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
     const assumption = { isWrong: false };
     const attemptOptions: RunOnceOptions = {
       ...options,
-      onWrongAssumption: attempt === 1 && attemptsMax > 1 ? () => (assumption.isWrong = true) : options.onWrongAssumption,
+      onWrongAssumption:
+        attempt === 1 && attemptsMax > 1 ? () => (assumption.isWrong = true) : options.onWrongAssumption,
       timeoutFactor,
       listeners: typeof listeners === "function" ? listeners() : listeners,
       onErrors: (thrown) => {

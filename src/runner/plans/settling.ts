@@ -34,7 +34,12 @@ export interface Disruption {
 /** The disruption by faults as they are written. */
 export function measureDisruption(faults: readonly { readonly kind: string }[], { faultKinds }: Catalog): Disruption {
   const lengths = (faults as readonly Draft[]).map(({ at, until, down, offset, for: length }) =>
-    Math.max(microsOf(down), ...[length].flat().map(microsOf), Math.abs(microsOf(offset)), microsOf(until) - microsOf(at)),
+    Math.max(
+      microsOf(down),
+      ...[length].flat().map(microsOf),
+      Math.abs(microsOf(offset)),
+      microsOf(until) - microsOf(at),
+    ),
   );
   const endsProcesses = faults.some(
     ({ kind }) => faultKinds.find(kind)?.family === "processes" && kind !== "pause" && kind !== "suspend",

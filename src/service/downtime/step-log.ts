@@ -156,7 +156,8 @@ export class StepLog {
         step: name,
         calm,
         interruptions: [...step.interruptions, open],
-        refusals: refusedSince < end ? [...step.refusals, { from: refusedSince, to: end, isOpen: true }] : [...step.refusals],
+        refusals:
+          refusedSince < end ? [...step.refusals, { from: refusedSince, to: end, isOpen: true }] : [...step.refusals],
         waits: waiting ? [...step.waits, { from: waiting.begunAt, to: now, isOpen: true }] : [...step.waits],
       };
     });

@@ -60,7 +60,17 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
   const defaults = input.kernelRevision === findKernelRevision({}) ? ["kernelRevision"] : [];
   return {
     // A finding has these keys in another order, and the text of a baseline is its name in the cache.
-    ...omit(input, [...UNUSED_KEYS, ...defaults, "$schema", "name", "nodes", "faults", "workload", "duration", "script"]),
+    ...omit(input, [
+      ...UNUSED_KEYS,
+      ...defaults,
+      "$schema",
+      "name",
+      "nodes",
+      "faults",
+      "workload",
+      "duration",
+      "script",
+    ]),
     name: "baseline",
     nodes,
     faults: input.faults?.filter(isStartOrder) ?? [],

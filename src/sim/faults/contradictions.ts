@@ -3,7 +3,8 @@ import {
   countsFromReady,
   fixedEnd,
   mayStartBefore,
-  lengthRange, startRange,
+  lengthRange,
+  startRange,
   type CommonSpec,
   type Contradiction,
   type FaultKind,
@@ -39,7 +40,8 @@ function timeProblems(spec: CommonSpec, kind: FaultKind<never>): Contradiction[]
   if (earliest > latest)
     return problem("at", "The end of the start range is before its beginning.", "[earliest, latest]");
   const [shortest = 0, longest = 0] = lengthRange(spec) ?? [];
-  if (shortest > longest) return problem("for", "The range of durations begins with the longer one.", "[shortest, longest]");
+  if (shortest > longest)
+    return problem("for", "The range of durations begins with the longer one.", "[shortest, longest]");
   if (kind.endsItself && (spec.for ?? spec.until) !== undefined) {
     const key = spec.for === undefined ? "until" : "for";
     return problem(key, `A fault of kind ${spec.kind} ends by itself.`, "neither for nor until");

@@ -5,14 +5,17 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readIncidentChoice, type OwnIncident } from "../../lab/scenario/suite-schema.ts";
 import { measureDisruption } from "../../runner/plans/settling.ts";
 import { nearest } from "../../text/nearest.ts";
-import type { Conditions } from "../suite.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
 import { listIncidentNames, listIncidents } from "./list/list-incidents.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 
 /** The lengths to use in place of the derived ones, by the names of incidents. */
-export type Lengths = ReadonlyMap<string, Pick<Conditions, "length" | "lengthMax">>;
+export type Lengths = ReadonlyMap<
+  string,
+  { readonly length?: Micros | undefined; readonly lengthMax?: Micros | undefined }
+>;
 
 /** An incident of the scenario's own replaces a built-in one of its name. @throws {ScenarioError} for a pattern that matches nothing. */
 export function chooseIncidents(base: IncidentBase, lengths: Lengths = new Map()): Incident[] {

@@ -58,7 +58,12 @@ async function* recordProgram(set, index) {
         const printed = [...lines.values()];
         const end = run.trial.result.endTime / 1e6;
         truths.push(family === "cluster" ? findTruth(printed, end).downtime : findLongestPause(printed));
-        if (timing === row.timings && timing > 2 && hasVaryingCost(measureCost({ ...row, ...range }, outcomes), margins)) count *= 3;
+        if (
+          timing === row.timings &&
+          timing > 2 &&
+          hasVaryingCost(measureCost({ ...row, ...range }, outcomes), margins)
+        )
+          count *= 3;
       }
       const place = { program: `${family} ${index}`, ...variant, row: row.name, timings: row.timings, ...range };
       yield { ...place, requestRate: margins.requestRate, ...packRow(outcomes, truths) };

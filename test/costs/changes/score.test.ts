@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { readRecording, scoreRecording } from "./score.ts";
 
-it("finds longer outages, and passes harmless changes", () => {
+it("finds longer outages, and passes harmless changes, in rows with a single length", () => {
   const score = scoreRecording(readRecording(new URL("timings.jsonl", import.meta.url)));
   console.log(JSON.stringify(score, undefined, 2));
   const { harmless, longerByHalf, doubled, fourfold } = score;
@@ -29,4 +29,16 @@ it("finds longer outages, and passes harmless changes", () => {
       },
     }
   `);
+});
+
+it("does the same in rows whose length varies", () => {
+  const recording = readRecording(new URL("ranges.jsonl", import.meta.url));
+  const { harmless, longerByHalf, doubled, fourfold } = scoreRecording(recording);
+  expect(harmless).toEqual({ red: 1, of: 66, rows: 900 });
+  expect(longerByHalf).toEqual({ red: 15, of: 15 });
+  expect(doubled).toEqual({ red: 24, of: 24 });
+  expect(fourfold).toEqual({ red: 33, of: 33 });
+  // A longer fault hides some of a setting's effect from the log's measure too. So this counts every doubled setting.
+  const byFactor = recording.map((row) => ({ ...row, truth: 100 * row.factor }));
+  expect(scoreRecording(byFactor).doubled).toEqual({ red: 31, of: 33 });
 });

@@ -52,6 +52,30 @@ describe("the log of regular work", () => {
     expect(seconds).toBeLessThan(0.2);
   });
 
+  it("counts nothing for an idle replica that got only the backlog of the start", () => {
+    const measure = (isSecondDue: (second: number) => boolean): number => {
+      const log = new WorkLog();
+      let rhythm = log.readRhythm("rows");
+      const succeed = (caller: string, time: number): void =>
+        log.succeed({ route: log.findRoute("rows", { caller, server: "store" }), begunAt: time }, time);
+      for (let second = 0; second < 100; second++) {
+        if (second === 20) {
+          rhythm = log.readRhythm("rows");
+          log.onFault();
+        }
+        if (second === 40) log.endBlock({ since: 20_000 * MS, isBetween: ({ caller }) => caller === "w2" });
+        succeed("w1", second * 1_000 * MS);
+        if (isSecondDue(second) && (second < 20 || second >= 40)) succeed("w2", (second * 1_000 + 100) * MS);
+      }
+      const history = log.read(100_000 * MS, []).get("rows")!;
+      const outages = joinOutages(listWorkOutages(history, { rhythm, firstAt: 0, rests: [] }), []);
+      return outages.reduce((sum, { from, to }) => sum + to - from, 0) / 1e6;
+    };
+    expect(measure((second) => second < 3)).toBe(0);
+    // A shard with a fifth of the work is down for the 20 s in which it does not run.
+    expect(measure((second) => second % 4 === 0)).toBeCloseTo(20, 0);
+  });
+
   it.for([
     ["store", 9],
     ["another node", 0],

@@ -136,8 +136,7 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
       injector = new Injector(steering, { scenario: loaded.scenario, space, limits, strategy, random });
     };
     const views = strategy.next?.some(isAtHolder) === true ? [leasesView] : [];
-    const extensions =
-      strategy.actions.length > 0 ? [() => ({ addsFaults: true, views, connect, review })] : [];
+    const extensions = strategy.actions.length > 0 ? [() => ({ addsFaults: true, views, connect, review })] : [];
     const run = await runWritten(loaded, { ...options, extensions });
     const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
     const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];
