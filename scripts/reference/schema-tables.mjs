@@ -58,7 +58,12 @@ function written(value) {
 }
 
 /** Words for the schemas that have an id. */
-const NAMED_VALUES = { Latency: "latency", FaultStart: "duration, [duration, duration] or call", FaultState: "state" };
+const NAMED_VALUES = {
+  Latency: "latency",
+  FaultStart: "duration, [duration, duration] or call",
+  FaultLength: "duration or [duration, duration]",
+  FaultState: "state",
+};
 
 /** Describes the values of a field. */
 export function takes(schema) {
