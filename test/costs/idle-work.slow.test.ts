@@ -20,19 +20,37 @@ async function measureDowntime(scenario: object) {
 }
 
 it.for([
-  ["only twice", "setTimeout", ["POST /rows to store"]],
-  ["every 25 s", "setInterval", ["POST /rows to store", "POST /sessions to store"]],
-] as const)("measures a call that comes %s only if it goes on", async ([, timer, measured]) => {
+  ["for each client that connects", 0, false],
+  ["every 25 s too", 25_000, true],
+] as const)("measures a call that comes %s only if it goes on", async ([, period, isMeasured]) => {
   const run = write(
-    `${timer}.mjs`,
-    `const post = (path) => fetch("http://store" + path, { method: "POST" }).then((answer) => answer.text(), () => {});
-     setInterval(post, 1000, "/rows");
-     post("/sessions");
-     ${timer}(post, 25_000, "/sessions");`,
+    `server-${period}.mjs`,
+    `import { createServer } from "node:http";
+     import { text } from "node:stream/consumers";
+     const post = (path) => fetch("http://store" + path, { method: "POST" }).then((answer) => answer.text(), () => {});
+     const elements = [];
+     createServer(async (asked, answer) => {
+       const body = await text(asked);
+       await post(asked.url === "/open" ? "/sessions" : "/rows");
+       if (asked.url === "/put") elements.push(body);
+       answer.end((asked.url === "/take" && elements.shift()) || "null");
+     }).listen(80);
+     if (${period} > 0) setInterval(post, ${period}, "/sessions");`,
   );
-  const nodes = [STORE, { name: "worker", run, after: "store" }];
-  const faults = [{ kind: "kill", node: "store", at: "5s", for: "2s" }];
-  expect(Object.keys(await measureDowntime({ nodes, faults, duration: "30s" })).sort()).toEqual(measured);
+  const client = write(
+    "client.mjs",
+    `const send = (path, body) => fetch("http://server" + path, { method: "POST", body }).then((answer) => answer.json());
+     export const open = async () => void (await send("/open"));
+     export const enqueue = (value) => send("/put", String(value));
+     export const dequeue = () => send("/take");`,
+  );
+  const downtime = await measureDowntime({
+    nodes: [STORE, { name: "server", run, after: "store" }],
+    workload: [{ kind: "queue", client, target: "server", clients: 1, rate: "2/s", until: "30s" }],
+    faults: [{ kind: "kill", node: "store", at: "9s", for: "1s" }],
+  });
+  expect(downtime).toHaveProperty(["enqueue"]);
+  expect("POST /sessions to store" in downtime).toBe(isMeasured);
 });
 
 it("says that an outage has not ended if a step is refused to the end of the run", async () => {

@@ -19,7 +19,7 @@ import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
 import type { Annotations, OutagePeriods } from "../../trace/annotations.ts";
 import { overlapLog, type OverlapLog, type ReplicaOverlap } from "../regular/overlap.ts";
 import { readOwnCalls, type OwnCalls } from "../regular/own-calls.ts";
-import { findGapMax, keepAwaited, measureSharedControl } from "../recovery/control.ts";
+import { findGapMax, keepAwaited, keepRegular, measureSharedControl } from "../recovery/control.ts";
 import { servingLog, type ServingLog } from "../serving/serving-log.ts";
 import { readServing, type Serving } from "../serving/serving.ts";
 import { confirmStandbys } from "../serving/standbys.ts";
@@ -91,8 +91,11 @@ export class OutageMeter implements TraceListener {
     const { work: guessed = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
     const readControl = async (): Promise<RegularWork[] | undefined> =>
       (await runs.probeSharedControl(measureSharedControl(guessed), findGapMax(guessed))).value;
-    const control = guessed.every(showsRhythm) ? undefined : await readControl();
-    const work = guessed.filter((kind) => showsRhythm(kind) || (control?.some(({ id }) => id === kind.id) ?? true));
+    // A client that records a history connects at the start, and again for its final reads. Its server's calls then look like a slow job.
+    const doubtful = this.#log.run.stack?.hasHistory === true ? guessed.filter((kind) => !showsRhythm(kind)) : [];
+    const control = doubtful.length === 0 ? undefined : await readControl();
+    const confirmed = keepRegular(doubtful, control ?? doubtful).map(({ id }) => id);
+    const work = guessed.filter((kind) => !doubtful.includes(kind) || confirmed.includes(kind.id));
     this.#rare = rare;
     this.baseline = { work, replies: (await runs.readBaseline(USUAL)).value, ownCalls: await readOwnCalls(runs, work) };
     // Of two timers that fire together the same one always wins, which only looks like a leader.
@@ -193,10 +196,7 @@ export class OutageMeter implements TraceListener {
 
 export const outageMeter = defineView((views) => new OutageMeter(views));
 
-/**
- * False if one gap is most of what the baseline has seen of some work. That may be a slow job. But a client that connects at the start,
- * and again for its final reads, looks the same. Only a longer run tells the two apart.
- */
+/** False if one gap is most of what the baseline has seen of some work. */
 function showsRhythm({ rhythm: { successes, meanGap, gapMax } }: RegularWork): boolean {
   return gapMax <= (2 / 3) * meanGap * (successes - 1);
 }
