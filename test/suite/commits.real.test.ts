@@ -29,10 +29,10 @@ describe("a suite", () => {
     edit("main.mjs", "28000", "2800");
     const worse = run("run shop.yaml --reporter default,github --output-file.junit=junit.xml");
     expect(worse).toMatchObject(
-      ends(1, /^✗ shop › vat is unreachable got worse\n {2}downtime \S+ s → 3\d[^]*1 worse, 1 unchanged/),
+      ends(1, /^✗ shop › vat is unreachable got worse\n {2}downtime \S+ s → 5\d[^]*1 worse, 1 unchanged/),
     );
     expect(read("summary.md")).toMatch(
-      /^## Faultline: 1 worse, 1 unchanged\n\n- ❌ .*failed requests \d+ → 3\d\b.*--seed incident/,
+      /^## Faultline: 1 worse, 1 unchanged\n\n- ❌ .*failed requests \d+ → 5\d\b.*--seed incident/,
     );
     const [, unserved] = /failed requests \d+ → (\d+)/.exec(read("summary.md")) ?? [];
     expect(read("summary.md")).toMatch(new RegExp(`^\\| vat is unreachable .* \\| ${unserved} \\|`, "m"));
