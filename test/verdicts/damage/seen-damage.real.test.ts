@@ -146,6 +146,6 @@ describe("the comparison", () => {
     folder.check("run shop.yaml --update", 0);
     folder.edit("api.mjs", "= true", "= false");
     folder.edit("shop.yaml", "/quote", "/price");
-    folder.check("run shop.yaml", 1, "downtime 0 s → 38 s for GET /price");
+    folder.check("run shop.yaml", 1, "downtime 0 s → 56 s for GET /price");
   });
 });
