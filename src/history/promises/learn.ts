@@ -12,7 +12,7 @@ import {
   type Exchange,
   type PromiseName,
 } from "./audit.ts";
-import { fitCounters, listMiscounts, listStaleCounts } from "./counters.ts";
+import { fitCounters, isTooHigh, isTooLow, listMiscounts, listStaleCounts } from "./counters.ts";
 import { fitRegisters } from "./register-fit.ts";
 import { countLosses, listStaleReads, type Evidence } from "./registers.ts";
 
@@ -59,7 +59,7 @@ export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
   const { registers, counters } = meanings;
   const losesData = (run: Evidence, phase?: "later"): boolean =>
     registers.some((model) => countLosses(model, run, phase) > 0) ||
-    counters.some((model) => listMiscounts(model, run, phase).length > 0);
+    counters.some((model) => listMiscounts(model, run, phase).some(isTooLow));
   const isStale = (run: Evidence): boolean =>
     registers.some((model) => listStaleReads(model, run).length > 0) ||
     counters.some((model) => listStaleCounts(model, run).length > 0);
@@ -91,7 +91,7 @@ export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
   const hasHeld: Record<PromiseName, boolean> = {
     agree: !differences.some(isData),
     kept: isKept,
-    counted: true,
+    counted: !runs.some((run) => counters.some((model) => listMiscounts(model, run).some(isTooHigh))),
     durable: isDurable,
     fresh: ![...runs, toEvidence(stalled)].some(isStale),
   };
@@ -121,7 +121,10 @@ export function guessReading(audit: Audit): Reading {
   };
 }
 
-/** A read that no meaning explains, such as one page of a list, is used only if there is no other. */
+/**
+ * A read that no meaning explains, such as one page of a list, is used only if there is no other. So is a counter that only the first
+ * run has right: a mistake that shows on slow links must not make the counter look like no data.
+ */
 function fitMeanings(runs: readonly Evidence[]): Meanings {
   const { steps } = (runs[0] as Evidence).audit;
   const reads = [...steps.keys()].filter((step) => steps[step]?.isWrite === false);
@@ -136,7 +139,8 @@ function fitMeanings(runs: readonly Evidence[]): Meanings {
     (step) => hasValue(step) && all.some(({ effects }) => effects[step] === "sets"),
   );
   const counters = reads.flatMap((step) => fitCounters(step, runs, setters));
-  return { registers: exact.length + counters.length > 0 ? exact : all, counters };
+  if (exact.length + counters.length > 0) return { registers: exact, counters };
+  return { registers: all, counters: reads.flatMap((step) => fitCounters(step, runs.slice(0, 1), setters)) };
 }
 
 function findAcknowledgements(audits: readonly Audit[]): (Acknowledgement | undefined)[] {

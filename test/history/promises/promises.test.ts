@@ -141,3 +141,19 @@ it("reads a list by the step that has the key, if two steps of a round send one 
   const { registers } = learn({ calm: run, slow: run, stalled: run, restart: run });
   expect(registers).toMatchObject([{ cell: "key", effects: ["none", "sets", "none"] }]);
 });
+
+it("still knows a counter that slow links make too high, and promises only what has held", () => {
+  const own = [
+    { name: "POST /likes", isWrite: true, scope: "round", hasKey: false, hasId: false },
+    { name: "GET /likes", isWrite: false, scope: "all", hasKey: false, hasId: false },
+  ] as const;
+  const count = (...totals: number[]) => {
+    const reads = members.map((node, i): Part => ({ step: 1, node, phase: "final", leaves: { total: totals[i]! } }));
+    return { ...audit([{ step: 0 }, { step: 0 }, ...reads].map((part) => ({ key: "", ...part }))), steps: own };
+  };
+  const right = count(2, 2);
+  const lesson = learn({ calm: right, slow: count(3, 4), stalled: right, restart: right });
+  expect(lesson.judgeable).toContain("counted");
+  expect(lesson.promises).toEqual(["kept", "durable", "fresh"]);
+  expect(listBreaches(count(3, 3), lesson, ["counted"]).map(({ promise }) => promise)).toEqual(["counted"]);
+});
