@@ -71,6 +71,16 @@ describe.runIf(IS_SUPPORTED)("faultline shell", () => {
     expect(code).toBe(1);
   });
 
+  it("imports a main file that ends in a loop with await, and lets no time pass for it", () => {
+    folder.write(
+      "loop.mjs",
+      "export let ticks = 0;\nfor (;;) await new Promise((go) => setTimeout(go, 100, ticks++));",
+    );
+    folder.write("loop.yaml", "nodes: [{ name: js, run: ./loop.mjs }]\nduration: 2s");
+    const line = '(await import("./loop.mjs")).ticks';
+    expect(shell("loop.yaml", "--on", "js", "--at", "1050ms", "-c", line).stdout).toBe("11\n");
+  });
+
   it("evaluates lines in the process of a Node.js program", () => {
     const lines = [
       'const own = require("./counter.cjs")',

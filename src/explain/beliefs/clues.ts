@@ -44,6 +44,8 @@ export function gatherClues(run: FailedRun): Clues {
   const key = violation.facts?.["key"] ?? violation.anomaly?.key ?? operations[culprit]?.key ?? firstLine;
   const changed = violation.record >= 0 && violation.record < trace.count ? trace.record(violation.record) : undefined;
   const values = operations.filter((_, i) => i !== culprit).map(({ value }) => value);
+  // The prose of a rule may also name the values that would have been right.
+  const answer = operations[culprit]?.f === "read" ? JSON.stringify(operations[culprit].value) : violation.observed;
   return {
     time,
     since: faults.length > 0 ? Math.min(...faults.map(({ startedAt }) => startedAt)) : time - RECENT,
@@ -51,7 +53,7 @@ export function gatherClues(run: FailedRun): Clues {
     blamed: own,
     keys: listWords(String(key)),
     expected: listWords(`${violation.expected} ${JSON.stringify(values)}`),
-    observed: listWords(violation.observed),
+    observed: listWords(answer),
     mentioned: new Set(
       `${account.checker} ${violation.message} ${String(key)} ${changed?.kind === "state" ? changed.key : ""}`.split(
         /[^\w.>-]+/,

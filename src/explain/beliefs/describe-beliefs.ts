@@ -97,7 +97,8 @@ function rateAll(
 /** Of the entries of one collection, only the most telling gets a row. So does one of several names for the same changes. */
 function chooseRows(all: readonly Rated[]): Rated[] {
   const byScore = (a: Rated, b: Rated): number => b.score - a.score;
-  const best = all.filter(({ isState }) => !isState).sort(byScore)[0];
+  const variables = all.filter(({ isState }) => !isState).sort(byScore);
+  const [best] = variables;
   const entry = best !== undefined && best.score >= SCORE_MIN ? /^.*?>[^.>]*[.>]/.exec(best.path)?.[0] : undefined;
   const ranked = all
     .map((row) =>
@@ -110,14 +111,14 @@ function chooseRows(all: readonly Rated[]): Rated[] {
   const nameFamily = ({ path }: Rated): string => path.replace(/>[^.>]*/g, ">").replace(/\.\w*\d\w*(?=\.|$)/g, ".");
   const rows: Rated[] = [];
   for (const row of ranked) {
-    const twin = rows.findIndex((other) => haveSameChanges(row, other));
-    // A state has the name that the user gave it, and its variable has the lines.
-    if (twin >= 0 && rows[twin]?.isState === true && !row.isState)
-      rows[twin] = { ...row, path: `${rows[twin].path} (${row.path})` };
-    else if (twin < 0 && rows.length < ROWS_MAX && rows.every((other) => nameFamily(other) !== nameFamily(row)))
-      rows.push(row);
+    const isNew = rows.every((other) => !haveSameChanges(row, other) && nameFamily(other) !== nameFamily(row));
+    if (isNew && rows.length < ROWS_MAX) rows.push(row);
   }
-  return rows;
+  // A state has the name that the user gave it, and its variable has the lines.
+  return rows.map((row) => {
+    const twin = row.isState ? variables.find((other) => haveSameChanges(other, row)) : undefined;
+    return twin === undefined ? row : { ...twin, path: `${row.path} (${twin.path})` };
+  });
 }
 
 function haveSameChanges(first: Rated, second: Rated): boolean {
@@ -134,13 +135,16 @@ interface Told {
   readonly line: VariableLine | undefined;
 }
 
-/** The first two rows get two sentences each. */
+/** The first two rows get two sentences each. A row in which no node stands out comes last. */
 function listTold(rows: readonly Rated[], nodes: readonly string[]): Told[] {
-  const byRow = rows.map((row) => {
-    const isNews = ({ node, time, isInitial }: VariableChange): boolean =>
-      nodes.includes(node) && (isInitial !== true || row.ends[node]?.some((end) => end < time) === true);
-    return row.telling.filter(isNews).map((change): Told => ({ row, change, line: row.lines[change.line ?? -1] }));
-  });
+  const isPlain = ({ odd }: Rated): number => Number(odd.length === 0);
+  const byRow = rows
+    .toSorted((a, b) => isPlain(a) - isPlain(b))
+    .map((row) => {
+      const isNews = ({ node, time, isInitial }: VariableChange): boolean =>
+        nodes.includes(node) && (isInitial !== true || row.ends[node]?.some((end) => end < time) === true);
+      return row.telling.filter(isNews).map((change): Told => ({ row, change, line: row.lines[change.line ?? -1] }));
+    });
   const [first = [], second = [], ...others] = byRow;
   const inOrder = [
     ...first.slice(0, 2),
@@ -162,12 +166,12 @@ function describeChange({ row, change, line }: Told, clues: Clues): Beliefs["cha
   const name = row.path.replace(/^.* \((.*)\)$/, "$1");
   const isRestart = before !== undefined && before.time <= endedAt;
   const action = isRestart
-    ? `has ${name} = ${show(value)} after its restart, and had ${show(before.value)} before`
+    ? `had ${name} = ${show(before.value)} before its restart, and now gets ${show(value)}`
     : before === undefined || before.value === null
       ? `sets ${name} to ${show(value)}`
       : `changes ${name} from ${show(before.value)} to ${show(value)}`;
   const owner = line === undefined || line.owner === "" || line.owner === "closure" ? "" : ` in ${line.owner}()`;
   const isKept = row.now.get(node) === change && time < clues.since;
-  const text = `${node} ${action}${isRestart ? "" : owner}${isKept ? ", and still has that value" : ""}.`;
+  const text = `${node} ${action}${owner}${isKept ? ", and still has that value" : ""}.`;
   return { time, record, text, ...(line && { place: { file: line.file, line: line.line } }) };
 }

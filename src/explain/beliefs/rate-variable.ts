@@ -27,6 +27,8 @@ const WEIGHTS = {
   lostInRestart: 3,
   /** It has fallen, although it only rose before the faults. */
   fell: 4,
+  /** One node that is concerned has another value than the rest, long after the last change. */
+  staysOdd: 3,
   hasKey: 2,
   differs: 2,
   /** The nodes agreed on it before the faults. */
@@ -49,6 +51,9 @@ const CHANGES_USUAL = 6;
 const DATA_SHARE = 0.6;
 /** A claim of two nodes that is shorter than this is the usual hand-over. */
 const HAND_OVER: Micros = 100_000;
+
+/** After this time without a change, a difference is no mere lag. */
+const SETTLED: Micros = 10_000_000;
 
 /** The changes of one variable up to the failure. */
 export interface History {
@@ -97,6 +102,8 @@ export function rateVariable(history: History, clues: Clues): Rating {
     (node) => byNode.get(node)?.findLast(({ time }) => time < clues.since)?.value ?? null,
   );
   const values = new Set(all.map(({ value }) => value));
+  const outliers = listOddNodes(new Map([...now.keys()].map((node) => [node, valueOf(node)])));
+  const isSettled = recent.length > 0 && recent.every(({ time }) => time < clues.time - SETTLED);
   const observations: Readonly<Record<keyof typeof WEIGHTS, boolean | number>> = {
     heldLostValue: lacking.length > 0,
     changedByLastRequest: ofRequest.length > 0,
@@ -104,6 +111,7 @@ export function rateVariable(history: History, clues: Clues): Rating {
     claimedByBoth: claimants.filter((node) => clues.blamed.includes(node)).length > 1,
     lostInRestart: forgotten.length > 0,
     fell: falls.length > 0,
+    staysOdd: isSettled && outliers.some((node) => clues.blamed.includes(node) && byNode.has(node)),
     hasKey,
     differs: (differs || claimants.length > 0) && recent.length > 0,
     diverged: differs && claimants.length === 0 && recent.length > 0 && new Set(usual).size === 1,
@@ -115,7 +123,7 @@ export function rateVariable(history: History, clues: Clues): Rating {
     isSize: isSizePath(path),
     isOfOneCall: /\(\d+\)/.test(path) && all.every(({ isInitial }) => isInitial !== true),
     hasLabels: [...values].some(isLabel) || (values.has(OBJECT_TEXT) && values.size <= 2),
-    isBusy: isData ? 0 : Math.log2(Math.max(1, all.length / byNode.size / CHANGES_USUAL)),
+    isBusy: isData || isSettled ? 0 : Math.log2(Math.max(1, all.length / byNode.size / CHANGES_USUAL)),
     isDeep: path.split(/[.>]/).length - 1,
   };
   const score = Object.entries(WEIGHTS).reduce(
@@ -123,13 +131,13 @@ export function rateVariable(history: History, clues: Clues): Rating {
     0,
   );
   const setbacks = [...forgotten, ...falls];
+  const others = [...now.keys()].filter((node) => !concerned.includes(node));
+  const isShared =
+    concerned.length > 1 && !differs && others.some((node) => valueOf(node) !== valueOf(concerned[0] ?? ""));
   const odd =
-    [
-      claimants,
-      lacking,
-      setbacks.map(({ node }) => node),
-      listOddNodes(new Map([...now.keys()].map((node) => [node, valueOf(node)]))),
-    ].find(({ length }) => length > 0) ?? [];
+    [claimants, lacking, setbacks.map(({ node }) => node), isShared ? concerned : [], outliers].find(
+      ({ length }) => length > 0,
+    ) ?? [];
   const latest = [...new Set([...odd, ...compared])].flatMap((node) => now.get(node) ?? []);
   const telling = [
     ...new Set([...(lacking.length > 0 && lost ? [lost] : []), ...setbacks.slice(-1), ...ofRequest, ...latest]),

@@ -3,6 +3,8 @@ import type { AccountStep } from "../../results/cluster-explanation.ts";
 import { NO_SPLIT_BRAIN } from "../../results/damage.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
 import type { ViolatedVerdict } from "../../results/verdict.ts";
+import { isProcessRecord } from "../../trace/process-ends.ts";
+import type { StateRecord } from "../../trace/record.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import type { ClusterCore } from "./core.ts";
 import { isPowerLoss } from "./power-losses.ts";
@@ -43,11 +45,15 @@ function classify(
   if (checker === NO_SPLIT_BRAIN || (hasTwoLeaders && !checker.startsWith("nodes-"))) return "twoLeaders";
   if (checker === PROMISE_WORDS.agree.rule || checker.startsWith("nodes-converge ")) return "diverged";
   if (checker === PROMISE_WORDS.counted.rule || anomaly === "took-effect-twice") return "repeated";
-  if (checker === PROMISE_WORDS.fresh.rule || anomaly === "stale-read") return "stale";
-  if (anomaly !== "lost-write") return undefined;
   const causes = marks.flatMap((mark) => (mark.type === "fault" ? mark : []));
-  const losses = run.members.flatMap((node) => run.statesOf(node).filter(isPowerLoss));
-  if (causes.some(({ periods }) => periods.some(({ from }) => losses.some(({ time }) => time === from.time))))
-    return "unsynced";
+  const isCause = ({ time }: StateRecord): boolean =>
+    causes.some(({ periods }) => periods.some(({ from }) => from.time === time));
+  if (checker === PROMISE_WORDS.fresh.rule || anomaly === "stale-read") {
+    // A node that has forgotten a write in its own restart has another mistake than one that is behind.
+    const readers = marks.flatMap((mark) => (mark.type === "operation" && mark.tone === "bad" ? mark.node : []));
+    return readers.some((node) => run.statesOf(node).filter(isProcessRecord).some(isCause)) ? undefined : "stale";
+  }
+  if (anomaly !== "lost-write") return undefined;
+  if (run.members.flatMap((node) => run.statesOf(node).filter(isPowerLoss)).some(isCause)) return "unsynced";
   return causes.length > 0 && run.members.length > 1 ? "unreplicated" : undefined;
 }

@@ -1,6 +1,10 @@
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
 import { buildPageContent } from "../../../src/report/model/page-content.ts";
 import { summarizeLine } from "../../../src/trace/log-lines.ts";
+import { attempt } from "../../runner/script/helpers.ts";
 import { runStack } from "./stack.ts";
 
 const SENDERS = {
@@ -29,6 +33,19 @@ faults: [{ kind: kill, at: { before: 'n1 -> n2 ${pattern}' } }]\nduration: 2s`,
   expect(Math.round(result.faults[0]!.startedAt / 200_000)).toBeGreaterThanOrEqual(3);
   const { messageTypes } = buildPageContent(result, trace, { isBare: false }).model;
   expect(messageTypes.map(({ one }) => one)).toContain("install");
+});
+
+it.each(["line", "datagram"] as const)("gives a script each %s of JSON as a message", async (kind) => {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-lines-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const run = join(folder, "a.js");
+  const sending = 'if (process.env.ID === "n1") setTimeout(() => send(\'{"type":"install","shard":2}\'), 200);';
+  writeFileSync(run, `${SENDERS[kind]}\n${sending}`);
+  const { error } = await attempt({ nodes: [{ name: "n", count: 2, run, env: { ID: "{id}" } }] }, async (sim) => {
+    await sim.waitForMessage("n1 -> n2 install");
+    expect(sim.messages()).toMatchObject([{ from: "n1", to: "n2", name: "install", body: { shard: 2 } }]);
+  });
+  expect(error).toBeUndefined();
 });
 
 it("keeps the fields of a printed line of JSON, without those of its logger", () => {

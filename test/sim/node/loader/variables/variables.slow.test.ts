@@ -112,6 +112,34 @@ describe("a failure", () => {
     expect(text).toMatch(/10\.\d+ s +n1 changes isLeader from false to true\. +\S*peer\.mjs:\d+/);
   });
 
+  it("names the function that replaced an acknowledged value by an older one", async () => {
+    const program = `const { json } = require("node:stream/consumers");
+const store = { value: null, first: null };
+function restoreFirst() {
+  store.value = store.first;
+}
+require("node:http").createServer(async (request, response) => {
+  if (request.method === "PUT") {
+    const { value } = await json(request);
+    store.value = value;
+    if ((store.first ??= value) !== value) setTimeout(restoreFirst);
+  }
+  response.setHeader("content-type", "application/json").end(JSON.stringify({ value: store.value }));
+}).listen(8000);`;
+    const yaml = `nodes: [{ name: n, count: 2, run: a.js }]
+workload:
+  - kind: http
+    target: http://n1:8000
+    clients: 1
+    rate: 2/s
+    steps:
+      - { request: PUT /x, json: { value: "{n}" }, as: { write: x, value: json.value } }
+      - { request: GET /x, as: { read: x, value: json.value } }
+duration: 3s`;
+    const { result } = await runForPage(yaml, { "a.js": program });
+    expect(formatAccount(result)).toMatch(/n1 changes store.value from 2 to 1 in restoreFirst\(\)\. +\S*a\.js:4/);
+  });
+
   it("has no table if no variable bears on it", async () => {
     const program = "let ticks = 0;\nsetInterval(() => { if (++ticks > 5) throw new Error('worn out'); }, 100);";
     const { result } = await runForPage("nodes: [{ run: a.js }]\nduration: 1s", { "a.js": program });
