@@ -1,18 +1,19 @@
 // Measures whether the metrics are true, on the generated programs of `test/costs`.
 //
-//   npm run bench:costs -- [--set NAME] [--runs N] [--family NAME] [--checkout FOLDER]
+//   npm run bench:costs -- [--set NAME] [--runs N] [--uneven] [--family NAME] [--checkout FOLDER]
 //
 // Any name gives a new set of programs. Each wrong value is printed with the index of its program.
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { draw } from "../test/costs/generate.mjs";
+import { draw, FAMILIES, UNEVEN_FAMILIES } from "../test/costs/generate.mjs";
 import { isFalseOutage, scoreRun, sumScores } from "../test/costs/score.mjs";
 
 const { values } = parseArgs({
   options: {
     set: { type: "string", default: "bench" },
     runs: { type: "string", default: "420" },
+    uneven: { type: "boolean", default: false },
     family: { type: "string" },
     checkout: { type: "string", default: join(import.meta.dirname, "..") },
   },
@@ -21,9 +22,13 @@ const { runScenario } = await import(pathToFileURL(resolve(values.checkout, "dis
 
 const runs = [];
 for (let index = 0; index < Number(values.runs); index++) {
-  const { family, shape, fault, victim, config, usualGap } = draw(values.set, index);
+  const { family, shape, fault, victim, config, usualGap } = draw(
+    values.set,
+    index,
+    values.uneven ? UNEVEN_FAMILIES : FAMILIES,
+  );
   if (values.family?.split(",").includes(family) === false) continue;
-  const run = await scoreRun(runScenario, { set: values.set, index });
+  const run = await scoreRun(runScenario, { set: values.set, index, isUneven: values.uneven });
   runs.push(run);
   const wrong = Object.entries(run.metrics).filter(
     ([metric, score]) => !score.isRight || (metric === "downtime" && isFalseOutage({ family, ...score })),

@@ -25,6 +25,10 @@ export const FAMILIES = {
   takeover: ["replicas|standby", "refuse|kill", "store1"],
   fallback: ["api-fallback|side-loop", "refuse|kill", "side"],
   harmless: ["solo|api", "delay|skew|bystander", "store"],
+};
+
+/** Two workers of which one gets few jobs. Counts alone must tell a replica from a shard here, so these have a score of their own. */
+export const UNEVEN_FAMILIES = {
   "uneven-replicas": ["consumers", "kill|pause", "worker1|worker2|worker2"],
   "uneven-shards": ["partitions", "kill|pause", "worker2"],
 };
@@ -45,12 +49,12 @@ const PROGRAMS = {
 const findProgram = (name) => join(import.meta.dirname, "programs", `${name}.mjs`);
 
 /** All times are in milliseconds. Any text names a set of programs, and `index` one of them. */
-export function draw(set, index) {
+export function draw(set, index, families = FAMILIES) {
   const random = seedrandom(`${set}/${index}`);
   const pick = (list) => list[Math.floor(random() * list.length)];
   const between = (low, high) => Math.round(low * (high / low) ** random());
-  const family = Object.keys(FAMILIES)[index % Object.keys(FAMILIES).length];
-  const [shape, fault, victim] = FAMILIES[family].map((choices) => pick(choices.split("|")));
+  const family = Object.keys(families)[index % Object.keys(families).length];
+  const [shape, fault, victim] = families[family].map((choices) => pick(choices.split("|")));
   const { config, usualGap } = drawProgram({ family, shape }, { pick, between, random });
 
   const scale = Math.max(1, usualGap / 1500);

@@ -11,7 +11,10 @@ export interface Share {
   readonly of: number;
 }
 
-export function scoreRun(run: typeof runScenario, program: { set: string; index: number }): Promise<ScoredRun>;
+export function scoreRun(
+  run: typeof runScenario,
+  program: { set: string; index: number; isUneven?: boolean },
+): Promise<ScoredRun>;
 
 export function sumScores(runs: readonly ScoredRun[]): {
   readonly right: Readonly<Record<string, Share>>;

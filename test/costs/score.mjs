@@ -1,5 +1,5 @@
 // Compares the metrics of generated runs with their truth.
-import { draw, HARMLESS } from "./generate.mjs";
+import { draw, FAMILIES, HARMLESS, UNEVEN_FAMILIES } from "./generate.mjs";
 import { findTruth } from "./truth.mjs";
 
 const TOLERANCE = 0.15;
@@ -7,8 +7,8 @@ const TOLERANCE = 0.15;
 const OUTAGE_MIN_MS = 1000;
 
 /** @returns for each metric whose truth is known: that truth, the measured value, and whether that is right. Times are in ms. */
-export async function scoreRun(runScenario, { set, index, seed = 1 }) {
-  const drawn = draw(set, index);
+export async function scoreRun(runScenario, { set, index, seed = 1, isUneven = false }) {
+  const drawn = draw(set, index, isUneven ? UNEVEN_FAMILIES : FAMILIES);
   // Further runs may repeat the records of this one.
   const lines = new Map();
   const on = ({ id, kind, node, time, value, fields }) => {

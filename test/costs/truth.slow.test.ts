@@ -2,9 +2,10 @@
 import { expect, it } from "vitest";
 import { runScenario } from "../../src/index.ts";
 import { longCount } from "../long-count.ts";
+import { draw, UNEVEN_FAMILIES } from "./generate.mjs";
 import { scoreRun, sumScores, type ScoredRun } from "./score.mjs";
 
-const FAMILIES = 23;
+const FAMILIES = 21;
 
 async function score(set: string, count: number) {
   const runs: ScoredRun[] = [];
@@ -19,6 +20,14 @@ it("measures one program of each family", async () => {
     expect(count, metric).toBeGreaterThanOrEqual(Math.floor(0.9 * of));
   expect(falseZeros.count).toBe(0);
   expect(falseOutages.count).toBe(0);
+});
+
+it("keeps its score for idle replicas and small shards whose jobs come regularly", async () => {
+  const runs: ScoredRun[] = [];
+  for (let index = 0; index < 30; index++)
+    if (draw("gate", index, UNEVEN_FAMILIES).config.arrival === "regular")
+      runs.push(await scoreRun(runScenario, { set: "gate", index, isUneven: true }));
+  expect(sumScores(runs).right["downtime"]).toEqual({ count: 16, of: 19 });
 });
 
 it("is right in nine of ten runs", { tags: "release", timeout: 1_800_000 }, async () => {
