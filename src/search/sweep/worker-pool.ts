@@ -99,7 +99,7 @@ export class WorkerPool implements Executor {
    * Gives a job to the worker that was free last, whose caches have the runs of the job before.
    *
    * @param title  Names the job in an error.
-   * @returns `undefined` after {@link stop}.
+   * @returns `undefined` after {@link stop} or {@link close}.
    */
   ask(job: unknown, title: string, onProgress?: (progress: never) => void): Promise<unknown> {
     return this.#inTurn("push", async () => {
@@ -207,7 +207,9 @@ export class WorkerPool implements Executor {
     this.#graceTimer = setTimeout(killLate, this.batchMax === undefined ? STOP_GRACE_MS : SEARCH_GRACE_MS);
   }
 
+  /** Ends all workers. Work that still runs or waits ends as after {@link stop}: it is neither reported as lost nor repeated. */
   async close(): Promise<void> {
+    this.#isStopped = true;
     this.#isClosed = true;
     clearTimeout(this.#graceTimer);
     await Promise.all([...this.#all].map((worker) => worker.end()));
