@@ -28,7 +28,6 @@ const EXAMPLES: readonly (readonly [command: string, purpose: string])[] = [
   ["run scenarios/shop.yaml --open", "run a scenario once, and open its timeline"],
   ["explore scenarios/shop.yaml --for 2m", "search two minutes for faults that break it"],
   ["sweep scenarios --seeds 1..500", "run every scenario of a folder with 500 seeds"],
-  ['corpus --fixed-by "sync the log"', "mark the saved cases that now pass as fixed"],
 ];
 
 /** Only the help of their verb shows these. */
@@ -40,6 +39,7 @@ const FURTHER_EXAMPLES: typeof EXAMPLES = [
   ["explore shop.yaml --bail", "stop at the first finding"],
   ["explore shop.yaml --runs 1000", "search with a fixed number of runs, as in CI"],
   ["explore shop.yaml --resume", "continue a search that was interrupted"],
+  ['corpus --fixed-by "sync the log"', "mark the saved cases that now pass as fixed"],
 ];
 
 /** What a user must know of a verb before its options make sense. */

@@ -20,7 +20,10 @@ interface VerbGroup {
   readonly verbs: readonly Verb[];
 }
 
-/** The verbs in the groups of the help. Each has its arguments, description and flags, and the file whose `run` does it. */
+/**
+ * The verbs in the groups of the help. Each has its arguments, description and flags, and the file whose `run` does it.
+ * The last group has the verbs that most users never need.
+ */
 export const VERB_GROUPS: readonly VerbGroup[] = [
   {
     title: "Start",
@@ -44,12 +47,6 @@ export const VERB_GROUPS: readonly VerbGroup[] = [
         () => import("./validate.ts"),
       ],
       ["list [paths..]", "list the scenarios of a folder", flags.LIST, () => import("./list.ts")],
-      [
-        "schema [files..]",
-        "print the JSON Schema of scenario files, for editors",
-        flags.SCHEMA,
-        () => import("./schema.ts"),
-      ],
     ],
   },
   {
@@ -64,10 +61,10 @@ export const VERB_GROUPS: readonly VerbGroup[] = [
         () => import("./explore.ts"),
       ],
       [
-        "corpus [paths..]",
-        "run the saved regression cases, or mark them as fixed",
-        flags.CORPUS,
-        () => import("./corpus.ts"),
+        "merge <paths..>",
+        "join the shards of a run or a sweep from several machines",
+        flags.MERGE,
+        () => import("./merge.ts"),
       ],
     ],
   },
@@ -108,24 +105,25 @@ export const VERB_GROUPS: readonly VerbGroup[] = [
         flags.CHECK,
         () => import("./check.ts"),
       ],
-      ["env [command..]", "set variables in any shell, and run a test again", flags.ENV, () => import("./env.ts")],
     ],
   },
   {
-    title: "Scale",
+    title: "Other commands",
     verbs: [
       [
-        "merge <paths..>",
-        "join the shards of a run or a sweep from several machines",
-        flags.MERGE,
-        () => import("./merge.ts"),
+        "corpus [paths..]",
+        "run the saved regression cases, or mark them as fixed",
+        flags.CORPUS,
+        () => import("./corpus.ts"),
+      ],
+      ["env [command..]", "set variables in any shell, and run a test again", flags.ENV, () => import("./env.ts")],
+      [
+        "schema [files..]",
+        "print the JSON Schema of scenario files, for editors",
+        flags.SCHEMA,
+        () => import("./schema.ts"),
       ],
       ["worker", "take work for sweeps from a queue in Redis", flags.WORKER, () => import("./worker.ts")],
-    ],
-  },
-  {
-    title: "Database",
-    verbs: [
       [
         "backup <file>",
         "copy the replicated database of a running node to a file",

@@ -34,6 +34,14 @@ describe("the command line", () => {
     expect(faultline(folder.path, ["--version"]).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 
+  it("lists the commands that few users need after the main ones", async () => {
+    const { stdout } = await faultlineInProcess(folder.path, ["--help"]);
+    const [main = "", other = ""] = stdout.split(/^(?:Other commands|Examples):$/m);
+    const listVerbs = (text: string): string[] => text.match(/(?<=^ {2}faultline )\w+/gm) ?? [];
+    expect(listVerbs(other)).toEqual(["corpus", "env", "schema", "worker", "backup", "restore"]);
+    expect(listVerbs(main).filter((verb) => listVerbs(other).includes(verb))).toEqual([]);
+  });
+
   it.each([
     ["no command", [], "Missing command"],
     ["an unknown command", ["rnu", "x.yaml"], 'Unknown command "rnu". Did you mean run?'],
