@@ -16,6 +16,22 @@ function overviewOf(options: Parameters<typeof syntheticRun>[0]): string {
   return renderOverview(buildModel(result, trace), renderer);
 }
 
+/** A run whose first node has a further track, with bands of equal length. */
+function withQueue(describeBand: (index: number) => string, count: number): ReportModel {
+  const { result, trace } = syntheticRun({});
+  const model = buildModel(result, trace);
+  const length = model.endTime / count;
+  const bands = Array.from({ length: count }, (_, index): Band => {
+    const words = describeBand(index);
+    const period = { from: index * length, to: (index + 1) * length };
+    return { ...period, value: words, words, letter: "", tone: "plain", isShown: true, record: index, cause: -1 };
+  });
+  const first = model.nodes[0]!;
+  const rows = [...first.rows, { name: "Queue", instance: "", keys: ["queue"] }];
+  const states = [...first.states, { key: "queue", bands }];
+  return { ...model, nodes: model.nodes.with(0, { ...first, rows, states }) };
+}
+
 describe("the overview", () => {
   it("is XML with its own style and few marks", () => {
     const svg = overviewOf({});
@@ -30,6 +46,19 @@ describe("the overview", () => {
     const text = parse(overviewOf({}), "application/xml").textContent;
     for (const words of ["may write", "nobody for 0.428 s", "partition, 10 s to 40 s", "fenced", "leader, term 2"])
       expect(text).toContain(words);
+  });
+
+  it("has the tracks of the timeline, such as a state of the program's own and a wrong clock", () => {
+    const model = withQueue((index) => (index === 0 ? "idle" : "draining"), 2);
+    const labels = all(parse(renderOverview(model, renderer), "application/xml"), "text").map(
+      (text) => text.textContent,
+    );
+    expect(labels).toEqual(expect.arrayContaining(["queue", "idle", "draining", "clock", "+11 ms"]));
+  });
+
+  it("stays small when a track changes many times in each pixel", () => {
+    const model = withQueue((index) => `${index} waiting`, 20_000);
+    expect(renderOverview(model, renderer).length).toBeLessThan(60_000);
   });
 
   it("stays XML with names and values that look like markup", () => {

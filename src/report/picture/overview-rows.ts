@@ -35,7 +35,8 @@ export function listOverviewRows(
     const first = lanes[0] as NodeLane;
     if (members.length === 1) return { lane: first, members };
     const states = [{ key: first.mainKey, bands: summarizeGroup(lanes, endTime) }];
-    return { lane: { ...first, id: plural(members.length, "node"), rows: [], states, service: undefined }, members };
+    const withoutTracks = { ...first, rows: [], service: undefined, clock: { at: [], value: [] } };
+    return { lane: { ...withoutTracks, id: plural(members.length, "node"), states }, members };
   });
   return rows.sort((a, b) => Number(a.members.length > 1) - Number(b.members.length > 1));
 }

@@ -90,10 +90,10 @@ function layoutOf(model: OverviewModel, width: number): Layout {
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
   const keepsAll = model.latency === undefined || findLaneMarks(model).cutOff.some(({ length }) => length > 0);
   const all = listOverviewRows(model);
-  const chosen = chooseTracks(isNarrow ? [] : all.map(({ lane }) => lane));
+  const chosen = chooseTracks(isNarrow ? [] : all.map(({ lane }) => lane), model.endTime);
   let bottom = top;
   const rows = all
-    .map((row) => ({ ...row, tracks: row.lane.service?.tracks.filter((track) => chosen.has(track)) ?? [] }))
+    .map((row, i) => ({ ...row, tracks: chosen[i] ?? [] }))
     .filter(({ lane, tracks }) => keepsAll || hasChanged(lane) || tracks.length > 0)
     .map((row) => {
       const placed = { ...row, top: bottom };

@@ -1,22 +1,49 @@
-// The locks, work and errors of services in the picture of the whole run.
+// The tracks below the nodes in the picture of the whole run. They come from the same list as those of the timeline.
 import { groupBy } from "../../data/maps.ts";
 import { shorten } from "../../text/words.ts";
-import type { NodeLane, Track } from "../model/model.ts";
+import { listLaneTracks } from "../model/lane-bands.ts";
+import type { Band, NodeLane, Track } from "../model/model.ts";
 import { PALE_WIDTH_MIN, TONE_INKS } from "../page/palette.ts";
 import { boxPath, type SvgPen } from "./svg-pen.ts";
 
 export const TRACK_PITCH = 17;
 const HEIGHT = 15;
 const TRACKS_MAX = 12;
+const BAND_WIDTH_MIN = 1.5;
+/** A state of the user's own may have a name that is wider than the margin. */
+const NAME_LETTERS_MAX = 18;
 const LETTER_WIDTH = 6.1;
 /** A band with room for fewer letters shows only its state. */
 const CUT_LETTERS_MIN = 20;
 
-/** If not all have room, those come first that show more than successes. The timeline has the rest. */
-export function chooseTracks(lanes: readonly NodeLane[]): Set<Track> {
-  const rank = ({ bands }: Track): number => Number(bands.every(({ tone }) => tone === "success"));
-  const tracks = lanes.flatMap(({ service }) => service?.tracks ?? []);
-  return new Set(tracks.sort((a, b) => rank(a) - rank(b)).slice(0, TRACKS_MAX));
+/**
+ * The tracks of each lane. If not all have room, those of services that show more than successes come first, then their other tracks,
+ * and then the states of components. The timeline has the rest.
+ */
+export function chooseTracks(lanes: readonly NodeLane[], endTime: number): Track[][] {
+  const ofServices = new Set(lanes.flatMap(({ service }) => service?.tracks ?? []));
+  const rank = (track: Track): number => {
+    if (!ofServices.has(track)) return 2;
+    return Number(track.bands.every(({ tone }) => tone === "success"));
+  };
+  const byLane = lanes.map((lane) => {
+    // The band beside the node's name already shows the main state.
+    const rows = lane.rows.filter(({ keys }) => !keys.includes(lane.mainKey));
+    return listLaneTracks({ ...lane, rows }, endTime);
+  });
+  const ranked = byLane.flat().sort((a, b) => rank(a) - rank(b));
+  const chosen = new Set(ranked.slice(0, TRACKS_MAX));
+  return byLane.map((tracks) => tracks.filter((track) => chosen.has(track)));
+}
+
+/** A state may change thousands of times in one pixel. Of the bands of one tone that lie within a pixel, only the first is drawn. */
+function thinOut(bands: readonly Band[], x: (time: number) => number): Band[] {
+  const drawnUntil = new Map<Band["tone"], number>();
+  return bands.filter(({ from, to, tone }) => {
+    if (x(to) <= (drawnUntil.get(tone) ?? -Infinity)) return false;
+    drawnUntil.set(tone, Math.max(x(to), x(from) + BAND_WIDTH_MIN));
+    return true;
+  });
 }
 
 export function drawTrack(
@@ -24,10 +51,10 @@ export function drawTrack(
   { name, bands }: Track,
   { top, x }: { readonly top: number; readonly x: (time: number) => number },
 ): void {
-  pen.text(x(0) - 14, top + 11.5, name.toLowerCase(), "ink3", { anchor: "end" });
-  const boxes = bands.map((band) => {
+  pen.text(x(0) - 14, top + 11.5, shorten(name.toLowerCase(), NAME_LETTERS_MAX), "ink3", { anchor: "end" });
+  const boxes = thinOut(bands, x).map((band) => {
     const left = x(band.from);
-    const width = Math.max(1.5, x(band.to) - left);
+    const width = Math.max(BAND_WIDTH_MIN, x(band.to) - left);
     const { fill, thinFill = fill, ...inks } = TONE_INKS[band.tone];
     return { ...band, ...inks, left, width, fill: width < PALE_WIDTH_MIN ? thinFill : fill };
   });
