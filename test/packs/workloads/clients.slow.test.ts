@@ -129,6 +129,37 @@ describe("a client", () => {
     expect(new Set(ran.lines)).toEqual(new Set(["own"]));
   });
 
+  describe("is evaluated again", () => {
+    const HANG = "new Promise(() => {})";
+    /** @param secondCall  The result of the second operation. @returns the files, in the order of their evaluations. */
+    async function listEvaluations(kind: string, secondCall: string): Promise<readonly string[]> {
+      const client = `import { shared } from "./shared.js";
+        console.log("client");
+        let abort;
+        export const close = () => abort?.(new Error("closed"));
+        const call = () => (++shared.calls === 2 ? ${secondCall} : shared.calls);
+        export const generate = call, enqueue = call, dequeue = () => null;`;
+      const yaml = `nodes: [{ name: db, run: ./server.js, env: { ID: db } }]
+workload: [{ kind: ${kind}, client: ./client.js, until: 1s, clients: 1, timeout: 100ms }]`;
+      const shared = `console.log("shared"); export const shared = { calls: 0 };`;
+      const { lines, operations } = await runStack(yaml, { ...STORE, "client.js": client, "shared.js": shared });
+      expect(operations.filter(({ outcome }) => outcome === "info")).toHaveLength(1);
+      return lines;
+    }
+
+    it("without its imports, if a call that timed out still runs after close", async () => {
+      expect(await listEvaluations("unique-ids", HANG)).toEqual(["shared", "client", "client"]);
+    });
+
+    it.each([
+      ["after an error", "unique-ids", `Promise.reject(new Error("lost"))`],
+      ["if close ends the call that timed out", "unique-ids", "new Promise((_, reject) => (abort = reject))"],
+      ["for a queue", "queue", HANG],
+    ])("but not %s", async (_, kind, secondCall) => {
+      expect(await listEvaluations(kind, secondCall)).toEqual(["shared", "client"]);
+    });
+  });
+
   it("loses the connections of its open if it has no close, and survives a driver's error event", async () => {
     const client = `import { connect } from "node:net"; import { once } from "node:events";
       export async function open(node) {
