@@ -93,12 +93,19 @@ describe("the rules of a live run", () => {
     const { anyOf = [] } = checkSchema.toJSONSchema({ io: "input", unrepresentable: "any" });
     const written = anyOf.flatMap(({ properties = {} }) => Object.keys(properties));
     const needOtherRuns = [...Object.keys(LIST_RULES), "leads-to"];
+    const notLive = [...needOtherRuns, "survives-restart"];
     const optedIn = [
       ...defined.flatMap(({ name, live }) => (live === undefined ? [] : name)),
-      ...written.filter((name) => !needOtherRuns.includes(name) && !defined.some((rule) => rule.name === name)),
+      ...written.filter((name) => !notLive.includes(name) && !defined.some((rule) => rule.name === name)),
     ];
     expect(new Set(ruleCases.flatMap(({ rules }) => rules))).toEqual(new Set(optedIn));
     expect(optedIn.filter((name) => !LIVE_SECTION.includes(`\`${name}\``))).toEqual([]);
+  });
+
+  it("do not include survives-restart", () => {
+    const loaded = load({ checks: [{ "survives-restart": "role" }, { "never-decreases": "role" }] });
+    expect(isCheckedLive(loaded, "never-decreases role")).toBe(true);
+    expect(isCheckedLive(loaded, "survives-restart role")).toBe(false);
   });
 
   it("can be asked for by name", () => {
