@@ -20,13 +20,13 @@ const rows = readText("docs/reference/what-a-pass-means.md")
   .filter((line) => line.startsWith("|"))
   .map((line) => line.split("|").map((cell) => cell.trim()));
 
-it.each([...new Set(rows.flatMap((cells) => /^`(.*)`$/.exec(cells[4]!)?.[1] ?? []))])("a scenario takes %s", (line) => {
+it.each([...new Set(rows.flatMap((cells) => /^`(.*)`$/.exec(cells[3]!)?.[1] ?? []))])("a scenario takes %s", (line) => {
   const { problems } = checkScenario({ ...SERVICE, ...(parse(line) as object) }, createCatalog(), "file");
   expect(problems.filter(({ code }) => code !== "SCENARIO_RUN_FILE")).toEqual([]);
 });
 
 it("the table names only rules that exist", () => {
-  const names = rows.flatMap((cells) => cells[3]!.replace(/, (in|with) .*/, "").match(/`[^`]+`/g) ?? []);
+  const names = rows.flatMap((cells) => cells[2]!.replace(/, (in|with) .*/, "").match(/`[^`]+`/g) ?? []);
   const reference = readText("docs/reference/checks.md");
   expect(names).toContain("`work-resumes`");
   expect(names.filter((name) => !reference.includes(`#### ${name}`))).toEqual([]);
