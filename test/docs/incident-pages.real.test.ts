@@ -18,7 +18,7 @@ function expectShown(output: string, page: string, part: string): void {
 }
 
 function createShop(scenario = findBlock(INCIDENTS, "./shop.mjs")) {
-  return createFolder({ "shop.mjs": readText("test/docs/incidents-shop.mjs"), "shop.yaml": scenario });
+  return createFolder({ "shop.mjs": readText("examples/incidents/shop.mjs"), "shop.yaml": scenario });
 }
 
 describe("the shop", () => {

@@ -19,7 +19,7 @@ it("neither reports nor repeats the work that is running or waiting when it is c
   const onLost = vi.fn<(text: string) => void>();
   const onBegun = vi.fn<() => void>();
   const pool = new WorkerPool({ script: join(path, "worker.mjs"), plan, workers: 2, onLost });
-  const batch = pool.run({ from: 0, to: 1 } as Parameters<WorkerPool["run"]>[0], onBegun);
+  const batch = pool.run({ from: 0, to: 1 }, onBegun);
   const jobs = [pool.ask({}, "running", onBegun), pool.ask({}, "waiting")];
   await vi.waitFor(() => expect(onBegun).toHaveBeenCalledTimes(2), { timeout: 60_000 });
 
