@@ -49,7 +49,7 @@ const CLUSTER = {
 
 function scenarioAround(text: string) {
   if (/\b(serializable|overlap|leads-to)\b|http:\/\/api/.test(text)) return SERVICE;
-  return /kind: exec\b|never-decreases|nodes-converge/.test(text) ? CLUSTER : AROUND;
+  return /kind: exec\b|never-decreases|nodes-converge|survives-restart/.test(text) ? CLUSTER : AROUND;
 }
 
 describe("the pages", () => {
