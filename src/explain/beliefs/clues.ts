@@ -44,15 +44,16 @@ export function gatherClues(run: FailedRun): Clues {
   const key = violation.facts?.["key"] ?? violation.anomaly?.key ?? operations[culprit]?.key ?? firstLine;
   const changed = violation.record >= 0 && violation.record < trace.count ? trace.record(violation.record) : undefined;
   const values = operations.filter((_, i) => i !== culprit).map(({ value }) => value);
-  // The prose of a rule may also name the values that would have been right.
-  const answer = operations[culprit]?.f === "read" ? JSON.stringify(operations[culprit].value) : violation.observed;
+  // What a rule has observed may also name the values that would have been right.
+  const wrongRead = operations[culprit]?.f === "read" ? JSON.stringify(operations[culprit].value) : undefined;
+  const answer = String(violation.facts?.["shown"] ?? wrongRead ?? violation.observed);
   return {
     time,
     since: faults.length > 0 ? Math.min(...faults.map(({ startedAt }) => startedAt)) : time - RECENT,
     nodes: [...new Set([...own, ...(own.length < 2 ? hit.filter((node) => members.has(node)) : [])])],
     blamed: own,
     keys: listWords(String(key)),
-    expected: listWords(`${violation.expected} ${JSON.stringify(values)}`),
+    expected: listWords(`${violation.expected} ${violation.observed} ${JSON.stringify(values)}`),
     observed: listWords(answer),
     mentioned: new Set(
       `${account.checker} ${violation.message} ${String(key)} ${changed?.kind === "state" ? changed.key : ""}`.split(

@@ -100,7 +100,10 @@ function chooseRows(all: readonly Rated[]): Rated[] {
   const variables = all.filter(({ isState }) => !isState).sort(byScore);
   const [best] = variables;
   const entry = best !== undefined && best.score >= SCORE_MIN ? /^.*?>[^.>]*[.>]/.exec(best.path)?.[0] : undefined;
+  const collection = entry?.replace(/>.*/, ">");
+  const isOfOtherEntry = ({ path }: Rated): boolean => path.startsWith(collection ?? " ") && !path.startsWith(entry ?? "");
   const ranked = all
+    .filter((row) => !isOfOtherEntry(row))
     .map((row) =>
       entry !== undefined && row.path.startsWith(entry) && !isSizePath(row.path)
         ? { ...row, score: row.score + NEIGHBOUR_BONUS }

@@ -67,7 +67,7 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
     observed,
     related: writes.map(({ record }) => record),
     steps,
-    facts: { check: "" },
+    facts: { check: "", key: read.key || (writes.at(-1)?.key ?? ""), shown: show(read) },
   };
 }
 
