@@ -17,13 +17,17 @@ interface Turn {
   last?: Attempt;
   /** The last failure of a step that was not served in the end. A round may go on after it. */
   failure?: Attempt | undefined;
-  /** The times at which that step has failed. */
+  /** The same for the first such step. */
+  first?: Attempt | undefined;
+  /** The times at which the last one has failed. */
   failedAt: Micros[];
 }
 
 /** A turn that ended without a good answer. */
 export interface Loss {
   readonly attempt: Attempt;
+  /** The failure at which its round would have ended, had it sent no later steps. */
+  readonly first: Attempt;
   readonly begunAt: Micros;
   /** Its failed request, and the rest of its round. */
   readonly requests: number;
@@ -94,9 +98,11 @@ export class Demand {
     if (isFailure(attempt)) {
       turn.failedAt = [...(turn.failure?.step === step ? turn.failedAt : []), time];
       turn.failure = attempt;
+      if (turn.first === undefined || turn.first.step === step) turn.first = attempt;
     } else if (turn.failure?.step === step) {
       this.curedAt.push(...turn.failedAt);
       turn.failure = undefined;
+      if (turn.first?.step === step) turn.first = undefined;
     }
     if (grade !== "served") return;
     if (!isPoll) turn.servedSteps.push(step);
@@ -120,9 +126,15 @@ export class Demand {
     });
   }
 
-  #findLoss({ last, failure, begunAt, servedSteps }: Turn): Loss | undefined {
+  #findLoss({ last, failure, first, begunAt, servedSteps }: Turn): Loss | undefined {
     const attempt = last?.grade === "served" ? failure : last;
     if (attempt === undefined) return undefined;
-    return { attempt, begunAt, servedSteps, requests: Math.max(1, this.#facts.roundSize - servedSteps.length) };
+    return {
+      attempt,
+      first: first ?? attempt,
+      begunAt,
+      servedSteps,
+      requests: Math.max(1, this.#facts.roundSize - servedSteps.length),
+    };
   }
 }

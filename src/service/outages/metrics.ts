@@ -48,7 +48,11 @@ export function listUnserved(
     const { demand, steps: stepLog, lastAttemptAt } = load;
     loadEnd = Math.max(loadEnd, lastAttemptAt);
     const allSteps = stepLog.listNames();
-    for (const { attempt, requests, servedSteps, skipped, begunAt } of demand.listLosses(to)) {
+    for (const loss of demand.listLosses(to)) {
+      const { first, requests, servedSteps, skipped, begunAt } = loss;
+      // Without faults, a standby's refusal ends the round. So nobody has seen that it refuses the later steps too.
+      const attempt =
+        load.facts.sendsLaterSteps === true && usual.lossRates.has(nameReply(first)) ? first : loss.attempt;
       const name = nameReply(attempt);
       // "Sold out" is a good answer, however often it comes.
       const isGood = attempt.grade === "refused" && usual.lossRates.has(name);

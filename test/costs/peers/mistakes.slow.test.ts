@@ -74,7 +74,9 @@ it("aims a written fault at the node that alone acknowledges writes", async () =
 
 it("charts only the refusals of the time in which no node serves", async () => {
   const { play } = await openCluster({ ELECTION: "votes", STANDBY: "refuse", TELL: "nothing", workload: "http" });
-  const { chart } = await play("the leader of n cannot receive");
+  const { chart, trial, truth } = await play("the leader of n cannot receive");
+  // The leader's one client sends two requests a second.
+  expect(Math.abs(trial.result.metrics!["unserved"]!.value - 2 * truth.downtime)).toBeLessThan(4);
   const red = chart?.failed.filter((count) => count > 0) ?? [];
   expect(red.length).toBeGreaterThan(0);
   expect(red.length).toBeLessThan(8);
