@@ -93,7 +93,7 @@ describe("late writes", () => {
       },
       { reports: false },
     );
-    await expect(run).rejects.toThrow(/no-stale-token: w still sent POST .* it had lost the lock/);
+    await expect(run).rejects.toThrow(/no-stale-token failed[^]*w still sent POST .* it had lost the lock/);
   });
 
   it("ignores an exempt call, and names the lock that then protects nothing", async () => {

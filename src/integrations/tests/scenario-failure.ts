@@ -54,7 +54,7 @@ export function failureText(given: FinishedRun): string {
   const run = maskRun(addAccount(given));
   const { result } = run;
   const story = findTitle(result) === undefined ? formatStory(result) : [];
-  return [[...joinParts(listFailureParts(run)), ...listOtherReasons(result)], story]
+  return [[...joinParts(listFailureParts({ ...run, keepsMessage: true })), ...listOtherReasons(result)], story]
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(stripVTControlCharacters).join("\n"))
     .join("\n\n");

@@ -23,6 +23,8 @@ export interface ShownRun {
   readonly trace?: Trace | undefined;
   /** Leaves nothing out, and gives every rule a line. */
   readonly isVerbose?: boolean;
+  /** Keeps the rule's message even if the steps retell it, since a test may match the error by those words. */
+  readonly keepsMessage?: boolean;
 }
 
 /**
@@ -55,7 +57,10 @@ export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part
 }
 
 /** The rule's own words, as far as the headline and the steps do not have them. */
-function listStatementParts({ result, isVerbose = false }: ShownRun, account: ReadAccount): Part[] {
+function listStatementParts(
+  { result, isVerbose = false, keepsMessage = false }: ShownRun,
+  account: ReadAccount,
+): Part[] {
   const { headline, figure } = account;
   const { violation } = account.main;
   const { anomaly, crash, steps } = violation;
@@ -70,7 +75,7 @@ function listStatementParts({ result, isVerbose = false }: ShownRun, account: Re
     cluster === undefined
       ? isCrash && crash.signature !== undefined && headline.includes(crash.message)
       : steps !== undefined || isCrash;
-  const statement = isVerbose || !(isQuoted || isRetold) ? [`  ${message}`] : [];
+  const statement = isVerbose || !(isQuoted || (isRetold && !keepsMessage)) ? [`  ${message}`] : [];
   const operations = anomaly === undefined ? [] : anomalyLines(anomaly).map((line) => `    ${line}`);
   // An error says itself what was expected and observed.
   const isError = findError(result, violation) !== undefined || isCrash;

@@ -50,6 +50,7 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
     ],
     ...open
       .filter((row) => row.state === "failed" && told.includes(row))
+      .filter(({ sameFailure }) => !told.some(({ title }) => title === sameFailure?.title))
       .map((row) => [
         `${MARKS.failed()} ${pc.bold(`${nameTest(result.scenario, row.title)}: ${row.reason ?? ""}`)}`,
         ...formatRun(row, false),
