@@ -8,6 +8,7 @@ import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { LeaderWatch } from "../../topology/leadership.ts";
 import type { Topology } from "../../topology/topology.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
+import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { CompleteRecord, InvokeRecord, Micros, PointRecord, RecordId, TraceRecord } from "../../trace/record.ts";
 import { CutLog } from "./cuts.ts";
 
@@ -102,6 +103,8 @@ interface Client {
   /** False during a set-up and the final reads. */
   isLoading: boolean;
   latest?: OpenRequest;
+  /** By step: the node that has served its last request. */
+  readonly servers: Map<string, string>;
   lastMessage?: { readonly from: string; readonly time: Micros };
 }
 
@@ -122,6 +125,7 @@ export class ServingLog implements TraceListener {
   readonly #topology: Topology | undefined;
   readonly #clients = new Map<string, Client>();
   readonly #open = new Map<RecordId, OpenRequest>();
+  readonly #down = new Set<string>();
   /** By the name of an operation: its step, which only the end of such an operation tells. */
   readonly #steps = new Map<string, Pick<Answer, "step" | "isWrite">>();
 
@@ -130,8 +134,10 @@ export class ServingLog implements TraceListener {
     this.loads = (stack?.loads ?? []).map((facts) => new ServedLoad(facts));
     this.cuts = new CutLog(nodes.flatMap(({ id, role }) => (role === "node" ? id : [])));
     for (const load of this.loads.filter(({ facts }) => facts.nodes.length > 1)) {
-      for (const id of load.facts.clients) this.#clients.set(id, { load, probed: undefined, isLoading: true });
-      for (const [id, probed] of load.facts.probers) this.#clients.set(id, { load, probed, isLoading: true });
+      for (const id of load.facts.clients)
+        this.#clients.set(id, { load, probed: undefined, isLoading: true, servers: new Map() });
+      for (const [id, probed] of load.facts.probers)
+        this.#clients.set(id, { load, probed, isLoading: true, servers: new Map() });
     }
     const isNeeded = this.#clients.size > 0;
     this.#topology = isNeeded ? views.of(topologyView) : undefined;
@@ -144,6 +150,7 @@ export class ServingLog implements TraceListener {
   on(record: TraceRecord): void {
     if (record.kind === "fault") return this.#onFault(record.time);
     if (record.kind === "state") this.cuts.on(record);
+    if (isProcessRecord(record)) this.#down[record.value === "down" ? "add" : "delete"](record.node);
     const client = this.#clients.get(record.node);
     if (client !== undefined) this.#onClientRecord(client, record);
     else if (this.firstFaultAt === Infinity) this.#onCalmRecord(record);
@@ -210,7 +217,7 @@ export class ServingLog implements TraceListener {
     getOrAdd(this.#steps, invoke.name, () => ({ step, isWrite }));
     const { from = "", time: heardAt = -1 } = client.lastMessage ?? {};
     const { error = text } = Object(value) as { readonly error?: string };
-    answers.push({
+    const answer: Answer = {
       step,
       isWrite,
       isProbe: client.probed !== undefined,
@@ -222,7 +229,13 @@ export class ServingLog implements TraceListener {
       isServed: grade === "served",
       isAcknowledged: isWrite && outcome === "ok" && grade === "served",
       text: error,
-    });
+    };
+    // A client leaves a node that is down without a request there. If the next node fails it, its former server has stopped.
+    const former = client.servers.get(step) ?? asked;
+    if (!answer.isServed && former !== asked && this.#down.has(former))
+      answers.push({ ...answer, asked: former, server: former, text: "no answer" });
+    client.servers.set(step, answer.isServed ? asked : "");
+    answers.push(answer);
   }
 
   /** A client that cannot connect could have made none of its operations. A prober would have made a write. */

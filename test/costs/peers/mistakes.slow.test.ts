@@ -72,6 +72,13 @@ it("aims a written fault at the node that alone acknowledges writes", async () =
   expect(result.metrics?.["overlap"]?.value).toBeGreaterThan(2e6);
 });
 
+it("sees the outage after the end of a leader, although its client asks it no more", async () => {
+  const { incidents: _, ...cluster } = writeScenario({ ELECTION: "votes", STANDBY: "refuse", workload: "http" });
+  const faults = [{ kind: "kill", nodes: ["leader", "any-follower"], at: "8s" }];
+  const { result } = await runScenario({ ...cluster, faults } as never, { seed: "1" });
+  expect(result.metrics?.["downtime"]).toMatchObject({ isOpen: true, value: expect.toSatisfy((us) => us > 5e6) });
+});
+
 it("charts only the refusals of the time in which no node serves", async () => {
   const { play } = await openCluster({ ELECTION: "votes", STANDBY: "refuse", TELL: "nothing", workload: "http" });
   const { chart, trial, truth } = await play("the leader of n cannot receive");
