@@ -1,7 +1,7 @@
 // Writes the committed samples of reports, reports/samples/*, with their pictures for README and gallery.
 // Usage: npm run build && npm run samples [-- NAME..]. The pictures need a Chromium; CHROMIUM says where it is.
 // The sample etcd-lost-write needs etcd 3.4.16, whose installation FAULTLINE_COMMANDS names. Without that variable it stays as it is.
-// The names maelstrom and regression stand for the pictures in docs/reference. The manual's other pictures have commands of their own:
+// The names two-leaders, maelstrom and regression stand for the pictures in docs/start and docs/reference. The manual's other pictures have commands of their own:
 // scripts/build-plots.mjs for the plots of "Choose your timeouts", and bench/bugs/save.mjs NAME for each bug of a real system.
 import { execSync, spawnSync } from "node:child_process";
 import {
@@ -67,6 +67,7 @@ try {
     if (name === "etcd-lost-write" && process.env.FAULTLINE_COMMANDS === undefined) continue;
     if (asked.length === 0 || asked.includes(name)) await sample(name, scenario);
   }
+  if (asked.length === 0 || asked.includes("two-leaders")) await photographTwoLeaders();
   if (asked.length === 0 || asked.includes("maelstrom")) await photographMaelstrom();
   if (asked.length === 0 || asked.includes("regression")) await photographRegression();
 } finally {
@@ -86,6 +87,16 @@ async function sample(name, scenario) {
   await photograph(join(folder, "timeline.html"), join(folder, "timeline.png"), PICTURE_OPTIONS[name]);
   if (readFileSync(join(folder, "timeline.html"), "utf8").includes(reports))
     throw new Error(`${name} names ${reports}.`);
+}
+
+/** Shows the first row of the README's table. */
+async function photographTwoLeaders() {
+  const seed = "incident.the-leader-of-n-is-isolated.1";
+  const args = [join(root, "dist/cli/main.js"), "run", "cluster.yaml", "--seed", seed, "--reports", reports];
+  const { status } = spawnSync(process.execPath, args, { cwd: join(root, "examples/election"), stdio: "inherit" });
+  if (status !== 1) throw new Error(`${seed}: exit code 1 expected, ${status} got.`);
+  const page = join(reports, `cluster-${seed}`, "timeline.html");
+  await photograph(page, join(root, "docs/start/two-leaders.png"), { last: "#beliefs" });
 }
 
 /** Makes the search of that page, and shows its finding. */

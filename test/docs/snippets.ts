@@ -21,6 +21,7 @@ export const TUTORIALS = [
   "docs/start/add-components.md",
   "docs/start/test-a-worker.md",
   "docs/start/test-your-cluster.md",
+  "docs/start/test-a-store.md",
   "docs/start/test-a-service.md",
 ];
 

@@ -20,13 +20,20 @@ it.each([
   expectShown({ text: readText(`test/golden/screens/${screen}.txt`) }, findBlock(page, part));
 });
 
+it("the README's cluster, which is the tutorial's, gives its table", () => {
+  const peer = readText("examples/election/peer.mjs");
+  const { run } = createFolder({ "peer.mjs": peer, "cluster.yaml": readText("examples/election/cluster.yaml") });
+  expectShown(run("run cluster.yaml --no-report"), findBlock("README.md", "time with two leaders"));
+  expect(findBlock("docs/start/test-your-cluster.md", "createServer")).toBe(peer);
+});
+
 it("the README's requests give a service with a port its rows", () => {
   const { run } = createFolder({
     "api.mjs": `import { createServer } from "node:http";
 createServer((request, response) => response.writeHead(request.url === "/orders" ? 201 : 404).end()).listen(3000);`,
     "shop.yaml": `nodes: [{ name: api, run: ./api.mjs, restart: always }]
 incidents: { only: ["api is killed"], timings: 1 }
-${findBlock("README.md", "kind: http")}`,
+${findBlock("README.md", "POST /orders")}`,
   });
   expect(run("run shop.yaml --no-report")).toMatchObject({
     code: 0,

@@ -110,7 +110,7 @@ it("the package has the pictures of the README and of the tutorials", () => {
       join(dirname(page), path),
     ),
   );
-  expect(new Set(pictures).size).toBe(3);
+  expect(new Set(pictures).size).toBe(4);
   expect(pictures.filter((path) => !existsSync(join(folder.path, "package", path)))).toEqual([]);
 });
 

@@ -12,8 +12,9 @@ const read = (path: string): string => readFileSync(join(folder.path, path), "ut
 
 it("runs the README's partition scenario, and writes its timeline", () => {
   const { scripts } = JSON.parse(readFileSync("package.json", "utf8"));
-  const [commands, ...others] = snippetsOf("README.md");
-  const shown = others.find(({ text }) => text.includes("db1 is cut off from"));
+  const snippets = snippetsOf("README.md");
+  const commands = snippets.find(({ text }) => text.includes("npm run demo"));
+  const shown = snippets.find(({ text }) => text.includes("db1 is cut off from"));
   const [first] = commandsOf({ ...commands!, text: scripts.demo });
   cpSync("scenarios/examples", join(folder.path, "scenarios/examples"), { recursive: true });
   const { code, stdout } = faultline(folder.path, first!.args);
