@@ -57,7 +57,9 @@ describe("a new project", () => {
       const fails = run(project, ["npm", "test"]);
       expect(fails.code).toBe(1);
       expect(fails.text).toContain("Tests  1 failed | 1 passed");
-      expect(fails.text).toMatch(/observed Error: Ticket \d+ was sold twice\.\n +at scenarios\/tickets\.ts:\d+:\d+\n/);
+      expect(fails.text).toMatch(
+        /threw Error: Ticket \d+ was sold twice[^]*stack +at scenarios\/tickets\.ts:\d+:\d+\n/,
+      );
       const replay = /npx (faultline run \S+ --seed 1)$/m.exec(fails.text)?.[1] ?? "";
       const again = run(project, ["npx", ...replay.split(" ")]);
       expect(again.text).toContain("was sold twice");
@@ -146,7 +148,7 @@ describe("a project that has older packages", () => {
   function expectStory({ code, text }: Ended): void {
     expect(code, text).toBe(1);
     expect(text).toContain("no-uncaught-exception failed at 0.100 s  seed=1");
-    expect(text).toMatch(/observed RangeError: no such order\s+at small\.mjs:14:11\s+(because )? *0\.100 s /);
+    expect(text).toMatch(/threw RangeError: no such order\n[^]*stack +at small\.mjs:14:11\s+0\.100 s /);
   }
 
   it.each(["threads", "forks", "vmThreads", "vmForks"])("tests with vitest 3 in the pool %s", (pool) => {

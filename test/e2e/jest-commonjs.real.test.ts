@@ -78,7 +78,7 @@ function expectResults({ text }: Ended): void {
   expect(text).toContain("4 failed, 7 passed");
   expect(text).toMatch(/Expected: "nobody"[^]*npx jest first.spec.ts -t "fails at its line"/);
   for (const file of ["first", "second"])
-    expect(text).toMatch(new RegExp(`observed RangeError: no such order\\s+at .*${file}\\.spec\\.ts:\\d+`));
+    expect(text).toMatch(new RegExp(`threw RangeError: no such order[^]*stack +at .*${file}\\.spec\\.ts:\\d+`));
 }
 
 it("runs scripts, scenarios and components", () => {
