@@ -101,7 +101,8 @@ function chooseRows(all: readonly Rated[]): Rated[] {
   const [best] = variables;
   const entry = best !== undefined && best.score >= SCORE_MIN ? /^.*?>[^.>]*[.>]/.exec(best.path)?.[0] : undefined;
   const collection = entry?.replace(/>.*/, ">");
-  const isOfOtherEntry = ({ path }: Rated): boolean => path.startsWith(collection ?? " ") && !path.startsWith(entry ?? "");
+  const isOfOtherEntry = ({ path }: Rated): boolean =>
+    path.startsWith(collection ?? " ") && !path.startsWith(entry ?? "");
   const ranked = all
     .filter((row) => !isOfOtherEntry(row))
     .map((row) =>
