@@ -17,6 +17,7 @@ import { join } from "../text/paths.ts";
 import type { RunResult } from "../results/result.ts";
 import { listWords } from "../text/words.ts";
 import type { VerbSettings } from "./config/settings.ts";
+import { gatherReports } from "./gather-reports.ts";
 import { listResults, readShardFile, type ShardFile, type StoredSuite, type StoredTest } from "./shard-file.ts";
 import { describeDifference, findChangedFile, readCheckout } from "./shard-source.ts";
 import { endSuite } from "./suite-files.ts";
@@ -38,7 +39,9 @@ export async function mergeRuns(files: readonly string[], choice: ReporterChoice
   checkOwnFiles(shards);
   if (settings.report) await makeReportsFolder(settings.reports);
 
-  const stored = shards.flatMap(({ tests }) => tests);
+  const stored: StoredTest[] = [];
+  for (const shard of shards)
+    stored.push(...(settings.report ? await gatherReports(shard, settings.reports) : shard.tests));
   const tests: ReportedTest[] = stored.filter((test) => test.kind !== "suite");
   const suites = groupBy(
     stored.filter((test) => test.kind === "suite"),

@@ -95,7 +95,7 @@ function toStored(test: ReportedTest): StoredTest {
 }
 
 /** In the file, the paths of timelines start at its folder, so that the folder can move to another machine. */
-function mapReports(test: StoredTest, map: (path: string) => string): StoredTest {
+export function mapReports(test: StoredTest, map: (path: string) => string | undefined): StoredTest {
   if (test.kind !== "suite") return { ...test, reportPath: test.reportPath && map(test.reportPath) };
   const rows = test.parts.rows.map(({ result, ...row }) => ({
     ...row,

@@ -25,12 +25,8 @@ it(
     expect(folder.run("run shop.yaml --update").code).toBe(0);
     folder.edit("api.mjs", "KEEP_MS = 28000", "KEEP_MS = 1000");
     const line = "run plain.yaml poller.yaml shop.yaml";
-    const readSuites = () =>
-      ["poller", "shop"].map((name) =>
-        folder.read(`reports/suite-${name}/suite.json`).replace(/shards\/job-\d/g, "reports"),
-      );
-    const withoutTimes = (text: string) =>
-      text.replace(/shards\/job-\d/g, "reports").replace(/(?<=digest \w+) .*/g, "");
+    const readSuites = () => ["poller", "shop"].map((name) => folder.read(`reports/suite-${name}/suite.json`));
+    const withoutTimes = (text: string) => text.replace(/(?<=digest \w+) .*/g, "");
 
     const whole = folder.run(`${line} --reporter github`);
     const expected = { suites: readSuites(), summary: folder.read("summary.md") };
@@ -44,10 +40,8 @@ it(
     expect(merged.code).toBe(1);
     expect({ suites: readSuites(), summary: folder.read("summary.md") }).toEqual(expected);
     expect(withoutTimes(merged.stdout)).toBe(withoutTimes(whole.stdout));
-    const links = Array.from(
-      folder.read("reports/index.html").matchAll(/href="(\.\.[^"]+)"/g),
-      ([, href = ""]) => href,
-    );
+    const links = Array.from(folder.read("reports/index.html").matchAll(/href="([^"]+)"/g), ([, href = ""]) => href);
+    expect(links.filter((href) => href.startsWith(".."))).toEqual([]);
     expect(links.length).toBeGreaterThan(1);
     expect(links.filter((href) => !existsSync(join(folder.path, "reports", href)))).toEqual([]);
 
