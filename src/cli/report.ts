@@ -62,11 +62,14 @@ export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number>
       message: "Found no trace.bin beside the result.",
       expected: "the records of the run; faultline replay creates them again",
     });
-  const folder = flags.out ?? folderOf(flags.path);
+  const runFolder = folderOf(flags.path);
+  const folder = flags.out ?? runFolder;
   await makeFolder(folder, "--out", "an existing or new folder");
   const written: string[] = [];
   for (const format of formats)
-    written.push(...(await writing(folder, () => write(format, { result, trace }, { folder, slice, isBare }))));
+    written.push(
+      ...(await writing(folder, () => write(format, { result, trace }, { folder, runFolder, slice, isBare }))),
+    );
   const page = written.find((path) => path.endsWith(".html"));
   const text = `${consoleReport({ result, trace, reportPath: page })}${written.map((path) => `wrote ${path}\n`).join("")}`;
   forPeople(flags.json).write(text);
@@ -74,12 +77,20 @@ export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number>
   return 0;
 }
 
+interface Destination {
+  readonly folder: string;
+  /** Where the run is stored. */
+  readonly runFolder: string;
+  readonly slice: ExportSlice;
+  readonly isBare: boolean;
+}
+
 async function write(
   format: string,
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
-  { folder, slice, isBare }: { readonly folder: string; readonly slice: ExportSlice; readonly isBare: boolean },
+  { folder, runFolder, slice, isBare }: Destination,
 ): Promise<string[]> {
-  if (format === PAGE) return [(await writeReport(folder, result, trace, { isBare })).html];
+  if (format === PAGE) return [(await writeReport(folder, result, trace, { isBare, runFolder })).html];
   if (format === EDN) return writeHistories(folder, ednHistories(result, trace));
   const known = EXPORT_FORMATS.find(({ name }) => name === format);
   if (known === undefined) return [];

@@ -11,28 +11,33 @@
 // A page loads nothing, and its script knows only the model. `diff` compares two runs, `exports` writes the formats of other tools,
 // and `write-run.ts` writes the whole folder of a run.
 import { mkdir } from "node:fs/promises";
+import { commandLine, shellWord } from "../results/replay-line.ts";
 import type { RunResult } from "../results/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { buildPageContent } from "./model/page-content.ts";
+import type { ReportModel } from "./model/model.ts";
+import { formatHref } from "./page/escape.ts";
 import { renderHtml } from "./page/html.ts";
 import { renderNarrowOverview, renderOverview } from "./picture/svg-overview.ts";
 import { loadSvgRenderer } from "./picture/svg-renderer.ts";
 import type { Disclosure } from "../text/secrets/masks.ts";
 import { writeWhole } from "./write-whole.ts";
-import { join } from "../text/paths.ts";
+import { join, relative } from "../text/paths.ts";
 
 /**
  * Writes `timeline.html` and `overview.svg` into a directory, each whole or not at all.
  *
+ * @param options.runFolder  Where the run's result and records are, which the commands on the page name.
  * @returns Path of the page.
  */
 export async function writeReport(
   directory: string,
   result: RunResult,
   trace: Trace,
-  { isBare = false }: Partial<Disclosure> = {},
+  { isBare = false, runFolder = directory }: Partial<Disclosure> & { readonly runFolder?: string } = {},
 ): Promise<{ html: string }> {
-  const content = buildPageContent(result, trace, { isBare });
+  const built = buildPageContent(result, trace, { isBare });
+  const content = { ...built, model: { ...built.model, ...describeFolder(result, { directory, runFolder }) } };
   const model = { ...content.model, latency: content.latency };
   const renderer = await loadSvgRenderer();
   const overview = renderOverview(model, renderer);
@@ -42,4 +47,17 @@ export async function writeReport(
   const pictures = { wide: overview, narrow: content.glance ? undefined : renderNarrowOverview(model, renderer) };
   await writeWhole(html, renderHtml(content, pictures));
   return { html };
+}
+
+function describeFolder(
+  { shrunkFrom }: RunResult,
+  { directory, runFolder }: Readonly<Record<"directory" | "runFolder", string>>,
+): Partial<Pick<ReportModel, "folderHref" | "replay" | "replayFolder">> {
+  const way = relative(directory, runFolder);
+  const replayFolder = shellWord(runFolder);
+  return {
+    ...(way !== "" && { folderHref: `${formatHref(way)}/` }),
+    // The scenario of a finding is a file beside its folder, and uploads leave it out. The folder has all that a replay needs.
+    ...(shrunkFrom !== undefined && { replay: commandLine(`replay ${replayFolder}`), replayFolder }),
+  };
 }

@@ -33,6 +33,12 @@ export function parseDuration(text: string): Micros | undefined {
   return sign === "-" ? -micros : micros;
 }
 
+/** Reads a moment of a run as a reader types it: a duration, or a number of seconds. */
+export function parseTime(text: string): Micros | undefined {
+  const number = text.trim().replace(/^\./, "0.");
+  return parseDuration(number) ?? (/\d$/.test(number) ? parseDuration(`${number}s`) : undefined);
+}
+
 /** Writes microseconds as seconds with three decimals, as the console and the report do: `12.408 s`. */
 export function formatSeconds(micros: Micros): string {
   const negative = micros < 0;

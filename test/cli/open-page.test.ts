@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { openingOf, openPage, pageToOpen, withOpening } from "../../src/cli/open-page.ts";
 import { reportLink } from "../../src/output/console/failure-block.ts";
-import { placeOf } from "../../src/report/viewer/link.ts";
+import { parseLink } from "../../src/report/viewer/link.ts";
 
 describe("--open", () => {
   it("stands alone before a path, which is not its value", () => {
@@ -52,7 +52,11 @@ describe("a link into a report", () => {
   it("is read by the page as the moment and the record it was made of", () => {
     const link = reportLink("reports/s-1/timeline.html", { time: 10_642_113, record: 812 });
     expect(link).toBe("reports/s-1/timeline.html#t=10642113&sel=e812");
-    expect(placeOf(link.slice(link.indexOf("#")))).toMatchObject({ time: 10_642_113, record: 812 });
+    expect(parseLink(link.slice(link.indexOf("#")))).toMatchObject({
+      page: "timeline",
+      cursor: 10_642_113,
+      selection: { by: "record", index: 812 },
+    });
   });
 
   it("names no record where there is none", () => {

@@ -28,7 +28,7 @@ describe.skipIf(!hasChromium)("time and order in a browser", () => {
     // smaller.
     expect(seen).toEqual(["Event order: ", expect.stringMatching(/^HLC: [1-9]\d* of \d+ stamps$/), "Time: "]);
     await page.click("#axis >> text=HLC");
-    expect(page.url()).toMatch(/&x=hlc$/);
+    expect(page.url()).toMatch(/&x=hlc&open=[\w,]+$/);
     const again = await pages.open(page.url());
     expect(await axisOf(again)).toBe("HLC");
     expect(await again.innerText("#legend")).toContain("Every stamp is larger than its causes.");

@@ -12,6 +12,8 @@ import { launchChromium } from "./chromium.ts";
 
 export const PHONE = { viewport: { width: 390, height: 844 } } as const;
 
+export const SIDEWAYS = { viewport: { width: 844, height: 390 } } as const;
+
 export interface Pages {
   /** A new folder for a page. */
   folder(): string;
@@ -60,7 +62,7 @@ export function usePages(): Pages {
         if (!request.url().startsWith("file:")) troubles.push(request.url());
       });
       await page.goto(address.startsWith("file:") ? address : `file://${address}`);
-      await page.waitForSelector("html[data-ready]", { state: "attached" });
+      await page.waitForSelector("html[data-ready], #theme", { state: "attached" });
       return page;
     },
   };

@@ -1,5 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { inflateSync } from "node:zlib";
+import { dirname } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { all, parse } from "../report/dom.ts";
@@ -74,13 +76,14 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
   it("names the commands for what needs the trace, for the window in sight", async () => {
     const page = await open();
     await page.keyboard.press("e");
-    expect(await page.innerText("#for-chrome-trace")).toMatch(
-      /^faultline report reports\/split-2-3-8841 --format chrome-trace --from 9\.839s --to 10\.803s$/,
+    const folder = dirname(fileURLToPath(page.url()));
+    expect(await page.innerText("#for-chrome-trace")).toBe(
+      `faultline report ${folder} --format chrome-trace --from 9.839s --to 10.803s`,
     );
     for (const key of ["Escape", "f", "e"]) await page.keyboard.press(key);
     await expect
       .poll(() => page.innerText("#for-shiviz"))
-      .toBe("faultline report reports/split-2-3-8841 --format shiviz --from 0s --to 20s");
+      .toBe(`faultline report ${folder} --format shiviz --from 0s --to 20s`);
     await page.keyboard.press("Escape");
     expect(await page.locator("#save[open]").count()).toBe(0);
   });

@@ -151,7 +151,7 @@ describe.skipIf(!hasChromium)("the timeline in a browser", () => {
     expect(steps.at(-1)).toMatch(/^10\.000 s {1,2}simulator cut \(partition\) starts: /);
     await page.keyboard.press("l");
     const link = page.url();
-    expect(link).toMatch(/#t=10000000&z=\d+-\d+&sel=e\d+$/);
+    expect(link).toMatch(/#t=10000000&z=\d+-\d+&sel=e\d+&open=[n\d,]+$/);
     const fresh = await pages.open(link);
     expect(await cursorOf(fresh)).toBe("10.000");
     expect(await rangeOf(fresh)).toBe(await rangeOf(page));

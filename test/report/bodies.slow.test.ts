@@ -6,14 +6,14 @@ import { BODIES_BYTES_MAX } from "../../src/report/model/event-details.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { encodeData } from "../../src/report/packed/data-block.ts";
 import { renderHtml } from "../../src/report/page/html.ts";
-import { MergedEvents } from "../../src/report/viewer/event-list.ts";
+import { EventList } from "../../src/report/viewer/event-list.ts";
 import { MessageIndex } from "../../src/report/viewer/message-index.ts";
 import { formatFieldQuery, RunDetails } from "../../src/report/viewer/run-details.ts";
 import { RunEvents } from "../../src/report/viewer/run-events.ts";
-import { searchRun } from "../../src/report/viewer/search.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
+import { searchModel } from "./search-model.ts";
 import { syntheticRun } from "./synthetic.ts";
 
 const SHOWN = { isBare: false };
@@ -55,7 +55,8 @@ describe("the bodies of messages on ports", async () => {
   });
 
   it("are found by a field at any depth, also by one with a space or with a name of the grammar", () => {
-    const count = (query: string): number => searchRun(content.model, query, { bodies: details }).counts.message;
+    const count = (query: string): number =>
+      searchModel(content.model, query, { bodies: details }).messages.rows.length;
     expect(count(formatFieldQuery({ name: "label", value: "PX 4711" }))).toBe(3);
     expect(count(formatFieldQuery({ name: "node", value: "depot" }))).toBe(3);
     expect(count("4711")).toBe(3);
@@ -99,7 +100,7 @@ it("lists messages and other events as one sequence, in order of time", () => {
   const { result, trace } = syntheticRun({ isFailing: true, seconds: 12 });
   const model = buildModel(result, trace);
   const events = new RunEvents(model);
-  const list = new MergedEvents({ model, events }, new MessageIndex(model).list("all"), new Set());
+  const list = new EventList({ model, events }, new MessageIndex(model).list("all"), [...events.entries.keys()]);
   const listed = Array.from({ length: list.length }, (_, index) => events.ofKey(list.keyAt(index)));
   expect(new Set(listed.map(({ key }) => key)).size).toBe(model.messages.sent.length + events.entries.length);
   expect(listed.map(({ time }) => time)).toEqual(listed.map(({ time }) => time).sort((a, b) => a - b));

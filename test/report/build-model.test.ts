@@ -365,3 +365,16 @@ it("equal runs give equal models", () => {
   const again = syntheticRun();
   expect(encodeModel(buildModel(again.result, again.trace)) === encodeModel(model)).toBe(true);
 });
+
+it("takes the failure and its moment from the account, although another rule failed earlier", () => {
+  const { result, trace } = syntheticRun({ isFailing: true, seconds: 12 });
+  const { main, others: _, ...account } = readAccount(result)!;
+  const early = { ...main, checker: "early", violation: { ...main.violation, time: 1_000_000 } };
+  const moment = { time: 10_600_000, record: -1 };
+  const model = buildModel(
+    { ...result, verdicts: [early, ...result.verdicts], account: { ...account, moment } },
+    trace,
+  );
+  expect(model.findings.map(({ checker }) => checker)).toEqual(["early", main.checker]);
+  expect(model.failure).toEqual({ finding: 1, time: moment.time });
+});

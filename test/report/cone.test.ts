@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import { coneOf, timeOfRecord } from "../../src/report/viewer/cone.ts";
-import { hashOf, placeOf } from "../../src/report/viewer/link.ts";
 import { EventOrder, stepIn } from "../../src/report/viewer/order.ts";
 import { syntheticRun } from "./synthetic.ts";
 
@@ -29,27 +28,6 @@ describe("causes and effects", () => {
     const countEffects = ({ records }: typeof after): number => [...records].filter((id) => id > record).length;
     expect(countEffects(after)).toBeGreaterThan(1);
     expect(countEffects(coneOf(model, record, timeOfRecord(model, record) ?? 0))).toBe(0);
-  });
-});
-
-describe("a link", () => {
-  it("says the same place again", () => {
-    const place = {
-      time: 10_642_000,
-      from: 9_700_000,
-      to: 11_200_000,
-      record: 812,
-      query: "n1->n3 50% & more",
-      axis: "order" as const,
-      run: 0,
-    };
-    expect(placeOf(hashOf(place))).toEqual(place);
-    expect(hashOf({ ...place, record: -1, query: "", axis: "time" })).toBe("#t=10642000&z=9700000-11200000");
-  });
-
-  it("may be written by hand in seconds, and what it does not understand it leaves out", () => {
-    expect(placeOf("#t=12.345s")).toEqual({ time: 12_345_000, query: "", axis: "time", run: 0 });
-    expect(placeOf("#t=x&z=5&sel=812&f=%E0%A4%A")).toEqual({ query: "", axis: "time", run: 0 });
   });
 });
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { buildDiff } from "../../src/report/diff/build-diff.ts";
 import type { DiffModel } from "../../src/report/diff/diff-model.ts";
 import { DiffWords } from "../../src/report/viewer/diff-words.ts";
-import { searchRun, type SearchResult } from "../../src/report/viewer/search.ts";
 import { firstDivergence } from "../../src/runner/verify.ts";
+import { searchModel, type Found } from "./search-model.ts";
 import { syntheticRun } from "./synthetic.ts";
 
 const a = syntheticRun({ seconds: 20 });
@@ -11,15 +11,15 @@ const b = syntheticRun({ seconds: 20, isFailing: true });
 const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
 const diff: DiffModel = buildDiff({ ...a, label: "a" }, { ...b, label: "b" }, { record, facts: [] });
 
-function search(run: 0 | 1, query: string): SearchResult {
-  return searchRun(diff.runs[run], query, { own: new DiffWords(diff, run).own });
+function search(run: 0 | 1, query: string): Found {
+  return searchModel(diff.runs[run], query, { own: new DiffWords(diff, run).own });
 }
 
 describe("a search in two runs", () => {
   it("asks one run alone", () => {
-    expect(search(0, "in:A kind:state").count).toBe(searchRun(diff.runs[0], "kind:state").count);
+    expect(search(0, "in:A kind:state").count).toBe(searchModel(diff.runs[0], "kind:state").count);
     expect(search(1, "in:A kind:state").count).toBe(0);
-    expect(search(1, "-in:A kind:state").count).toBe(searchRun(diff.runs[1], "kind:state").count);
+    expect(search(1, "-in:A kind:state").count).toBe(searchModel(diff.runs[1], "kind:state").count);
   });
 
   it("finds what only one run has, and in the other nothing", () => {
@@ -58,7 +58,7 @@ describe("a search in two runs", () => {
     const named = { ...diff.runs[0], faults: diff.runs[0].faults.map((fault) => ({ ...fault, id: "other" })) };
     const other: DiffModel = { ...diff, runs: [named, diff.runs[1]] };
     const count = (one: DiffModel, word: string): number =>
-      searchRun(one.runs[1], `kind:fault ${word}`, { own: new DiffWords(one, 1).own }).count;
+      searchModel(one.runs[1], `kind:fault ${word}`, { own: new DiffWords(one, 1).own }).count;
     expect([count(moved, "moved"), count(moved, "only-B")]).toEqual([1, 0]);
     expect([count(other, "moved"), count(other, "only-B")]).toEqual([0, 1]);
     expect(count(diff, "only-B")).toBe(0);

@@ -4,7 +4,6 @@ import { foldStamps } from "../../src/report/model/fold-stamps.ts";
 import { renderHtml } from "../../src/report/page/html.ts";
 import type { ReportModel } from "../../src/report/model/model.ts";
 import { HlcOrder } from "../../src/report/viewer/order.ts";
-import { hashOf, placeOf } from "../../src/report/viewer/link.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 import { syntheticRun } from "./synthetic.ts";
@@ -176,11 +175,5 @@ describe("the axis by stamps", () => {
   it("keeps what follows a wrong stamp behind what was before it", () => {
     const wrong = new HlcOrder(new Clocks().at(100).gives("n1", 500).at(200).gives("n1", 100).model());
     expect(wrong.rank(200_000, laneOf("n1"))).toBeGreaterThanOrEqual(wrong.rank(100_000, laneOf("n1")));
-  });
-
-  it("is named in a link", () => {
-    const place = { time: 1, from: 0, to: 2, record: -1, query: "", axis: "hlc" as const, run: 0 };
-    expect(hashOf(place)).toBe("#t=1&z=0-2&x=hlc");
-    expect(placeOf(hashOf(place))).toMatchObject({ axis: "hlc" });
   });
 });

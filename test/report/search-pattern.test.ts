@@ -1,25 +1,27 @@
 import { describe, expect, it } from "vitest";
 import { buildModel } from "../../src/report/model/build-model.ts";
-import { messageFound, otherEvents, type Found } from "../../src/report/viewer/search-events.ts";
-import { searchRun } from "../../src/report/viewer/search.ts";
+import { RunEvents, type RunEvent } from "../../src/report/viewer/run-events.ts";
+import { searchModel } from "./search-model.ts";
 import { syntheticRun } from "./synthetic.ts";
 
 const { result, trace } = syntheticRun({ isFailing: true, seconds: 20 });
 const model = buildModel(result, trace);
-const all: readonly Found[] = [
-  ...Array.from(model.messages.sent, (_, row) => messageFound(model, row)),
-  ...otherEvents(model),
+const events = new RunEvents(model);
+const all: readonly RunEvent[] = [
+  ...Array.from(model.messages.sent, (_, row) => events.ofKey(row)),
+  ...events.entries.map((_, place) => events.ofKey(~place)),
 ];
-const recordsOf = (query: string): readonly number[] => searchRun(model, query).found.map(({ record }) => record);
-const isVote = ({ kind, what }: Found): boolean => kind === "message" && what.includes("raft.vote");
-const isLeader = ({ kind, what }: Found): boolean => kind === "state" && what.includes("leader");
-const comesBefore = (a: Found, b: Found): boolean => a.time < b.time || (a.time === b.time && a.record < b.record);
+const recordsOf = (query: string): readonly number[] => searchModel(model, query).found.map(({ record }) => record);
+const isVote = ({ kind, title }: RunEvent): boolean => kind === "message" && title === "raft.vote";
+const isLeader = ({ kind, title }: RunEvent): boolean => kind === "state" && title.includes("leader");
+const comesBefore = (a: RunEvent, b: RunEvent): boolean =>
+  a.time < b.time || (a.time === b.time && a.record < b.record);
 
 /** How many of one sort have another before or after them: every pair is looked at. */
 function pairs(
-  one: (found: Found) => boolean,
-  other: (found: Found) => boolean,
-  stands: (a: Found, b: Found) => boolean,
+  one: (found: RunEvent) => boolean,
+  other: (found: RunEvent) => boolean,
+  stands: (a: RunEvent, b: RunEvent) => boolean,
 ): number {
   const others = all.filter(other);
   return all.filter(one).filter((a) => others.some((b) => stands(a, b))).length;
@@ -32,43 +34,49 @@ describe("a search for what stands before or after something", () => {
     ["kind:state leader preceded by type:raft.vote", isLeader, "vote", Infinity],
     ["kind:state leader preceded by type:raft.vote within 10ms", isLeader, "vote", 10_000],
   ] as const)("finds with %s what a look at every pair finds", (query, one, word, within) => {
-    const other = (found: Found): boolean =>
-      word === "vote" ? isVote(found) : found.kind === "state" && found.what.includes(word);
+    const other = (found: RunEvent): boolean =>
+      word === "vote" ? isVote(found) : found.kind === "state" && found.title.includes(word);
     const wanted = pairs(one, other, (a, b) => comesBefore(b, a) && a.time - b.time <= within);
-    const { count } = searchRun(model, query);
+    const { count } = searchModel(model, query);
     expect(count).toBe(wanted);
-    expect(searchRun(model, query.replace("preceded", "not preceded")).count).toBe(all.filter(one).length - wanted);
+    expect(searchModel(model, query.replace("preceded", "not preceded")).count).toBe(all.filter(one).length - wanted);
   });
 
   it("looks the other way with followed by", () => {
     const wanted = pairs(isVote, isLeader, (a, b) => comesBefore(a, b) && b.time - a.time <= 20_000);
     expect(wanted).toBeGreaterThan(0);
-    const votes = searchRun(model, "type:raft.vote").count;
-    expect(searchRun(model, "type:raft.vote followed by kind:state leader within 20ms").count).toBe(wanted);
-    expect(searchRun(model, "type:raft.vote not followed by kind:state leader within 20ms").count).toBe(votes - wanted);
+    const votes = searchModel(model, "type:raft.vote").count;
+    expect(searchModel(model, "type:raft.vote followed by kind:state leader within 20ms").count).toBe(wanted);
+    expect(searchModel(model, "type:raft.vote not followed by kind:state leader within 20ms").count).toBe(
+      votes - wanted,
+    );
   });
 
   it("names the moment that the other was, and how far away", () => {
-    const [leader] = searchRun(model, "kind:state n3 leader preceded by type:raft.vote-reply n4->n3").found;
-    const reply = all.filter(({ what, who }) => what === "raft.vote-reply" && who === "n4 → n3").pop() as Found;
-    expect(leader?.end).toContain(`after e${String(reply.record)}`);
-    expect(recordsOf("kind:state n3 leader preceded by type:raft.vote-reply n4->n3")).toEqual([leader?.record]);
+    const { found, describeRelation } = searchModel(
+      model,
+      "kind:state n3 leader preceded by type:raft.vote-reply n4->n3",
+    );
+    const leader = found[0] as RunEvent;
+    const reply = all.filter(({ title, who }) => title === "raft.vote-reply" && who === "n4 → n3").pop() as RunEvent;
+    expect(describeRelation(leader)).toContain(`after e${String(reply.record)}`);
+    expect(recordsOf("kind:state n3 leader preceded by type:raft.vote-reply n4->n3")).toEqual([leader.record]);
   });
 
   it("takes a record for one before or after itself never, and relations one after the other", () => {
-    const states = searchRun(model, "kind:state").count;
-    expect(searchRun(model, "kind:state preceded by kind:state").count).toBe(states - 1);
-    expect(searchRun(model, "kind:state followed by kind:state").count).toBe(states - 1);
+    const states = searchModel(model, "kind:state").count;
+    expect(searchModel(model, "kind:state preceded by kind:state").count).toBe(states - 1);
+    expect(searchModel(model, "kind:state followed by kind:state").count).toBe(states - 1);
     // A vote behind a candidate that came after the cut.
     const chain = "type:raft.vote preceded by kind:state candidate preceded by kind:fault cut";
-    expect(searchRun(model, chain).count).toBe(
-      searchRun(model, "type:raft.vote preceded by kind:state candidate").count,
+    expect(searchModel(model, chain).count).toBe(
+      searchModel(model, "type:raft.vote preceded by kind:state candidate").count,
     );
-    expect(searchRun(model, `${chain} within 1ms`).count).toBe(0);
+    expect(searchModel(model, `${chain} within 1ms`).count).toBe(0);
   });
 
   it("narrows both sides by time", () => {
-    const { found } = searchRun(model, "kind:state 10s..11s preceded by dropped 10s..10.3s within 300ms");
+    const { found } = searchModel(model, "kind:state 10s..11s preceded by dropped 10s..10.3s within 300ms");
     expect(found.length).toBeGreaterThan(0);
     for (const { time } of found) expect(time > 10_000_000 && time <= 10_600_000).toBe(true);
   });
@@ -102,11 +110,16 @@ describe("a search that cannot be asked", () => {
     ["14s..9s", 'Word 1, "14s..9s": it ends before it begins; the earlier time was expected first, as in 9s..14s.'],
     [
       "kind:stat",
-      'Word 1, "kind:stat": one of message, state, point, call, fault and violation was expected after kind:.',
+      'Word 1, "kind:stat": one of message, state, call, fault, log, point and violation was expected after kind:.',
     ],
     [
       "dropped node:n9",
       'Word 2, "node:n9": "n9" is the name of no node and no client; one of them was expected: n1, n2, n3, n4, n5, c1, c2, c3.',
+    ],
+    ["2000x..", 'Word 1, "2000x..": a range of time was expected, as in 9s..14s, 500ms.. or ..2m.'],
+    [
+      "type:vote-r",
+      'Word 1, "type:vote-r": no message has this type; one of these was expected: raft.pre-vote-reply, raft.vote-reply.',
     ],
     ["n1->", 'Word 1, "n1->": a link has a name at both ends, as in n1->n3.'],
     [
@@ -114,31 +127,31 @@ describe("a search that cannot be asked", () => {
       'Word 4, "n1->n7": "n7" is the name of no node and no client; one of them was expected: n1, n2, n3, n4, n5, c1, c2, c3.',
     ],
   ])("says of %s which word is wrong and what was expected", (query, problem) => {
-    const found = searchRun(model, query);
+    const found = searchModel(model, query);
     expect(found.problem).toBe(problem);
     expect(found.count).toBe(0);
   });
 
   it("is none with a word that only looks like one", () => {
     for (const query of ["within", "by", "pre-vote", "not", "n1-n3", "role:", "-n1->n3"])
-      expect(searchRun(model, query).problem).toBe("");
-    expect(searchRun(model, "pre-vote").count).toBe(searchRun(model, "type:pre-vote").count);
-    expect(searchRun(model, "pre-vote").count).toBeGreaterThan(0);
-    expect(searchRun(model, "n1-n3").count).toBe(searchRun(model, "n1->n3").count);
+      expect(searchModel(model, query).problem).toBe("");
+    expect(searchModel(model, "pre-vote").count).toBe(searchModel(model, "type:pre-vote*").count);
+    expect(searchModel(model, "pre-vote").count).toBeGreaterThan(0);
+    expect(searchModel(model, "n1-n3").count).toBe(searchModel(model, "n1->n3").count);
   });
 });
 
 describe("a word for what records say", () => {
   it("finds it in states and calls, whatever its name", () => {
-    const ofTerm = all.filter(({ kind, what }) => kind === "state" && what.includes("term 2"));
-    expect(searchRun(model, "term:2 kind:state").count).toBe(ofTerm.length);
-    expect(searchRun(model, "term:2").note).toBe("");
-    expect(searchRun(model, "key:x").count).toBeGreaterThan(0);
+    const ofTerm = all.filter(({ kind, title }) => kind === "state" && title.includes("term 2"));
+    expect(searchModel(model, "term:2 kind:state").count).toBe(ofTerm.length);
+    expect(searchModel(model, "term:2").note).toBe("");
+    expect(searchModel(model, "key:x").count).toBeGreaterThan(0);
   });
 
   it("names the values that a field does have when nothing matches", () => {
-    expect(searchRun(model, "term:9").note).toBe("The values of term are 1 and 2.");
-    expect(searchRun(model, "n1 preceded by token:7").note).toBe("No event has a field named token.");
-    expect(searchRun(model, "dropped").note).toBe("");
+    expect(searchModel(model, "term:9").note).toBe("The values of term are 1 and 2.");
+    expect(searchModel(model, "n1 preceded by token:7").note).toBe("No event has a field named token.");
+    expect(searchModel(model, "dropped").note).toBe("");
   });
 });

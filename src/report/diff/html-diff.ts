@@ -16,6 +16,7 @@ import {
 import { BODIES_BYTES_MAX, type EventDetails } from "../model/event-details.ts";
 import { foldDetails } from "../model/fold-details.ts";
 import { pageHtml, viewsHtml } from "../page/html-page.ts";
+import { PHONE } from "../page/screens.ts";
 import { iconHtml } from "../page/icons.ts";
 import { formatCount, plural } from "../../text/words.ts";
 import { createMask, maskRecords } from "../../catalog/find-secrets.ts";
@@ -38,6 +39,7 @@ const STYLE = `
 .story a,#rows a{text-decoration:underline;text-underline-offset:3px;text-decoration-color:var(--edge)}
 .story .num{white-space:nowrap;padding-right:16px}
 .story .how{white-space:nowrap;color:var(--ink2)}
+@media ${PHONE}{.story :is(th,.how){white-space:normal;overflow-wrap:normal}.story .num{padding-right:8px}}
 .story .bad td{color:var(--bad);font-weight:600}
 .story small,#rows small{display:block;color:var(--ink2);font-weight:400}
 .facts-of tbody th,#counts tbody th{padding:5.5px 12px 5.5px 0;border-bottom-color:var(--line);vertical-align:baseline}

@@ -1,6 +1,7 @@
 import type { Micros } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
-import type { NodeLane, ReportModel } from "../model/model.ts";
+import { abbreviateName } from "../model/distinct-names.ts";
+import type { Band, NodeLane, ReportModel } from "../model/model.ts";
 import type { StoryItem } from "../model/told-model.ts";
 import { bandsOf } from "../model/state-at.ts";
 import { shorten } from "../../text/words.ts";
@@ -13,6 +14,8 @@ const NAME_LENGTH = 14;
 const STORY_LINES = 24;
 const FINDINGS = 5;
 const TEXT_LENGTH = 400;
+/** Without `x` and `z`, which stand for a process that is down or paused. */
+const SPARE_LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789abcdefghijklmnopqrstuvwy";
 
 /**
  * Verdict, findings, the picture of letters, story and replay line.
@@ -23,7 +26,8 @@ export function renderTextTimeline(model: ReportModel, slice: ExportSlice): stri
   const from = Math.max(0, slice.from);
   const to = Math.max(from + 1, Math.min(model.endTime, slice.to));
   const scale = new Scale(from, to);
-  const findings = model.findings.slice(0, FINDINGS);
+  const main = model.findings[model.failure?.finding ?? -1];
+  const findings = [...new Set([main ?? [], model.findings].flat())].slice(0, FINDINGS);
   const lines = [
     `**${inline(model.scenario)}**, seed ${code(model.seed)}: ${inline(model.headline)}`,
     "",
@@ -76,7 +80,8 @@ function picture(model: ReportModel, scale: Scale): string[] {
     cells.fill("▒", scale.column(fault.from), scale.column(fault.to) + 1);
     rows.push(row(fault.id, cells, fault.kind));
   }
-  for (const lane of model.nodes) rows.push(row(lane.id, laneCells(lane, scale, letters), lane.note));
+  for (const lane of model.nodes)
+    rows.push(row(abbreviateName(lane.id, model.names, NAME_LENGTH), laneCells(lane, scale, letters), lane.note));
   for (const { label, spans } of model.writeRows) {
     const cells = blank();
     for (const isDouble of [false, true])
@@ -109,10 +114,20 @@ function laneCells(lane: NodeLane, scale: Scale, letters: Map<string, string>): 
     }
     const band = longest(bands, from, to);
     if (band === undefined) continue;
-    cells[column] = band.letter;
-    letters.set(band.letter, band.value.replaceAll("_", " "));
+    cells[column] = chooseLetter(band, letters);
   }
   return cells;
+}
+
+/** Each state has a letter of its own: its usual one if that is free, or else another one of its name, or else any. */
+function chooseLetter({ letter, value }: Band, letters: Map<string, string>): string {
+  const words = printable(value).replaceAll("_", " ");
+  const candidates = (letter + words.toUpperCase() + SPARE_LETTERS)
+    .split("")
+    .filter((one) => SPARE_LETTERS.includes(one));
+  const chosen = candidates.find((one) => (letters.get(one) ?? words) === words);
+  letters.set(chosen ?? "*", chosen === undefined ? "other states" : words);
+  return chosen ?? "*";
 }
 
 /** Finds the span that fills at least half of a stretch, or the longest one. */

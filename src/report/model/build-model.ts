@@ -56,7 +56,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const recorded = new Map(nodeIds.map((id) => [id, (states.get(id) ?? new NodeStates()).fold(endTime, looks)]));
   const folds = addSoloBands(recorded, { result, trace });
   const clusterNames = new Map(result.nodes.map((node) => [node.id, findClusterName(node)]));
-  const faults = faultWindows(result, links);
+  const faults = faultWindows(result, links, names);
   const nodes = folds.map((fold, index): NodeLane => ({
     id: nodeIds[index] as string,
     cluster: clusterNames.get(nodeIds[index] as string) ?? "",
@@ -77,7 +77,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const shown = options.masked ?? decoded;
   const described = describeRun(result, names, shown);
   const reactions = foldReactions({ ...described, nodes, faults, trace, shown, packs, decoders });
-  const firstViolation = described.findings[0]?.time;
+  const failedAt = described.failure?.time;
   const { messages, messageTypes, dropCauses, droppedAt, left } = foldMessages(decoded, {
     names: new Map(names.map((name, index) => [name, index])),
     decoders,
@@ -95,7 +95,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const ownAcknowledged = writeRows.length > 1 ? [] : acknowledged;
   const window = firstWindow(result, {
     firstFault,
-    firstViolation,
+    failedAt,
     timeout: electionTimeout(result, { messages, messageTypes }),
     hasWriters: writers !== undefined,
   });
@@ -110,7 +110,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     ...createHeadline(result, { names, writers, acknowledged: ownAcknowledged, firstFault, trace }),
     endTime,
     window,
-    cursor: firstCursor(window, { writers, firstFault, firstViolation }),
+    cursor: firstCursor(window, { writers, firstFault, failedAt }),
     names,
     nodes,
     clients,

@@ -1,4 +1,5 @@
 import { describeOutcomes } from "../words.ts";
+import { readAccount } from "../../results/account.ts";
 import { replayLine } from "../../results/replay-line.ts";
 import type { RunResult } from "../../results/result.ts";
 import { findError } from "../../results/findings.ts";
@@ -27,7 +28,7 @@ export function describeRun(
   trace: Trace,
 ): Pick<
   ReportModel,
-  "status" | "about" | "facts" | "figures" | "replay" | "isLive" | "story" | "findings" | "rules" | "notes"
+  "status" | "about" | "facts" | "figures" | "replay" | "isLive" | "story" | "findings" | "failure" | "rules" | "notes"
 > {
   const findings = findingsOf(result, names, trace);
   const notes = [
@@ -51,10 +52,18 @@ export function describeRun(
     replay: replayLine(result),
     ...(result.live !== undefined && { isLive: true }),
     findings,
+    ...(findings.length > 0 && { failure: findFailure(result, findings) }),
     story: storyOf(result, findings),
     rules: rulesOf(result),
     ...(notes.length > 0 && { notes }),
   };
+}
+
+/** A run without an account has broken no rule. Its findings are unmet expectations, and it fails with the first in the scenario. */
+function findFailure(result: RunResult, findings: readonly Finding[]): NonNullable<ReportModel["failure"]> {
+  const account = readAccount(result);
+  if (account === undefined) return { finding: 0, time: (findings[0] as Finding).time };
+  return { finding: findings.findIndex(({ checker }) => checker === account.checker), time: account.moment.time };
 }
 
 function statusOf(result: RunResult): Status {

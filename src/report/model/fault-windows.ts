@@ -17,7 +17,7 @@ function shapeOf({ spec }: FaultOutcome): string | undefined {
 }
 
 /** Faults as rows: each in the first row that is free when it starts. */
-export function faultWindows({ faults, endTime }: RunResult, links: LinkFold): FaultWindow[] {
+export function faultWindows({ faults, endTime }: RunResult, links: LinkFold, names: readonly string[]): FaultWindow[] {
   const freeAt: Micros[] = [];
   const started = faults.filter((fault) => fault.startedAt >= 0).sort((a, b) => a.startedAt - b.startedAt);
   return started.map((fault) => {
@@ -35,6 +35,7 @@ export function faultWindows({ faults, endTime }: RunResult, links: LinkFold): F
       words: faultWords(fault),
       ...(cuts.length > 1 && { cuts }),
       target: shorten(describeTarget(fault), 80),
+      groups: fault.groups.map((group) => group.map((node) => names.indexOf(node)).filter((index) => index >= 0)),
       record: links.starts.get(fault.id) ?? -1,
       touched: fault.touched,
       row,

@@ -56,25 +56,25 @@ function routineRhythm({ messages, messageTypes }: Pick<MessageFold, "messages" 
 
 /**
  * Initial window of the main timeline. It begins one election timeout before the first fault and ends four after it,
- * or later if the next steps of the story follow soon. It surrounds the first violation if that lies elsewhere. A run
+ * or later if the next steps of the story follow soon. It surrounds the failure if that lies elsewhere. A run
  * with neither shows its start. If no program records write access, the window holds the story.
  */
 export function firstWindow(
   result: RunResult,
   facts: {
     firstFault: Micros | undefined;
-    firstViolation: Micros | undefined;
+    failedAt: Micros | undefined;
     timeout: Micros;
     hasWriters: boolean;
   },
 ): { readonly from: Micros; readonly to: Micros } {
-  const { firstFault, firstViolation, timeout, hasWriters } = facts;
+  const { firstFault, failedAt, timeout, hasWriters } = facts;
   const { story } = result;
   const clip = (from: Micros, to: Micros): { from: Micros; to: Micros } => ({
     from: Math.max(0, from),
     to: Math.min(Math.max(result.endTime, 1), to),
   });
-  const told = hasWriters || firstViolation !== undefined ? undefined : storySpan(story.map(({ time }) => time));
+  const told = hasWriters || failedAt !== undefined ? undefined : storySpan(story.map(({ time }) => time));
   if (told !== undefined && told.to - told.from > 4 * timeout) {
     const margin = Math.round((told.to - told.from) / 30);
     return clip(told.from - margin, told.to + margin);
@@ -84,8 +84,8 @@ export function firstWindow(
   for (const line of story)
     if (line.time > start && line.time < start + 10 * timeout) to = Math.max(to, line.time + timeout / 2);
   to = Math.ceil(to);
-  if (firstViolation !== undefined && (firstViolation < start - timeout || firstViolation > to)) {
-    return clip(firstViolation - 2.5 * timeout, firstViolation + 2.5 * timeout);
+  if (failedAt !== undefined && (failedAt < start - timeout || failedAt > to)) {
+    return clip(failedAt - 2.5 * timeout, failedAt + 2.5 * timeout);
   }
   return clip(start - timeout, to);
 }
@@ -106,7 +106,7 @@ export function firstCursor(
   facts: {
     writers: readonly WriteSpan[] | undefined;
     firstFault: Micros | undefined;
-    firstViolation: Micros | undefined;
+    failedAt: Micros | undefined;
   },
 ): Micros {
   const isInside = (at: Micros): boolean => at > window.from && at < window.to;
@@ -116,7 +116,7 @@ export function firstCursor(
     const middle = Math.floor((span.from + span.to) / 2);
     if (isInside(middle)) return middle;
   }
-  if (facts.firstViolation !== undefined && isInside(facts.firstViolation)) return facts.firstViolation;
+  if (facts.failedAt !== undefined && isInside(facts.failedAt)) return facts.failedAt;
   if (isInside(fault)) return fault;
   return Math.floor((window.from + window.to) / 2);
 }

@@ -62,7 +62,7 @@ function countOmitted({ messages }: ReportModel, kept: ReadonlyMap<RecordId, str
 function* listByPriority(model: ReportModel): Generator<RecordId> {
   const { messages, messageTypes, cited, nodes, clients } = model;
   for (const { opens, cause } of cited) yield* [opens, cause].filter((record) => record >= 0);
-  const focus = model.findings[0]?.time ?? model.cursor;
+  const focus = model.failure?.time ?? model.cursor;
   const isLate = messageTypes.map(isHeartbeatType);
   const bands = nodes.flatMap(({ states }) => states.flatMap((track) => track.bands));
   const others = [

@@ -211,6 +211,8 @@ export interface FaultWindow {
   readonly words: string;
   /** Its target in a few words: `w2 isolated`. */
   readonly target: string;
+  /** Its targets; of a fault between nodes, its sides. */
+  readonly groups: readonly (readonly NameIndex[])[];
   /** The record of its start; −1 if the trace has none. */
   readonly record: RecordId;
   readonly touched: number;
@@ -262,6 +264,10 @@ export interface ReportModel {
   /** Figures of the run's own subject; empty where there are none. */
   readonly figures: readonly SummaryRow[];
   readonly replay: string;
+  /** The address of the run's folder from the page; absent if the page lies in it. */
+  readonly folderHref?: string;
+  /** Set if {@link replay} ends with the run's folder: that word of the command. */
+  readonly replayFolder?: string;
   /** Set for a run on real processes, which {@link replay} cannot repeat. */
   readonly isLive?: true;
   readonly story: readonly StoryItem[];
@@ -269,6 +275,8 @@ export interface ReportModel {
   readonly test?: TestScript | undefined;
   readonly reactions: readonly Reaction[];
   readonly findings: readonly Finding[];
+  /** The main failure of the run's account: its index among the findings, and its moment. Absent if there is no finding. */
+  readonly failure?: { readonly finding: number; readonly time: Micros };
   /** The records that the story and the findings link to, by rising record. */
   readonly cited: readonly CitedRecord[];
   readonly rules: readonly Rule[];

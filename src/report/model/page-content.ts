@@ -1,5 +1,5 @@
 // Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
-import { readAccount } from "../../results/account.ts";
+import { readAccount, type ReadAccount } from "../../results/account.ts";
 import { completeResult } from "../../explain/complete-result.ts";
 import type { RunAccount } from "../../results/run-account.ts";
 import { listTwoLeaders } from "../../explain/cluster/two-leaders.ts";
@@ -103,7 +103,7 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
     regression &&
     ({ status: "failed", ...(model.status !== "failed" && { headline: regression.headline, lede: "" }) } as const);
   return {
-    account: disclosure.isBare ? undefined : maskTexts(result.account, secrets.mask),
+    account: disclosure.isBare ? undefined : maskTexts(account && linkDeadline(account, trace), secrets.mask),
     failedRule: account?.checker,
     regression: regression && maskTexts(regression, secrets.maskValues),
     glance: glance && maskTexts(glance, secrets.mask),
@@ -118,6 +118,16 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
     requests: roots.length + requests.table.lines.time.length > 0 ? requests : undefined,
     latency,
   };
+}
+
+/** A rule that fails at a deadline has no record of that moment, and its step has only the last one before it. The step gets the rule's record, if there is one. */
+function linkDeadline({ main, others: _, ...account }: ReadAccount, trace: Trace): RunAccount {
+  const steps = account.steps.map((step) => {
+    const isDeadline =
+      step.isBad === true && step.record >= 0 && step.record < trace.count && trace.time(step.record) < step.time;
+    return isDeadline ? { ...step, record: main.violation.record } : step;
+  });
+  return { ...account, steps };
 }
 
 function explainBarely(result: RunResult, { origins }: Trace, log: RequestLog): Explanation | undefined {

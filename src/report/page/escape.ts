@@ -22,3 +22,24 @@ export function hrefOf({ time, record }: { readonly time: number; readonly recor
 export function sentenceHtml(text: string): string {
   return escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>");
 }
+
+/** The value of an `href`, which needs no escaping. A path may contain `#`, `?` or `:`, which mean something else in a URL. */
+export function formatHref(path: string): string {
+  return path.split(/[\\/]/).map(encodeURIComponent).join("/");
+}
+
+/** A folder of reports that a command ends with: that word, and the folder's address from the page. */
+export interface NamedFolder {
+  readonly word: string;
+  readonly href: string;
+}
+
+/** A command whose lines end only between its options. The page's script replaces its folder by the place where that is now. */
+export function commandWordsHtml(command: string, folder?: NamedFolder): string {
+  const hasFolder = folder !== undefined && command.endsWith(` ${folder.word}`);
+  const words = escapeHtml(hasFolder ? command.slice(0, -folder.word.length) : command).replace(
+    /--[a-z-]+(?: (?!--)\S{1,30})?(?!\S)/g,
+    (option) => `<span class="option">${option}</span>`,
+  );
+  return hasFolder ? `${words}<span data-folder="${escapeHtml(folder.href)}">${escapeHtml(folder.word)}</span>` : words;
+}

@@ -98,7 +98,7 @@ function packed(script: string, start: string): PageScript {
 }
 
 /** `src` and `dist` are alike, so that the path is the same from either. */
-function builtScript(name: "timeline" | "start"): string {
+export function builtScript(name: "timeline" | "start" | "suite"): string {
   return readFileSync(new URL(`../../../dist/report/viewer/${name}.js`, import.meta.url), "utf8");
 }
 

@@ -5,7 +5,7 @@ import { formatCount, plural, shorten } from "../../text/words.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Finding, Rule, Status, StoryItem, Why, WhyStep } from "../model/told-model.ts";
 import { whoWords } from "../words.ts";
-import { escapeHtml, hrefOf, sentenceHtml } from "./escape.ts";
+import { commandWordsHtml, escapeHtml, hrefOf, sentenceHtml } from "./escape.ts";
 import { iconHtml } from "./icons.ts";
 import { ledeHtml, raceHtml } from "./race-html.ts";
 import { testHtml } from "./test-html.ts";
@@ -74,11 +74,10 @@ export function explainedTopHtml(model: ReportModel, explanation: Explanation, o
 ${raceHtml(explanation, testHtml(model.test, model.story) + OPEN_TIMELINE)}`;
 }
 
-/** The command with its options unbroken: a line may end only between them. */
-function replayHtml({ replay, isLive }: ReportModel): string {
-  const command = escapeHtml(replay).replace(
-    /--[a-z-]+ \S{1,30}(?!\S)/g,
-    (option) => `<span class="option">${option}</span>`,
+function replayHtml({ replay, replayFolder, folderHref = ".", isLive }: ReportModel): string {
+  const command = commandWordsHtml(
+    replay,
+    replayFolder === undefined ? undefined : { word: replayFolder, href: folderHref },
   );
   const box = `<div class="command"><code id="replay">${command}</code><button type="button" class="btn square" data-copy="replay" aria-label="Copy the command">${iconHtml("copy")}</button></div>`;
   if (!isLive) return `<h2>Replay this run</h2>${box}`;

@@ -1,4 +1,5 @@
 import { embeddedClasses, systemVariables } from "./palette.ts";
+import { PHONE, SHORT } from "./screens.ts";
 import { TOKENS_CSS } from "./tokens.ts";
 
 const BASE = `
@@ -21,7 +22,7 @@ td{padding:5px 12px 5px 0;border-bottom:1px solid var(--line)}
 .i{width:16px;height:16px;flex:none;fill:none;stroke:currentColor;stroke-width:1.5;stroke-linecap:round;stroke-linejoin:round}
 .i.failed,.i.error{color:var(--bad)}.i.passed{color:var(--ok)}
 .btn{display:inline-flex;align-items:center;justify-content:center;gap:6px;height:28px;min-width:28px;padding:0 9px;border:1px solid var(--edge);border-radius:6px;background:var(--bg);font-weight:500;font-size:12.5px;white-space:nowrap;flex:none}
-.btn.square{padding:0}.btn:hover,.btn[aria-pressed=true]{background:var(--quiet)}.btn[aria-pressed=false]{color:var(--ink3)}
+.btn.phone{display:none}.btn.square{padding:0}.btn:hover,.btn[aria-pressed=true],.btn[aria-expanded=true]{background:var(--quiet)}.btn[aria-pressed=false]{color:var(--ink3)}
 .btn:disabled{color:var(--wire);background:var(--bg);cursor:default}
 .btn.flat,#actions>.btn,.command .btn,dialog .bar .btn{border-color:transparent}.command .btn:not(:hover),dialog .bar .btn:not(:hover){background:none}
 .btn.main{background:var(--ink);border-color:var(--ink);color:var(--bg);height:34px;padding:0 10px 0 14px;font-size:13px}
@@ -88,9 +89,10 @@ ${embeddedClasses("fo-")}`;
 
 const OTHER_MEDIA = `
 @media (max-width:1000px){.account{grid-template-columns:minmax(0,1fr)}}
-@media (max-width:760px){.desktop{display:none!important}.phone{display:inline}
+@media ${PHONE},${SHORT}{.desktop{display:none!important}.phone{display:inline}.btn.phone{display:inline-flex}#actions>.btn{height:40px;min-width:36px}#actions .label{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}}
+@media ${PHONE}{
 #top{flex-wrap:wrap;align-content:end;height:83px;row-gap:0;padding:0 8px 0 16px}#top .crumbs{flex:1 1 0;max-width:none}#top .about{display:none}
-#top:has(.warned) .crumbs>:is(b,i){display:none}#top:not(:has(#views)){height:44px;align-content:center}#views{order:9;flex:1 0 100%;margin:0 8px 0 0;height:40px}#views a{flex:1}#actions{margin-left:0}#actions>.btn{height:40px;min-width:36px}
+#top:has(.warned) .crumbs>:is(b,i){display:none}#top:not(:has(#views)){height:44px;align-content:center}#top:has(#views):after{content:"";order:8;width:100%}#top .crumbs{margin-block:5px}#top .pill{margin-right:8px}#views{order:9;flex:1;margin:0;height:40px}#views a{flex:1;padding:0}#actions{order:10;gap:0;margin-left:0}
 .doc{padding:16px 16px 40px}.doc h1,.doc h1.long{font-size:20px;line-height:25px;gap:8px}.doc h1 .i{width:22px}.lede{font-size:14px}
 .doc .btn{height:40px;min-width:40px}.steps a{font-size:13px;gap:8px;grid-template-columns:20px minmax(54px,max-content) minmax(0,1fr) 16px}
 .why a{grid-template-columns:minmax(56px,max-content) minmax(0,1fr) 16px}.why .what{grid-area:2/2}.why .gap{padding-left:68px}

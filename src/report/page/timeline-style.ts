@@ -1,4 +1,5 @@
-// The style of the timeline's panes, whose components are in `viewer/panes`. The page never scrolls, its panes do.
+// The style of the timeline's panes, whose components are in `viewer/panes`. The panes scroll, and the page only where they would get too small.
+import { PHONE, SHORT } from "./screens.ts";
 
 const FRAME = `
 #timeline,[data-view=timeline] #summary{display:none}[data-view=timeline] #timeline,#timeline:target{display:block}
@@ -44,7 +45,7 @@ const LISTS = `
 .item:hover{background:var(--panel)}.item[aria-selected=true]{background:var(--quiet);box-shadow:inset 3px 0 var(--ink);font-weight:600}
 .item[aria-selected=true] :is(.time,.dim){color:var(--ink2)}.item .mono{font-size:11.5px;font-weight:400}.item .end{white-space:nowrap;font-weight:400}.item .pair{margin-right:6px}
 .item.violation{background:var(--bad-t);color:var(--bad);font-weight:600}.item.violation :is(.time,.dim){color:var(--bad)}
-.event{grid-template-columns:62px 124px 16px 200px minmax(0,1fr) auto}.event .spread{grid-column:span 2}.event>.i{color:var(--ink3)}.event>.i:is(.fault,.dropped){color:var(--fault-x)}.event>.i.failed{color:var(--bad)}
+.event{grid-template-columns:var(--time) var(--who) 16px 200px minmax(0,1fr) auto}.event .spread{grid-column:span 2}.event>.i{color:var(--ink3)}.event>.i:is(.fault,.dropped){color:var(--fault-x)}.event>.i.failed{color:var(--bad)}
 #variables .values{flex:1;min-height:0;overflow:auto;scrollbar-width:thin}#variables table{width:auto;min-width:100%;font-size:12px}
 #variables :is(th,td){padding:2px 8px;white-space:nowrap;text-align:left;vertical-align:middle;border-top:0;border-bottom:1px solid var(--panel)}#variables th:first-child{padding-left:16px}#variables thead th{position:sticky;top:0;background:var(--bg)}
 #variables tbody tr{cursor:pointer}#variables tbody tr:hover{background:var(--panel)}#variables .one-line{display:inline;overflow:visible}#variables td .dim{margin-left:8px;font-size:11px}
@@ -108,22 +109,23 @@ dialog{width:560px;max-width:calc(100vw - 24px);padding:0;border:1px solid var(-
 dialog::backdrop{background:#0006}dialog .bar{justify-content:space-between;padding-right:8px}dialog>.content{padding:2px 16px 18px;max-height:calc(100dvh - 110px);overflow:auto}
 dialog h3{font-size:12.5px;margin:16px 0 6px}dialog h3 .dim{margin-left:6px}dialog .pairs{row-gap:5px}dialog .pairs dt{color:var(--ink);white-space:pre-wrap}dialog .pairs dd{color:var(--ink2)}
 .columns{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(340px,100%),1fr));gap:0 32px}
-.file{display:flex;align-items:center;gap:8px;width:100%;height:32px;padding:0 8px;border-top:1px solid var(--line)}.file:hover{background:var(--panel)}
+.file{display:flex;align-items:center;gap:8px;width:100%;min-height:32px;padding:4px 8px;border-top:1px solid var(--line)}.file:hover{background:var(--panel)}
 kbd{display:inline-block;min-width:20px;margin-right:4px;padding:0 5px;border:1px solid var(--edge);border-radius:4px;font:11px/17px var(--sans);text-align:center}
 #notice:not(:empty){position:fixed;left:50%;bottom:20px;translate:-50%;width:max-content;max-width:min(720px,92vw);padding:8px 14px;border-radius:8px;background:var(--ink);color:var(--bg);white-space:pre-wrap;overflow-wrap:anywhere}`;
 
 const SMALL_SCREENS = `
 @media (max-height:800px){.lower{height:var(--list,163px)}#requests{height:var(--list,235px)}#cluster{height:var(--map,242px)}}
 @media (max-width:1380px){.roomy{display:none}#events .bar{column-gap:6px}#events .check{margin-left:3px;gap:3px}#events .field{min-width:110px}}
-@media (max-width:1100px){.panes{grid-template-columns:minmax(0,1fr) min(70%,var(--side,330px))}.event{grid-template-columns:58px 104px 16px 150px minmax(0,1fr) auto}}
-@media (max-width:760px){.panes{display:flex;flex-direction:column;height:calc(100dvh - 83px)}.left,.right{display:contents}
-#tools{justify-content:space-between;gap:4px;padding:6px 8px}#tools .btn{height:40px;min-width:40px}#tools .set>:nth-child(3):has(+select){border-radius:0 6px 6px 0}#legend{display:none}
+@media (max-width:1100px){.panes{grid-template-columns:minmax(0,1fr) min(70%,var(--side,330px))}.event{grid-template-columns:var(--time) var(--who) 16px minmax(0,1fr) minmax(0,1fr) auto}}
+@media ${PHONE},${SHORT}{.panes{display:flex;flex-direction:column;height:auto;min-height:calc(100dvh - 83px)}.left,.right{display:contents}.panes .stage{min-height:200px;contain:size}
+#tools{justify-content:space-between;gap:4px;padding:6px 8px}#tools .btn{height:40px;min-width:36px}#tools:not(.with-more) .extra{display:none}#tools:not(.with-more) .set>:nth-child(3):has(+select){border-radius:0 6px 6px 0}#tools.with-more{justify-content:start}.options{flex-wrap:wrap;gap:4px;margin:0}#legend{display:none}
 .tabs{display:flex;flex:none;border-top:1px solid var(--edge)}.tabs .btn{flex:1;height:41px;border:0;border-radius:0;background:none;font-size:13px}.tabs [aria-pressed=true]{box-shadow:inset 0 -2px var(--ink)}
 .panes :is(.lower,#requests,#cluster,#details){display:none;flex:none;height:min(300px,38dvh);border-top:1px solid var(--line)}
 .panes[data-pane=events] :is(.lower,#requests),.panes[data-pane=cluster] #cluster{display:flex;flex-direction:column}.panes[data-pane=details] #details{display:block}
 .left .lower .bar{padding-inline:10px;column-gap:6px}#events .field{min-width:calc(100% - 96px)}#events .set~.field{min-width:calc(100% - 240px)}#events .check{font-size:12px;margin:0;gap:3px}
-.event{grid-template-columns:56px 104px 16px minmax(0,1fr);align-content:center;padding:0 10px}.event .end{display:none}.event .spread{grid-column:auto}.event .content{grid-column:2/-1}
+.event{grid-template-columns:var(--time) var(--who) 16px minmax(0,1fr);align-content:center;padding:0 10px}.event .end{display:none}.event .spread{grid-column:auto}.event .content{grid-column:2/-1}
 .split{grid-template-columns:minmax(0,1fr);grid-template-rows:minmax(0,1fr) minmax(0,1fr)}.fall{border-left:0;border-top:1px solid var(--edge)}.item.span{grid-template-columns:17px minmax(0,1fr) 20% 76px}.span .track{display:none}
-.leaf,.same{padding-block:3px}.cause{height:28px}}`;
+.leaf,.same{padding-block:3px}.cause{height:28px}}
+@media ${SHORT}{#tools{padding-block:3px;justify-content:start;gap:8px}#tools .btn{height:34px}.panes .stage{min-height:max(160px,100dvh - 186px)}.panes :is(.lower,#requests,#cluster,#details),.left:has(.run-title) .lower{height:calc(100dvh - 86px);max-height:none}}`;
 
 export const TIMELINE_STYLE = FRAME + LANES + LISTS + CLUSTER + INSPECTOR + DIALOGS + SMALL_SCREENS;

@@ -9,6 +9,7 @@ import {
   type Moment,
 } from "../../results/cluster-explanation.ts";
 import { formatSeconds } from "../../text/units.ts";
+import { listAbbreviations } from "../model/distinct-names.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { splitAround, type Box, type Point } from "../page/split-line.ts";
 import {
@@ -71,9 +72,12 @@ export function drawCluster(explanation: ClusterExplanation, width: number): str
   ];
   const name = (words: string, y: number, style: string): string =>
     text(fitText(words, gutter - 8, true), { x: 0, y, style });
+  const nodes = lanes.map(({ lane }) => lane.node);
+  const abbreviate = (node: string): string =>
+    listAbbreviations(node, nodes).find((form) => measureText(form, { isBold: true }) <= gutter - 8) ?? node;
   const names = [
     ...bars.map(({ mark, name: own, top }) => name(own, top + SIZE.pill / 2, mark.type === "fault" ? "soft" : "alarm")),
-    ...lanes.map(({ lane, bandTop }) => name(lane.node, bandTop + SIZE.band / 2, "b")),
+    ...lanes.map(({ lane, bandTop }) => name(abbreviate(lane.node), bandTop + SIZE.band / 2, "b")),
     text("not to scale", { x: 0, y: bottom + 16, style: "small" }),
   ];
   const size = `viewBox="0 0 ${width} ${Math.ceil(bottom + SIZE.axis)}"`;

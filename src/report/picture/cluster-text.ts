@@ -6,6 +6,7 @@ import {
   type Mark,
   type Period,
 } from "../../results/cluster-explanation.ts";
+import { abbreviateName } from "../model/distinct-names.ts";
 import { shorten } from "../../text/words.ts";
 import { MomentScale } from "./moment-scale.ts";
 
@@ -73,7 +74,10 @@ export function drawClusterInText(explanation: ClusterExplanation): string[] {
     return { name: node, cells };
   });
 
-  const rows = [...bars, ...lanes].map(({ name, cells }) => ({ name: shorten(name, NAME_MAX), line: cells.join("") }));
+  const nodes = lanes.map(({ name }) => name);
+  const fitName = (name: string): string =>
+    nodes.includes(name) ? abbreviateName(name, nodes, NAME_MAX) : shorten(name, NAME_MAX);
+  const rows = [...bars, ...lanes].map(({ name, cells }) => ({ name: fitName(name), line: cells.join("") }));
   const width = Math.max(...rows.map(({ name }) => name.length));
   const meanings = [
     ...[...legend].map(([letter, words]) => `${letter} ${[...words].join(" or ")}`),

@@ -2,6 +2,7 @@
 import { nextFinding, stepToCause } from "./cone.ts";
 import { stepIn } from "./order.ts";
 import type { Store } from "./store.ts";
+import { switchTheme } from "./chosen-theme.ts";
 import { readScheme } from "./theme.ts";
 
 type Direction = 1 | -1;
@@ -30,7 +31,7 @@ export function createActions(store: Store) {
     fitRun: () => window.ease(0, store.endTime),
     fitSelection: () => fitSelection(store),
     home: () => {
-      window.ease(store.home.from, store.home.to);
+      window.ease(store.first.range.from, store.first.range.to);
       if (store.diff !== undefined) store.goTo(store.diff.time);
     },
     play: () => {
@@ -51,7 +52,7 @@ export function createActions(store: Store) {
       if (fault !== undefined) store.openRecord(fault.record, fault.from);
     },
     nextAxis: () =>
-      store.set({ axis: store.axes[(store.axes.indexOf(store.settings.axis) + 1) % store.axes.length] ?? "time" }),
+      store.set({ axis: store.axes[(store.axes.indexOf(store.view.axis) + 1) % store.axes.length] ?? "time" }),
     filter: () => {
       store.set({ tab: "events", pane: "events" });
       focus("query");
@@ -61,23 +62,22 @@ export function createActions(store: Store) {
       focus("goto");
     },
     measure: () => {
-      const { ruler } = store.settings;
+      const { ruler } = store.view;
       store.set({ ruler: ruler?.length === 1 ? [ruler[0], store.cursor] : [store.cursor] });
     },
     deselect: () => {
       store.set({ ruler: undefined });
       store.select(undefined);
-      store.writeAddress();
     },
     copyLink: () => {
-      store.writeAddress();
-      copyText(store, location.href, "link");
+      store.address.flush();
+      copyText(store, store.address.href, "link");
     },
-    export: () => store.set({ dialog: "export" }),
-    help: () => store.set({ dialog: "help" }),
+    export: () => store.setScreen({ dialog: "export" }),
+    help: () => store.setScreen({ dialog: "help" }),
     switchTheme: () => {
-      document.documentElement.dataset["theme"] = store.settings.scheme === "dark" ? "light" : "dark";
-      store.set({ scheme: readScheme() });
+      switchTheme();
+      store.setScreen({ scheme: readScheme() });
     },
   };
 }
@@ -91,15 +91,20 @@ export function copyText(store: Store, text: string, what: string): void {
 }
 
 function fitSelection(store: Store): void {
-  const { event, cone, events, result } = store.run;
+  const { event, cone, events } = store.run;
+  if (event === undefined) {
+    const span = store.run.findSpanOfMatches();
+    return span && store.fit(span);
+  }
   const related = [...(cone?.records ?? [])].flatMap((record) => events.ofRecord(record) ?? []);
   // A state lasts, but only its beginning is a cause or an effect.
   const ends = related.map(({ kind, time, until }) => (kind === "message" ? until : time));
-  const times =
-    event === undefined
-      ? (result?.found.map(({ time }) => time) ?? [])
-      : [event.time, related.length > 1 ? event.time : event.until, ...related.map(({ time }) => time), ...ends];
-  if (times.length === 0) return;
+  const times = [
+    event.time,
+    related.length > 1 ? event.time : event.until,
+    ...related.map(({ time }) => time),
+    ...ends,
+  ];
   store.fit({ from: times.reduce((a, b) => Math.min(a, b)), to: times.reduce((a, b) => Math.max(a, b)) });
 }
 

@@ -1,5 +1,5 @@
 import type { DiffModel } from "../diff/diff-model.ts";
-import type { Found } from "./search-events.ts";
+import type { RunEvent } from "./run-events.ts";
 import type { OwnWords, Term } from "./search-words.ts";
 
 /** Marks as their numbers in a {@link DiffModel}. */
@@ -40,22 +40,24 @@ export class DiffWords {
     };
   }
 
-  #markOf(found: Found, mark: number): boolean {
+  #markOf(found: RunEvent, mark: number): boolean {
     if (found.kind === "fault") return this.#faultMark(found) === mark;
     if (found.kind !== "violation") return this.#marks[mark]?.has(found.record) === true;
     const others = this.#diff.runs[1 - this.#run]?.findings ?? [];
-    const twin = others.find(({ title, message }) => title === found.end && message === found.what);
+    const own = this.#diff.runs[this.#run].findings[found.place ?? -1];
+    const twin = others.find(({ title, message }) => title === own?.title && message === own.message);
     return (twin === undefined ? ONLY : twin.time === found.time ? -1 : MOVED) === mark;
   }
 
-  #faultMark({ who, what, time }: Found): number {
-    const twin = this.#diff.runs[1 - this.#run]?.faults.find(({ id }) => id === who);
+  #faultMark({ place = -1, time }: RunEvent): number {
+    const own = this.#diff.runs[this.#run].faults[place];
+    const twin = this.#diff.runs[1 - this.#run]?.faults.find(({ id }) => id === own?.id);
     if (twin === undefined) return ONLY;
-    return twin.from !== time ? MOVED : twin.words === what ? -1 : OTHER;
+    return twin.from !== time ? MOVED : twin.words === own?.words ? -1 : OTHER;
   }
 
   /** Text before a row: its difference from the other run. */
-  readonly head = (found: Found): string => {
+  readonly head = (found: RunEvent): string => {
     const mark = [ONLY, OTHER, MOVED].find((candidate) => this.#markOf(found, candidate));
     if (mark !== undefined) return ["▲ only here", "■ changed", "○ moved"][mark] ?? "";
     const { at, left } = this.#diff.marks[this.#run];

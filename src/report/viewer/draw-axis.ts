@@ -92,19 +92,20 @@ function drawFlag(surface: Surface, { view, cursor, width }: Scene): void {
   surface.label(21, MIDDLE, text, FLAG);
 }
 
-export function drawCursor(surface: Surface, { layout, view, cursor, boxes }: Scene): void {
-  const x = xAt(view, cursor);
-  if (!isInPlot(view, x)) return;
-  // On the HLC axis, one moment has a different place in each lane.
-  const points = boxes.flatMap(({ top, bottom, members }): [number, number][] => {
-    const there = Math.max(view.left, Math.min(view.right, xAt(view, cursor, members[0])));
-    return [
-      [there, top + 2],
-      [there, bottom - 2],
-    ];
-  });
+/** The line of one moment from the top through all lanes. On the HLC axis, it has a different place in each lane. */
+function traceMoment({ layout, view, boxes }: Scene, time: number): [number, number][] {
+  const placeIn = (lane?: number): number => Math.max(view.left, Math.min(view.right, xAt(view, time, lane)));
+  const points = boxes.flatMap(({ top, bottom, members }): [number, number][] => [
+    [placeIn(members[0]), top + 2],
+    [placeIn(members[0]), bottom - 2],
+  ]);
   const top = Math.min(layout.boxes[0]?.top ?? 0, boxes[0]?.top ?? 0);
-  surface.lineBehindText([[x, 0], [x, top], ...points], "ink");
+  return [[placeIn(), 0], [placeIn(), top], ...points];
+}
+
+export function drawCursor(surface: Surface, scene: Scene): void {
+  const { view, cursor } = scene;
+  if (isInPlot(view, xAt(view, cursor))) surface.lineBehindText(traceMoment(scene, cursor), "ink");
 }
 
 /** `1.250 s`, or `0.312 ms` for a span that seconds would round away. */
@@ -113,12 +114,15 @@ export function formatSpan({ from, to }: Interval): string {
 }
 
 /** The measured span: its two edges, and its length at the bottom of the visible lanes. */
-export function drawMeasured(surface: Surface, { view, measured, scrollTop, height }: Scene): void {
+export function drawMeasured(surface: Surface, scene: Scene): void {
+  const { view, measured, scrollTop, height } = scene;
   const span = measured && spanAt(view, measured);
   if (measured === undefined || span === undefined) return;
   const bottom = scrollTop + height;
-  for (const x of [xAt(view, measured.from), xAt(view, measured.to)])
-    if (isInPlot(view, x)) surface.vertical(x, [scrollTop, bottom], "ink", { dash: [4, 3] });
+  for (const time of [measured.from, measured.to]) {
+    const x = xAt(view, time);
+    if (isInPlot(view, x)) surface.line([...traceMoment(scene, time), [x, bottom]], "ink", { dash: [4, 3] });
+  }
   surface.horizontal(bottom - 12, [span.left, span.right], "ink", { width: 2 });
   surface.release();
   surface.label((span.left + span.right) / 2, bottom - 12, formatSpan(measured), { ...FLAG, align: "center" });

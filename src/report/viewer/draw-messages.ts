@@ -52,7 +52,7 @@ export function drawMessages(surface: Surface, scene: Scene): DrawnMessage[] {
   const count = index.list(messageSet).countIn(from, to);
   // Arrows cross the labels of unfolded tracks, so they need more room there.
   const hasAll = count * ARROW_DISTANCE * (boxes.some(({ isOpen }) => isOpen) ? 2 : 1) <= width;
-  const matches = inWindow(found?.rows);
+  const matches = found === undefined ? [] : ifSparse(found.messages, CHOSEN_ARROW_DISTANCE);
   const causes = inWindow(related?.rows);
   const ofType =
     selectedRow < 0 ? [] : ifSparse(index.ofType(model.messages.type[selectedRow] as number), ARROW_DISTANCE);

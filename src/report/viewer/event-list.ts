@@ -3,44 +3,27 @@ import { firstAfter } from "../model/state-at.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { RowList } from "./message-index.ts";
 import { EVENT_GROUPS, type EventGroup, type RunEvent, type RunEvents } from "./run-events.ts";
-import type { Found } from "./search-events.ts";
-
-export interface EventList {
-  readonly length: number;
-  keyAt(index: number): number;
-  /** −1 for an event that is not listed. */
-  indexOf(event: RunEvent): number;
-  /** Index of the first event after a moment. */
-  indexAfter(time: number): number;
-}
-
-function findAmongEqualTimes(list: EventList, { key, time }: RunEvent): number {
-  for (let index = list.indexAfter(time - 1), end = list.indexAfter(time); index < end; index++)
-    if (list.keyAt(index) === key) return index;
-  return -1;
-}
 
 /** Merges messages with the other events. It stores only the places of the latter, which are far fewer. */
-export class MergedEvents implements EventList {
+export class EventList {
   readonly length: number;
   readonly #messages: RowList | undefined;
   readonly #keys: Int32Array;
   readonly #times: Float64Array;
   readonly #indexes: Int32Array;
 
-  /** @param messages  `undefined` to list none. */
+  /**
+   * @param messages  `undefined` to list none.
+   * @param places  The other events, as rising indexes in {@link RunEvents.entries}.
+   */
   constructor(
     { model, events }: { readonly model: ReportModel; readonly events: RunEvents },
     messages: RowList | undefined,
-    hidden: ReadonlySet<string>,
+    places: readonly number[],
   ) {
     const { entries } = events;
     const { sent, record } = model.messages;
     const rows = messages?.rows ?? new Int32Array();
-    const places: number[] = [];
-    entries.forEach(({ kind }, place) => {
-      if (!hidden.has(kind)) places.push(place);
-    });
     this.#messages = messages;
     this.#keys = new Int32Array(places.length);
     this.#times = new Float64Array(places.length);
@@ -65,43 +48,16 @@ export class MergedEvents implements EventList {
     return key as number;
   }
 
-  indexOf(event: RunEvent): number {
-    return findAmongEqualTimes(this, event);
+  /** −1 for an event that is not listed. */
+  indexOf({ key, time }: RunEvent): number {
+    for (let index = this.indexAfter(time - 1), end = this.indexAfter(time); index < end; index++)
+      if (this.keyAt(index) === key) return index;
+    return -1;
   }
 
+  /** Index of the first event after a moment. */
   indexAfter(time: number): number {
     return (this.#messages?.firstAfter(time) ?? 0) + firstAfter(this.#times, time);
-  }
-}
-
-export class FoundEvents implements EventList {
-  readonly length: number;
-  readonly found: readonly Found[];
-  readonly #keys: readonly number[];
-  readonly #times: readonly number[];
-
-  constructor(events: RunEvents, found: readonly Found[], hidden: ReadonlySet<string>) {
-    const rows = found.flatMap((one) => {
-      const key = events.keyOfFound(one);
-      const kind = key === undefined || key >= 0 ? "message" : (events.entries[~key]?.kind ?? "");
-      return key === undefined || hidden.has(kind) ? [] : [{ one, key }];
-    });
-    this.length = rows.length;
-    this.found = rows.map(({ one }) => one);
-    this.#keys = rows.map(({ key }) => key);
-    this.#times = rows.map(({ one }) => one.time);
-  }
-
-  keyAt(index: number): number {
-    return this.#keys[index] as number;
-  }
-
-  indexOf(event: RunEvent): number {
-    return findAmongEqualTimes(this, event);
-  }
-
-  indexAfter(time: number): number {
-    return firstAfter(this.#times, time);
   }
 }
 

@@ -1,13 +1,33 @@
 import { formatSeconds } from "../../text/units.ts";
 import type { ReportModel } from "../model/model.ts";
 import { isOvertaken, isSecondCopy } from "../model/overtaken.ts";
+import { formatTook } from "../requests/request-table.ts";
 
 /** By the outcome of an operation in the model. */
 export const CALL_OUTCOMES = ["ok", "failed", "no answer", "never returned"];
 
 /** A decoder begins the text of an answer with an arrow, which the timeline has for itself. */
+export function nameType(name: string): string {
+  return name.replace(/^→ /, "reply ");
+}
+
 export function nameMessage({ messages, messageTypes }: ReportModel, row: number): string {
-  return messageTypes[messages.type[row] as number]?.name.replace(/^→ /, "reply ") ?? "";
+  return nameType(messageTypes[messages.type[row] as number]?.name ?? "");
+}
+
+/** In the list: how long a message took, or why it did not arrive. */
+export function describeFate({ messages, dropCauses }: ReportModel, row: number): string {
+  const fate = messages.fate[row] as number;
+  return fate === -1 ? formatTook(messages.took[row] as number) : (dropCauses[fate]?.words ?? "still in flight");
+}
+
+export const ODDITIES = { duplicate: ", duplicate", reordered: ", reordered" } as const;
+
+/** In the list: what follows the fate of a delivered message; usually `""`. */
+export function describeOddity(model: ReportModel, row: number): string {
+  if (model.messages.fate[row] !== -1) return "";
+  if (isSecondCopy(model.messages.flags[row] as number)) return ODDITIES.duplicate;
+  return isOvertaken(model, row) ? ODDITIES.reordered : "";
 }
 
 /** A message in one line: from whom to whom, what, when, and how it ended. */

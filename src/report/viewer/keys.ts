@@ -92,7 +92,7 @@ const EVERYWHERE: readonly (keyof Actions)[] = ["help", "export", "copyLink"];
 export function listenToKeys(store: Store, actions: Actions): void {
   const byKey = new Map(SHORTCUTS.flatMap(({ keys }) => keys));
   addEventListener("keydown", (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented || store.settings.dialog !== undefined)
+    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented || store.screen.dialog !== undefined)
       return;
     const target = event.target instanceof Element ? event.target : document.body;
     if (target.matches("select,input:not([type=checkbox])")) return;
@@ -100,11 +100,8 @@ export function listenToKeys(store: Store, actions: Actions): void {
     const key = ALIASES[event.key] ?? event.key.toUpperCase();
     const action = byKey.get(event.shiftKey && event.key.startsWith("Arrow") ? `Shift ${key}` : key);
     if (action === undefined) return;
-    if (!store.isTimelineShown && OPENING.includes(action)) {
-      history.pushState(null, "", "#timeline");
-      store.readAddress();
-    }
-    if (!store.isTimelineShown && !EVERYWHERE.includes(action)) return;
+    if (OPENING.includes(action)) store.showPage("timeline");
+    if (store.view.page === "summary" && !EVERYWHERE.includes(action)) return;
     event.preventDefault();
     actions[action]();
   });

@@ -1,9 +1,10 @@
 // The vertical layout of the lanes, in px from the top of their scrolling content. `view.ts` has the horizontal one.
 import { plural } from "../../text/words.ts";
+import type { Interval } from "../../trace/annotations.ts";
 import type { Band, NodeLane, ReportModel, Track } from "../model/model.ts";
 import { firstBandAfter } from "../model/state-at.ts";
 import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup } from "../model/lane-bands.ts";
-import { findLaneMarks, findSidesAt } from "../model/reachability.ts";
+import { findLaneMarks } from "../model/reachability.ts";
 import { listTestRows } from "../model/test-rows.ts";
 import { createVariableTrack } from "./variable-tracks.ts";
 import { groupBy } from "../../data/maps.ts";
@@ -19,7 +20,6 @@ export const STRIP_HEIGHT = 4;
 const PADDING = 4;
 /** Spare height goes between the lanes, up to this much for each, so that arrows have room. */
 const GAP_MAX = 26;
-const KEY_NODES_MAX = 8;
 
 /** The rows of one node, of one client, or of a folded group of nodes. */
 export interface LaneBox {
@@ -70,8 +70,6 @@ export class LanePlanner {
   readonly #model: ReportModel;
   readonly #nodes: readonly Content[];
   readonly #testRows: readonly (readonly Band[])[];
-  /** The most important node first. */
-  readonly keyNodes: readonly number[];
 
   /** @param variableLanes  Paths of the variables that get a track on each node. */
   constructor(model: ReportModel, variableLanes: readonly string[] = []) {
@@ -88,7 +86,6 @@ export class LanePlanner {
       tracks: [...listVariables(lane.id), ...listLaneTracks(lane, model.endTime)],
     }));
     this.#testRows = listTestRows(model);
-    this.keyNodes = listKeyNodes(model);
   }
 
   tracksOf(node: number): readonly Track[] {
@@ -98,15 +95,18 @@ export class LanePlanner {
   /** Unfolds the nodes with the most activity in a range, as far as a height allows. */
   chooseOpen(
     { pinned, open: wanted }: Folding,
-    range: { readonly from: number; readonly to: number },
-    height: number,
+    {
+      range,
+      height,
+      keyNodes,
+    }: { readonly range: Interval; readonly height: number; readonly keyNodes: readonly number[] },
   ): Set<number> {
     const countActive = (node: number): number =>
       this.tracksOf(node).filter(({ bands }) => {
         const first = firstBandAfter(bands, range.from);
         return bands.slice(first, firstBandAfter(bands, range.to) + 1).some(({ isShown }) => isShown);
       }).length;
-    const weigh = (node: number): number => countActive(node) * (this.keyNodes.includes(node) ? 2 : 1);
+    const weigh = (node: number): number => countActive(node) * (keyNodes.includes(node) ? 2 : 1);
     const candidates = [...(pinned ?? this.#nodes.keys())].filter((node) => weigh(node) > 0 && !wanted.has(node));
     const open = new Set(wanted);
     let room = height - this.layOut({ open, pinned }).height;
@@ -191,21 +191,4 @@ function place(content: Content, isOpen: boolean, { top, gap } = { top: 0, gap: 
 function noteOf(lane: NodeLane): string {
   const key = findHeadKey(lane);
   return key === "role" || lane.id.startsWith(key) ? "" : key;
-}
-
-/** The nodes that a failure names, then those of the story from its end, then leaders and the small sides of partitions. */
-function listKeyNodes(model: ReportModel): number[] {
-  const { findings, story, cited, names, nodes, faults } = model;
-  const ofStory = story.map(({ record }) => names.indexOf(cited.find((one) => one.record === record)?.node ?? ""));
-  const leaders = [...nodes.keys()].filter((node) =>
-    nodes[node]?.states.some(({ bands }) => bands.some(({ tone }) => tone === "leader")),
-  );
-  const isolated = faults.flatMap(({ from }) => findSidesAt(model, from).filter(({ length }) => length === 1)).flat();
-  const all = [
-    ...findings.flatMap((finding) => finding.nodes.slice(0, 3)),
-    ...ofStory.reverse(),
-    ...leaders,
-    ...isolated,
-  ];
-  return [...new Set(all)].filter((node) => node >= 0 && node < nodes.length).slice(0, KEY_NODES_MAX);
 }

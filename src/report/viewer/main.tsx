@@ -11,7 +11,7 @@ import { HeaderActions } from "./panes/header-actions.tsx";
 import { TimelineView } from "./panes/timeline-view.tsx";
 import { RequestIndex } from "./request-index.ts";
 import { Store } from "./store.ts";
-import { connectSummary, showView } from "./summary.ts";
+import { connectSummary, showPage } from "./summary.ts";
 import { readScheme } from "./theme.ts";
 import { unpacked } from "./unpack.ts";
 
@@ -32,9 +32,10 @@ async function start(timeline: HTMLElement, header: HTMLElement): Promise<void> 
   let isPending = false;
   const update = (): void => {
     isPending = false;
-    showView(store.isTimelineShown);
+    store.address.follow(store.view, store.player);
+    showPage(store.view);
     render(<HeaderActions store={store} actions={actions} />, header);
-    if (store.isTimelineShown) render(<TimelineView store={store} actions={actions} />, timeline);
+    if (store.view.page === "timeline") render(<TimelineView store={store} actions={actions} />, timeline);
   };
   store.onChange = () => {
     if (!isPending) queueMicrotask(update);
@@ -45,7 +46,7 @@ async function start(timeline: HTMLElement, header: HTMLElement): Promise<void> 
   listenToKeys(store, actions);
   addEventListener("hashchange", () => store.readAddress());
   for (const query of ["(prefers-color-scheme: dark)", "(forced-colors: active)"])
-    matchMedia(query).addEventListener("change", () => store.set({ scheme: readScheme() }));
+    matchMedia(query).addEventListener("change", () => store.setScreen({ scheme: readScheme() }));
   store.readAddress();
   await store.loading;
   update();

@@ -1,5 +1,6 @@
 // The gestures on the lanes. The wheel scrolls, Ctrl + wheel and a pinch zoom, a drag pans, Shift + drag measures, and a click selects.
 import { hitAt, type Hit } from "./hover.ts";
+import type { Scene } from "./scene.ts";
 import type { TimeWindow } from "./time-window.ts";
 import type { Timeline } from "./timeline.ts";
 import { timeAt, type View } from "./view.ts";
@@ -26,7 +27,8 @@ export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): 
   const pointers = new Map<number, number>();
   let start: { readonly view: View; readonly xs: readonly number[] } | undefined;
   let hasMoved = false;
-  let isMeasuring = false;
+  /** The moment at which a measurement began. */
+  let anchor: number | undefined;
   const place = ({ clientX, clientY }: MouseEvent): [number, number] => {
     const { left, top } = canvas.getBoundingClientRect();
     return [clientX - left, clientY - top];
@@ -42,9 +44,9 @@ export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): 
     canvas.setPointerCapture(event.pointerId);
     pointers.set(event.pointerId, place(event)[0]);
     hasMoved = pointers.size > 1;
-    isMeasuring = event.shiftKey;
+    anchor = event.shiftKey && timeline.frame ? readTrueTime(timeline.frame.scene, place(event)) : undefined;
     // Shift would extend the selection of text.
-    if (isMeasuring) event.preventDefault();
+    if (event.shiftKey) event.preventDefault();
     restart();
   });
   canvas.addEventListener("pointermove", (event) => {
@@ -57,7 +59,7 @@ export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): 
     const xs = [...pointers.values()];
     hasMoved ||= Math.abs((xs[0] ?? 0) - (start.xs[0] ?? 0)) >= DRAG_MIN;
     if (!hasMoved) return;
-    if (isMeasuring) handlers.measure(timeAt(start.view, start.xs[0] ?? 0), timeAt(start.view, xs[0] ?? 0));
+    if (anchor !== undefined && frame !== undefined) handlers.measure(anchor, readTrueTime(frame.scene, place(event)));
     else window.show(...follow(start.view, start.xs, xs));
   });
   for (const type of ["pointerup", "pointercancel"] as const)
@@ -67,9 +69,15 @@ export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): 
       restart();
       if (!isClick || frame === undefined) return;
       const [x, y] = place(event);
-      if (x >= frame.scene.view.left - 10) handlers.choose(hitAt(frame, [x, y]), timeAt(frame.scene.view, x));
+      if (x >= frame.scene.view.left - 10) handlers.choose(hitAt(frame, [x, y]), readTrueTime(frame.scene, [x, y]));
     });
   canvas.addEventListener("pointerleave", () => handlers.hover(undefined));
+}
+
+/** On the axis of the HLC, the same x is another moment in each lane. */
+function readTrueTime({ view, boxes, scrollTop }: Scene, [x, y]: readonly [number, number]): number {
+  const box = boxes.find(({ top, bottom }) => y + scrollTop >= top && y + scrollTop < bottom);
+  return timeAt(view, x, box?.members[0]);
 }
 
 function turnWheel(event: WheelEvent, { frame }: Timeline, window: TimeWindow): void {

@@ -1,6 +1,11 @@
+import { shorten } from "../../text/words.ts";
+import { splitEnvelope } from "../model/envelope.ts";
 import type { EventDetails, SourceExcerpt } from "../model/event-details.ts";
 import { placeOfRecord } from "./message-index.ts";
 import { RESERVED_FIELDS, type BodyFields } from "./search-words.ts";
+
+const FIELDS_MAX = 10;
+const VALUE_LENGTH_MAX = 120;
 
 export type Body = Readonly<Record<string, unknown>>;
 
@@ -29,12 +34,22 @@ export function listLeaves(value: unknown, name = ""): Leaf[] {
   return Object.entries(value).flatMap(([key, item]) => listLeaves(item, key));
 }
 
+/** What the list shows of a body: its first fields, without its envelope and its empty fields. */
+export function listShownFields(body: Body): [name: string, text: string][] {
+  const isObject = (value: unknown): value is Body =>
+    typeof value === "object" && value !== null && !Array.isArray(value);
+  const filled = Object.entries(splitEnvelope(body).payload).filter(([, value]) => value !== "" && value !== null);
+  const only = filled.length === 1 ? filled[0]?.[1] : body["json"];
+  const fields = isObject(only) ? Object.entries(only) : filled;
+  return fields.slice(0, FIELDS_MAX).map(([name, value]) => [name, shorten(JSON.stringify(value), VALUE_LENGTH_MAX)]);
+}
+
 /** Reads the bodies, timers and source lines of a run. */
 export class RunDetails implements BodyFields {
   readonly #details: EventDetails;
   /** Where the line of each body starts, and where one after the last would. */
   readonly #starts: Int32Array;
-  /** For each body, its leaves as lines of `name:value`. Made for the first search. */
+  /** For each body, the text of its row in the list, and then its leaves as lines of `name:value`. Made for the first search. */
   #searched: readonly string[] | undefined;
 
   constructor(details: EventDetails) {
@@ -78,8 +93,8 @@ export class RunDetails implements BodyFields {
   }
 
   withWord(word: string): ReadonlySet<number> {
-    const isInValue = (line: string): boolean => line.includes(word, line.indexOf(":") + 1);
-    return this.#find((text) => text.includes(word) && text.split("\n").some(isInValue));
+    const isIn = (line: string, place: number): boolean => line.includes(word, place === 0 ? 0 : line.indexOf(":") + 1);
+    return this.#find((text) => text.includes(word) && text.split("\n").some(isIn));
   }
 
   listValues(field: string): string[] {
@@ -99,8 +114,10 @@ export class RunDetails implements BodyFields {
 
   #listSearched(): readonly string[] {
     return (this.#searched ??= Array.from(this.#details.bodies.record, (_, place) => {
-      const leaves = listLeaves(this.#read(place));
-      return `\n${leaves.map(({ name, value }) => `${normalize(name).replaceAll(":", "_")}:${normalize(value)}\n`).join("")}`;
+      const body = this.#read(place);
+      const leaves = listLeaves(body);
+      const shown = listShownFields(body).map(([name, text]) => `${name}: ${text}`);
+      return ` ${shown.join(" ").toLowerCase().replaceAll("\n", " ")}\n${leaves.map(({ name, value }) => `${normalize(name).replaceAll(":", "_")}:${normalize(value)}\n`).join("")}`;
     }));
   }
 }

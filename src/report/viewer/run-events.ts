@@ -1,25 +1,25 @@
-// The events of a run in one shape, for the list and the inspector.
+// The events of a run in one shape, for the list, its filter and the inspector.
 //
 // An event has a *key*. That of a message is its row, from 0. All other events are in one table in order of time, and have the keys
 // −1, −2 and so on. Events are made on demand, since a run may have millions.
 import { formatSeconds } from "../../text/units.ts";
 import type { Band, ProcessSpan, ReportModel } from "../model/model.ts";
-import { isOvertaken, isSecondCopy } from "../model/overtaken.ts";
 import { splitKey } from "../model/state-looks.ts";
 import { formatTook } from "../requests/request-table.ts";
 import { THE_LIVE_WORLD, THE_WORLD } from "../words.ts";
-import { CALL_OUTCOMES, nameMessage } from "./event-text.ts";
+import { CALL_OUTCOMES, describeFate, describeOddity, nameMessage } from "./event-text.ts";
 import { isLogText } from "./log-lines.ts";
 import { placeOfRecord } from "./message-index.ts";
-import type { Found } from "./search-events.ts";
 
 export const EVENT_GROUPS = ["message", "state", "call", "fault", "log", "point"] as const;
 export type EventGroup = (typeof EVENT_GROUPS)[number];
+export const EVENT_KINDS = [...EVENT_GROUPS, "violation"] as const;
+export type EventKind = (typeof EVENT_KINDS)[number];
 
 export interface RunEvent {
   /** `undefined` for a record that only the summary cites. */
   readonly key: number | undefined;
-  readonly kind: EventGroup | "violation";
+  readonly kind: EventKind;
   readonly time: number;
   /** Its end, or its time if it has no length. */
   readonly until: number;
@@ -33,6 +33,14 @@ export interface RunEvent {
   /** How it ended. */
   readonly end: string;
   readonly isDropped?: boolean;
+  /** Of a fault or a violation: its index among the faults or the findings of the model. */
+  readonly place?: number;
+}
+
+/** An event by its record in the trace. One without a record of its own, such as a failure, has its index among the run's entries. */
+export interface EventLink {
+  readonly by: "record" | "entry";
+  readonly index: number;
 }
 
 interface Entry {
@@ -87,19 +95,21 @@ export class RunEvents {
     };
   }
 
+  ofLink({ by, index }: EventLink): RunEvent | undefined {
+    if (by === "record") return this.ofRecord(this.resolve(index));
+    return index < this.entries.length ? this.ofKey(~index) : undefined;
+  }
+
+  /** By its record, unless that leads to another event. */
+  linkTo({ key, record }: RunEvent): EventLink {
+    const isFound = key === undefined || key >= 0 || this.ofRecord(this.resolve(record))?.key === key;
+    return isFound ? { by: "record", index: record } : { by: "entry", index: ~key };
+  }
+
   keyOfFinding(finding: number): number {
     return ~(this.entries as readonly Entry[]).findIndex(
       ({ kind, place }) => kind === "violation" && place === finding,
     );
-  }
-
-  keyOfFound({ kind, row, record, who, time, what }: Found): number | undefined {
-    const { faults, findings } = this.#model;
-    if (kind === "violation")
-      return this.keyOfFinding(findings.findIndex((one) => one.time === time && one.message === what));
-    if (kind !== "fault") return row ?? this.#findKey(record);
-    const entries = this.entries as readonly Entry[];
-    return ~entries.findIndex((entry) => entry.kind === "fault" && faults[entry.place]?.id === who);
   }
 
   ofKey(key: number): RunEvent {
@@ -147,16 +157,11 @@ function listEntries({ nodes, clients, points, faults, findings }: ReportModel):
 }
 
 function describeMessage(model: ReportModel, row: number): RunEvent {
-  const { messages, names, dropCauses } = model;
+  const { messages, names } = model;
   const time = messages.sent[row] as number;
   const took = messages.took[row] as number;
   const fate = messages.fate[row] as number;
   const lane = messages.from[row] as number;
-  const oddity = isSecondCopy(messages.flags[row] as number)
-    ? ", duplicate"
-    : isOvertaken(model, row)
-      ? ", reordered"
-      : "";
   return {
     key: row,
     kind: "message",
@@ -167,7 +172,7 @@ function describeMessage(model: ReportModel, row: number): RunEvent {
     who: `${names[lane] ?? ""} → ${names[messages.to[row] as number] ?? ""}`,
     title: nameMessage(model, row),
     text: "",
-    end: fate === -1 ? formatTook(took) + oddity : (dropCauses[fate]?.words ?? "still in flight"),
+    end: describeFate(model, row) + describeOddity(model, row),
     isDropped: fate >= 0,
   };
 }
@@ -192,12 +197,12 @@ function describeEntry(
   if (kind === "fault" && fault !== undefined) {
     const end = fault.isOpen ? "to the end" : fault.to === time ? "" : `until ${formatSeconds(fault.to)}`;
     const title = fault.id === fault.kind ? fault.kind : `${fault.kind} (${fault.id})`;
-    return { who: "fault", title, text: fault.target, until: fault.to, end };
+    return { who: "fault", title, text: fault.target, until: fault.to, end, place };
   }
   const finding = model.findings[place];
   if (kind === "violation" && finding !== undefined) {
     const who = finding.nodes.map((node) => model.names[node] ?? "").join(", ");
-    return { who, title: "Rule failed", text: `${finding.checker}: ${finding.title}` };
+    return { who, title: "Rule failed", text: `${finding.checker}: ${finding.title}`, place };
   }
   const text = model.points.texts[model.points.words[place] as number] ?? "";
   const [title = ""] = text.split(" ", 1);

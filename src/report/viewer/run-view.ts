@@ -1,25 +1,24 @@
+import type { Interval } from "../../trace/annotations.ts";
 import type { EventDetails } from "../model/event-details.ts";
-import { NODES_MAX } from "../model/lane-bands.ts";
 import type { Band, ReportModel } from "../model/model.ts";
 import { bandsOf, firstAfter } from "../model/state-at.ts";
 import { readData } from "../packed/read-block.ts";
 import { Selection, type Cone } from "./cone.ts";
 import type { DiffMarkLists } from "./diff-marks.ts";
 import type { DiffWords } from "./diff-words.ts";
-import { FoundEvents, listGroupTimes, MergedEvents, type EventList } from "./event-list.ts";
-import { LanePlanner, type Folding, type LaneBox, type Layout } from "./layout.ts";
-import { isLogText } from "./log-lines.ts";
+import { EventList, listGroupTimes } from "./event-list.ts";
+import { listKeyNodes } from "./key-nodes.ts";
+import { LanePlanner, type Folding, type Layout } from "./layout.ts";
 import { MessageIndex, type MessageSet } from "./message-index.ts";
 import { RunDetails } from "./run-details.ts";
 import { EVENT_GROUPS, RunEvents, type EventGroup, type RunEvent } from "./run-events.ts";
 import { searchRun, type SearchResult } from "./search.ts";
 import type { Timeline } from "./timeline.ts";
 import { unpacked } from "./unpack.ts";
+import type { ViewState } from "./view-state.ts";
 import { isNarrow } from "./view.ts";
 import type { Reaction } from "../model/told-model.ts";
 
-/** Of each kind of event, a filter lists at most this many matches. */
-const LISTED_MAX = 20_000;
 /** Effects later than this after their cause are not followed, µs. */
 const EFFECTS_US = 5_000_000;
 
@@ -28,7 +27,7 @@ export interface Comparison {
   readonly words: DiffWords;
 }
 
-/** One run on the page: its indexes, its folding, its selection and the matches of the filter in it. */
+/** One run on the page: its indexes, and what the view comes to in it: its lanes, its selected event and its matches. */
 export class RunView {
   readonly model: ReportModel;
   /** End of the ids of its elements: `""` for the only run, else `-a` and `-b`. */
@@ -44,13 +43,9 @@ export class RunView {
   /** The chain of the selected reaction. It stays while the reader selects its steps. */
   reaction: Reaction | undefined;
   result: SearchResult | undefined;
-  /** The paths of the variables that have lanes. */
-  variableLanes: readonly string[];
-  #planner: LanePlanner | undefined;
-  /** Nodes that the next layout unfolds. */
-  #wanted: readonly number[] = [];
-  #folding: Folding | undefined;
-  #layout: { readonly room: number; readonly layout: Layout } | undefined;
+  #keyNodes: readonly number[] | undefined;
+  #planner: { readonly variableLanes: readonly string[]; readonly planner: LanePlanner } | undefined;
+  #layout: { readonly inputs: readonly unknown[]; readonly layout: Layout } | undefined;
   #list: { readonly inputs: readonly unknown[]; readonly list: EventList } | undefined;
   #groupTimes: Map<EventGroup, number[]> | undefined;
 
@@ -61,22 +56,6 @@ export class RunView {
     this.index = new MessageIndex(model);
     this.events = new RunEvents(model);
     this.selection = new Selection(model);
-    this.variableLanes = comparison === undefined ? (model.variables?.lanes ?? []) : [];
-  }
-
-  get planner(): LanePlanner {
-    return (this.#planner ??= new LanePlanner(this.model, this.variableLanes));
-  }
-
-  /** Adds or removes the lane of a variable. A new lane unfolds the nodes that have it. */
-  toggleVariable(path: string): void {
-    const { nodes, variables } = this.model;
-    const isNew = !this.variableLanes.includes(path);
-    this.variableLanes = isNew ? [...this.variableLanes, path] : this.variableLanes.filter((other) => other !== path);
-    this.#planner = undefined;
-    const having = new Set(isNew ? variables?.log.paths[path]?.map(({ node }) => node) : []);
-    const opened = [...nodes.keys()].filter((node) => having.has(nodes[node]?.id ?? ""));
-    this.#fold({ open: new Set([...(this.#folding?.open ?? []), ...opened]) });
   }
 
   /** False on a bare page. */
@@ -89,47 +68,45 @@ export class RunView {
       this.details = new RunDetails(readData(await unpacked(`bodies${this.suffix}`)) as EventDetails);
   }
 
-  get showsAllNodes(): boolean {
-    return this.#folding === undefined ? this.model.nodes.length <= NODES_MAX : this.#folding.pinned === undefined;
+  /** True on a phone, where lanes unfold only when the reader taps them. */
+  get isNarrow(): boolean {
+    return isNarrow(this.timeline?.frame?.scene.width ?? 0);
   }
 
-  /** The first call chooses the lanes that are unfolded: those with activity in a range, or none on a phone and for two runs. */
-  layOut(
-    range: { readonly from: number; readonly to: number },
-    { width, height }: { readonly width: number; readonly height: number },
-  ): Layout {
-    if (this.#folding === undefined) {
-      const pinned = this.showsAllNodes ? undefined : new Set(this.planner.keyNodes);
-      this.#folding = {
-        pinned,
-        open:
-          isNarrow(width) || this.comparison !== undefined
-            ? new Set()
-            : this.planner.chooseOpen({ pinned, open: new Set(this.#wanted) }, range, height),
-      };
-    }
-    if (this.#wanted.length > 0 && !isNarrow(width))
-      this.#fold({ open: new Set([...this.#folding.open, ...this.#wanted]) });
-    this.#wanted = [];
-    if (this.#layout?.room !== height)
-      this.#layout = { room: height, layout: this.planner.layOut(this.#folding, height) };
+  get keyNodes(): readonly number[] {
+    return (this.#keyNodes ??= listKeyNodes(this.model));
+  }
+
+  isKeyNode(name: string): boolean {
+    return this.keyNodes.includes(this.model.names.indexOf(name));
+  }
+
+  /** The nodes to unfold at first: those with activity in the visible range, or none on a phone and for two runs. */
+  chooseOpenNodes(view: ViewState, { width, height }: { readonly width: number; readonly height: number }): string[] {
+    if (isNarrow(width) || this.comparison !== undefined) return [];
+    const folding = this.#readFolding({ ...view, openNodes: this.listNodesOfSelected() });
+    const open = this.#plan(view).chooseOpen(folding, { range: view.range, height, keyNodes: this.keyNodes });
+    return [...open].flatMap((node) => this.model.names[node] ?? []);
+  }
+
+  layOut(view: ViewState, height: number): Layout {
+    const inputs = [view.variableLanes, view.showsAllNodes, view.pinnedNodes, view.openNodes, height];
+    if (this.#layout === undefined || !areSame(this.#layout.inputs, inputs))
+      this.#layout = { inputs, layout: this.#plan(view).layOut(this.#readFolding(view), height) };
     return this.#layout.layout;
   }
 
-  toggle({ kind, members }: LaneBox): void {
-    const open = new Set(this.#folding?.open);
-    const [node = -1] = members;
-    if (kind === "group") this.#fold({ pinned: new Set([...(this.#folding?.pinned ?? []), ...members]) });
-    else this.#fold({ open: open.delete(node) ? open : open.add(node) });
+  #plan({ variableLanes }: ViewState): LanePlanner {
+    if (this.#planner?.variableLanes !== variableLanes)
+      this.#planner = { variableLanes, planner: new LanePlanner(this.model, variableLanes) };
+    return this.#planner.planner;
   }
 
-  showNodes(isAll: boolean): void {
-    this.#fold({ pinned: isAll ? undefined : new Set(this.planner.keyNodes) });
-  }
-
-  #fold(change: Partial<Folding>): void {
-    this.#folding = { open: new Set(), pinned: undefined, ...this.#folding, ...change };
-    this.#layout = undefined;
+  #readFolding({ showsAllNodes, pinnedNodes, openNodes = [] }: ViewState): Folding {
+    const find = (names: readonly string[]): number[] =>
+      this.model.nodes.flatMap(({ id }, node) => (names.includes(id) ? node : []));
+    const pinned = showsAllNodes ? undefined : new Set([...this.keyNodes, ...find(pinnedNodes)]);
+    return { open: new Set(find(openNodes)), pinned };
   }
 
   select(event: RunEvent | undefined): void {
@@ -137,21 +114,12 @@ export class RunView {
     const isSelected = ({ record }: { readonly record: number }): boolean => record === event?.record;
     if (this.reaction?.steps.some(isSelected) !== true) this.reaction = this.model.reactions.find(isSelected);
     this.selection.choose(event?.record ?? -1);
-    const pinned = this.#folding?.pinned;
-    // A selected node leaves its folded group.
-    if (
-      event !== undefined &&
-      event.lane >= 0 &&
-      event.lane < this.model.nodes.length &&
-      pinned?.has(event.lane) === false
-    )
-      this.#fold({ pinned: new Set([...pinned, event.lane]) });
   }
 
-  /** Shows the tracks of a selected state or program event, and for a lock those of its former holder too. */
-  unfoldSelected(): void {
+  /** The node whose tracks show a selected state or program event, and for a lock its former holder too. */
+  listNodesOfSelected(): string[] {
     const { event, model } = this;
-    if (this.comparison !== undefined || (event?.kind !== "state" && event?.kind !== "point")) return;
+    if (this.comparison !== undefined || (event?.kind !== "state" && event?.kind !== "point")) return [];
     const isGrant = ({ record, tone }: Band): boolean => record === event.record && tone === "access";
     const granted = model.nodes[event.lane]?.states.find(({ bands }) => bands.some(isGrant));
     const heldAt = model.nodes.map(
@@ -160,7 +128,8 @@ export class RunView {
         -1,
     );
     const latest = Math.max(...heldAt);
-    this.#wanted = latest < 0 ? [event.lane] : [event.lane, heldAt.indexOf(latest)];
+    const lanes = latest < 0 ? [event.lane] : [event.lane, heldAt.indexOf(latest)];
+    return lanes.flatMap((lane) => model.nodes[lane]?.id ?? []);
   }
 
   /** The causes and effects of the selected event. */
@@ -169,19 +138,32 @@ export class RunView {
   }
 
   filter(query: string): void {
-    const options = { own: this.comparison?.words.own, bodies: this.details, listedMax: LISTED_MAX };
-    this.result = query === "" ? undefined : searchRun(this.model, query, options);
+    const searched = { model: this.model, events: this.events, own: this.comparison?.words.own, bodies: this.details };
+    this.result = query === "" ? undefined : searchRun(searched, query);
   }
 
-  /** @param hidden  The groups that are not listed. A change must be a new set. */
-  listEvents(messageSet: MessageSet, hidden: ReadonlySet<EventGroup>): EventList {
+  /** From the first match to the last; `undefined` without any. */
+  findSpanOfMatches(): Interval | undefined {
+    const { messages, places = [] } = this.result ?? {};
+    const ends = [
+      messages?.rows[0],
+      messages?.rows.at(-1),
+      ...[places[0], places.at(-1)].map((place) => (place === undefined ? undefined : ~place)),
+    ];
+    const times = ends.flatMap((key) => (key === undefined ? [] : this.events.ofKey(key).time));
+    return times.length === 0 ? undefined : { from: Math.min(...times), to: Math.max(...times) };
+  }
+
+  /** @param hidden  The groups that are not listed. */
+  listEvents(messageSet: MessageSet, hidden: readonly EventGroup[]): EventList {
     const { result } = this;
     const inputs = [result, messageSet, hidden];
-    if (this.#list?.inputs.every((input, place) => input === inputs[place]) === true) return this.#list.list;
-    const list =
-      result === undefined
-        ? new MergedEvents(this, hidden.has("message") ? undefined : this.index.list(messageSet), hidden)
-        : new FoundEvents(this.events, result.found, hidden);
+    if (this.#list !== undefined && areSame(this.#list.inputs, inputs)) return this.#list.list;
+    const { entries } = this.events;
+    const isListed = (kind = ""): boolean => !hidden.some((group) => group === kind);
+    const messages = isListed("message") ? (result?.messages ?? this.index.list(messageSet)) : undefined;
+    const places = (result?.places ?? [...entries.keys()]).filter((place) => isListed(entries[place]?.kind));
+    const list = new EventList(this, messages, places);
     this.#list = { inputs, list };
     return list;
   }
@@ -193,10 +175,10 @@ export class RunView {
   ): [EventGroup, number][] {
     const times = (this.#groupTimes ??= listGroupTimes(this.events));
     const { result } = this;
-    const logs = result?.found.filter(({ kind, what }) => kind === "point" && isLogText(what)).length ?? 0;
+    const { entries } = this.events;
     const count = (group: EventGroup): number => {
-      if (result !== undefined) return group === "log" ? logs : result.counts[group] - (group === "point" ? logs : 0);
-      if (group === "message") return this.index.list(messageSet).countIn(from, to);
+      if (group === "message") return result?.messages.rows.length ?? this.index.list(messageSet).countIn(from, to);
+      if (result !== undefined) return result.places.filter((place) => entries[place]?.kind === group).length;
       const own = times.get(group) ?? [];
       return firstAfter(own, to) - firstAfter(own, from - 1);
     };
@@ -204,4 +186,8 @@ export class RunView {
       (group === "message" ? this.model.messages.sent : (times.get(group) ?? [])).length > 0;
     return EVENT_GROUPS.filter(exists).map((group) => [group, count(group)]);
   }
+}
+
+function areSame(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.every((input, place) => input === b[place]);
 }

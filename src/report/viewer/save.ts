@@ -2,6 +2,7 @@
 import { shellWord } from "../../results/replay-line.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { renderTextTimeline } from "../exports/text-picture.ts";
+import { locateFolder } from "./page-folder.ts";
 import { pictureOf } from "./save-picture.ts";
 import type { Store } from "./store.ts";
 import { windowLines } from "./window-records.ts";
@@ -11,10 +12,11 @@ const KEPT_MS = 60_000;
 
 export type SavedFile = "picture" | "overview" | "records" | "letters";
 
-export function formatExportCommand({ run, window }: Store, format: string): string {
-  const { scenario, seed, isLive } = run.model;
+export function formatExportCommand({ diff, run, view, window }: Store, format: string): string {
+  // A server does not tell where the run's folder is on the reader's machine.
+  const folder = diff?.labels[view.activeRun] ?? locateFolder(run.model.folderHref ?? ".") ?? "FOLDER";
   const range = `--from ${Math.floor(window.from) / 1_000_000}s --to ${Math.ceil(window.to) / 1_000_000}s`;
-  return `faultline report ${shellWord(`reports/${scenario}-${seed}${isLive ? "-live" : ""}`)} --format ${format} ${range}`;
+  return `faultline report ${shellWord(folder)} --format ${format} ${range}`;
 }
 
 export function saveFile(store: Store, file: SavedFile): void {

@@ -1,6 +1,7 @@
 import type { ReportModel } from "../model/model.ts";
 import type { LaneBox, Layout } from "./layout.ts";
 import type { MessageIndex, MessageSet } from "./message-index.ts";
+import type { SearchResult } from "./search.ts";
 import type { View } from "./view.ts";
 import type { Interval } from "../../trace/annotations.ts";
 
@@ -24,8 +25,8 @@ export interface Scene {
   /** The causes and effects of the selected record, or of the one under the pointer. */
   readonly related: Highlight | undefined;
   /** The matches of the filter. */
-  readonly found: Highlight | undefined;
-  /** The label of a message's arrow from the field that the reader clicked; `""` for none. */
+  readonly found: Pick<SearchResult, "messages" | "records"> | undefined;
+  /** The label of a message's arrow from the field that the filter names; `""` for none. */
   readonly labelOf: (record: number) => string;
 }
 

@@ -1,19 +1,19 @@
+// Turns the words of a query into tests. They read the texts that the list shows: an event's own, and for the many messages the same texts by column.
 import type { Column } from "../packed/columns.ts";
 import type { ReportModel } from "../model/model.ts";
+import { parseTime } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
-import { EVENT_KINDS, type Found } from "./search-events.ts";
+import { describeFate, describeOddity, nameType, ODDITIES } from "./event-text.ts";
+import { EVENT_KINDS, type RunEvent, type RunEvents } from "./run-events.ts";
 import { escapeRegExp, wrong, type QueryPart, type QueryProblem, type QueryWord } from "./search-query.ts";
 
-const IN_FLIGHT = "in flight";
 /** Names in a message about one that is not known. */
 const NAMES_SHOWN = 8;
 
 /** A part of a query as tests: for messages by their columns, and for all the rest by what they say. */
 export interface Filter {
-  readonly from: number;
-  readonly to: number;
   readonly message: (row: number) => boolean;
-  readonly event: (event: Found) => boolean;
+  readonly event: (event: RunEvent) => boolean;
   /** Words for what records say (`term:2`): what they were looked for in, when nothing says it. */
   readonly said: readonly FieldTerm[];
 }
@@ -27,7 +27,7 @@ export interface FieldTerm {
 
 export interface Term {
   readonly message: (row: number) => boolean;
-  readonly event: (event: Found) => boolean;
+  readonly event: (event: RunEvent) => boolean;
   readonly said?: FieldTerm;
 }
 
@@ -38,40 +38,31 @@ export type OwnWords = (word: string) => Term | undefined;
 export interface BodyFields {
   /** The records in which a field of this name, at any depth, has this value. */
   withField(field: string, value: string): ReadonlySet<number>;
-  /** The records in which a word is a part of any value. */
+  /** The records in which a word is a part of any value, or of what the list shows of the body. */
   withWord(word: string): ReadonlySet<number>;
   listValues(field: string): readonly string[];
 }
 
 export interface SearchedRun {
   readonly model: ReportModel;
-  readonly own: OwnWords;
-  readonly bodies: BodyFields | undefined;
+  readonly events: RunEvents;
+  /** Additional words of this page. */
+  readonly own?: OwnWords | undefined;
+  /** Without it, bodies are not searched. */
+  readonly bodies?: BodyFields | undefined;
 }
 
 /** Fields that the grammar reads itself. A field of a body with such a name is written `body.node:x`. */
 export const RESERVED_FIELDS = ["type", "kind", "cause", "node", "client", "in"];
 
 export function filterOf(run: SearchedRun, { words }: QueryPart): Filter | QueryProblem {
-  const { model } = run;
-  let from = 0;
-  let to = model.endTime;
   const terms: Term[] = [];
   for (const word of words) {
-    const range = /^(\d+(?:\.\d+)?)s?\.\.(\d+(?:\.\d+)?)s?$/.exec(word.text);
-    if (range === null) {
-      const term = termOf(run, word);
-      if ("problem" in term) return term;
-      terms.push(term);
-      continue;
-    }
-    from = Number(range[1]) * 1_000_000;
-    to = Number(range[2]) * 1_000_000;
-    if (to < from) return wrong(word, "it ends before it begins; the earlier time was expected first, as in 9s..14s");
+    const term = termOf(run, word);
+    if ("problem" in term) return term;
+    terms.push(term);
   }
   return {
-    from,
-    to,
     message: (row) => terms.every((term) => term.message(row)),
     event: (event) => terms.every((term) => term.event(event)),
     said: terms.flatMap(({ said }) => (said === undefined ? [] : [said])),
@@ -81,12 +72,13 @@ export function filterOf(run: SearchedRun, { words }: QueryPart): Filter | Query
 function termOf(run: SearchedRun, word: QueryWord): Term | QueryProblem {
   const { model, own } = run;
   const { text } = word;
-  const known = own(text);
+  const known = own?.(text);
   if (known !== undefined) return known;
   if (text.length > 1 && (text.startsWith("-") || text.startsWith("!"))) {
     const term = termOf(run, { ...word, text: text.slice(1) });
     return "problem" in term ? term : { message: (row) => !term.message(row), event: (event) => !term.event(event) };
   }
+  if (/^(?:\d[\d.]*[a-zµ]*)?\.\.\d|^\d[\d.]*[a-zµ]*\.\./.test(text)) return rangeTerm(model, word);
   const inBody = /^body\.([^:]+):(.*)$/.exec(text);
   if (inBody !== null) return bodyTerm(run, inBody[1] as string, inBody[2] as string);
   const arrow = text.indexOf("->");
@@ -98,6 +90,18 @@ function termOf(run: SearchedRun, word: QueryWord): Term | QueryProblem {
   const field = /^([a-z][\w.-]*):(.*)$/.exec(text);
   if (field === null) return wordTerm(run, text);
   return fieldTerm(run, word, field[1] as string, field[2] as string);
+}
+
+/** `9s..14s`, `2000ms..` or `..5s`. */
+function rangeTerm({ messages }: ReportModel, word: QueryWord): Term | QueryProblem {
+  const [, start = "", end = ""] = /^(.*?)\.\.(.*)$/.exec(word.text) ?? [];
+  const from = start === "" ? 0 : parseTime(start);
+  const to = end === "" ? Infinity : parseTime(end);
+  if (from === undefined || to === undefined)
+    return wrong(word, "a range of time was expected, as in 9s..14s, 500ms.. or ..2m");
+  if (to < from) return wrong(word, "it ends before it begins; the earlier time was expected first, as in 9s..14s");
+  const isInside = (time: number): boolean => time >= from && time <= to;
+  return { message: (row) => isInside(messages.sent[row] as number), event: ({ time }) => isInside(time) };
 }
 
 function linkTerm(model: ReportModel, word: QueryWord, a: string, b: string): Term | QueryProblem {
@@ -118,56 +122,83 @@ function bodyTerm({ model, bodies }: SearchedRun, field: string, value: string):
   };
 }
 
+/** The title and the text of an event, in small letters. */
+export function readContent({ title, text }: RunEvent): string {
+  return `${title} ${text}`.trimEnd().toLowerCase();
+}
+
 function wordTerm({ model, bodies }: SearchedRun, word: string): Term {
   const { type, from, to, fate, record } = model.messages;
-  if (word === "dropped" || word === "lost")
-    return { message: (row) => (fate[row] as number) >= 0, event: () => false };
-  if (word === "violation") return { message: () => false, event: ({ kind }) => kind === "violation" };
-  const isType = typesWith(model, word);
-  const isName = model.names.map((name) => name.toLowerCase().includes(word));
-  const isEnd = endsWith(model, word);
-  // The name of a node means its own events, and not every body that mentions it.
-  const inBodies = isKnown(model, word) ? undefined : bodies?.withWord(word);
+  const hasWord = (text: string): boolean => text.toLowerCase().includes(word);
+  const isType = model.messageTypes.map(({ name }) => hasWord(nameType(name)));
+  const isName = model.names.map((name) => hasWord(`${name} →`));
+  const meansDropped = word === "dropped" || word === "lost";
+  // It takes long to find out which messages were overtaken.
+  const mayBeOddity = Object.values(ODDITIES).some(hasWord);
+  const inBodies = bodies?.withWord(word);
   return {
     message: (row) =>
       isType[type[row] as number] === true ||
       isName[from[row] as number] === true ||
       isName[to[row] as number] === true ||
-      isEnd[(fate[row] as number) + 2] === true ||
-      inBodies?.has(record[row] as number) === true,
+      (meansDropped && (fate[row] as number) >= 0) ||
+      inBodies?.has(record[row] as number) === true ||
+      hasWord(describeFate(model, row)) ||
+      (mayBeOddity && hasWord(describeOddity(model, row))),
     event: (event) =>
-      `${event.kind} ${event.who} ${event.what} ${event.end}`.toLowerCase().includes(word) ||
-      (event.kind === "call" && inBodies?.has(event.record) === true),
+      hasWord(`${event.who} ${event.title} ${event.text} ${event.end}`) ||
+      (event.kind === "violation" ? word === "violation" : inBodies?.has(event.record) === true),
   };
+}
+
+/**
+ * The type of a message is the first word of its title, such as `raft.vote`, `POST` or `reply`. It may be written without its
+ * prefix, and `*` stands for any text.
+ */
+function typeTerm({ messages, messageTypes }: ReportModel, word: QueryWord, value: string): Term | QueryProblem {
+  if (value === "") return wrong(word, "expected a message type, as in type:vote");
+  const types = messageTypes.map(({ name }) => nameType(name).toLowerCase().split(" ", 1).join(""));
+  const pattern = new RegExp(`(?:^|\\.)${value.split(/\*+/).map(escapeRegExp).join(".*")}$`);
+  const isType = types.map((type) => pattern.test(type));
+  if (isType.includes(true))
+    return { message: (row) => isType[messages.type[row] as number] === true, event: () => false };
+  const similar = types.filter((type) => type.includes(value));
+  const known = listNames([...new Set(similar.length > 0 ? similar : types)]);
+  return wrong(
+    word,
+    known === "" ? "the run has no messages" : `no message has this type; one of these was expected: ${known}`,
+  );
 }
 
 function fieldTerm(run: SearchedRun, word: QueryWord, field: string, value: string): Term | QueryProblem {
   const { model } = run;
-  const { type, from, to, fate } = model.messages;
-  const never = (): boolean => false;
+  const { from, to, fate } = model.messages;
   switch (field) {
-    case "type": {
-      if (value === "") return wrong(word, "expected a message type, as in type:vote");
-      const isType = typesWith(model, value);
-      return { message: (row) => isType[type[row] as number] === true, event: never };
-    }
+    case "type":
+      return typeTerm(model, word, value);
     case "kind":
       if (!EVENT_KINDS.some((kind) => kind === value))
         return wrong(word, `one of ${listWords(EVENT_KINDS)} was expected after kind:`);
-      return { message: () => value === "message", event: ({ kind }) => kind === value };
+      // A printed line is one of the events of a program.
+      return {
+        message: () => value === "message",
+        event: ({ kind }) => kind === value || (kind === "log" && value === "point"),
+      };
     case "cause": {
       if (value === "") return wrong(word, "expected the fault that dropped a message, as in cause:cut");
-      const isEnd = endsWith(model, value);
+      const isCause = model.dropCauses.map(({ words, reason, fault }) =>
+        `${words} ${reason} ${fault}`.toLowerCase().includes(value),
+      );
       return {
-        message: (row) => isEnd[(fate[row] as number) + 2] === true,
-        event: ({ kind, who }) => kind === "fault" && who === value,
+        message: (row) => isCause[fate[row] as number] === true,
+        event: ({ kind, place = -1 }) => kind === "fault" && model.faults[place]?.id.toLowerCase() === value,
       };
     }
     case "node":
     case "client": {
       if (!isKnown(model, value)) return wrong(word, unknownName(model, value));
       const lane = laneOf(model, value);
-      return { message: isAt(from, to, lane), event: ({ who }) => who.toLowerCase().split(" ").includes(value) };
+      return { message: isAt(from, to, lane), event: ({ who }) => who.toLowerCase().split(", ").includes(value) };
     }
     default:
       return value === "" ? wordTerm(run, word.text) : formatTerm(run, field, value);
@@ -188,8 +219,8 @@ function formatTerm(run: SearchedRun, field: string, value: string): Term {
   const body = bodyTerm(run, field, value);
   const isCallOf = (what: string): boolean =>
     field === "key" && what.split(" ").some((part) => part.split("=")[0] === value);
-  const event = (found: Found): boolean => {
-    const what = found.what.toLowerCase();
+  const event = (found: RunEvent): boolean => {
+    const what = readContent(found);
     return (found.kind === "call" && isCallOf(what)) || pattern.test(what) || plain.event(found) || body.event(found);
   };
   return {
@@ -207,18 +238,10 @@ function laneOf(model: ReportModel, name: string): number {
   return model.names.findIndex((known) => known.toLowerCase() === name);
 }
 
-function unknownName(model: ReportModel, name: string): string {
-  const told = model.names.slice(0, NAMES_SHOWN);
-  const rest = model.names.length > told.length ? " and others" : "";
-  return `${name === "" ? "a name was" : `"${name}" is the name of no node and no client; one of them was`} expected: ${told.join(", ")}${rest}`;
+function unknownName({ names }: ReportModel, name: string): string {
+  return `${name === "" ? "a name was" : `"${name}" is the name of no node and no client; one of them was`} expected: ${listNames(names)}`;
 }
 
-function typesWith(model: ReportModel, word: string): boolean[] {
-  return model.messageTypes.map(({ name, many }) => `${name} ${many}`.toLowerCase().includes(word));
-}
-
-/** Fates that a word names, in flight and delivered first. */
-function endsWith(model: ReportModel, word: string): boolean[] {
-  const causes = model.dropCauses.map(({ words, reason, fault }) => `${words} ${reason} ${fault}`);
-  return [IN_FLIGHT, "delivered", ...causes].map((text) => text.toLowerCase().includes(word));
+function listNames(names: readonly string[]): string {
+  return `${names.slice(0, NAMES_SHOWN).join(", ")}${names.length > NAMES_SHOWN ? " and others" : ""}`;
 }

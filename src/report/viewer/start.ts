@@ -1,3 +1,4 @@
+import { restoreTheme } from "./chosen-theme.ts";
 import { unpacked } from "./unpack.ts";
 
 /** Runs the page's script, which is in it packed: the policy of the page names both by what they are. */
@@ -7,4 +8,5 @@ async function start(): Promise<void> {
   document.body.append(script);
 }
 
+restoreTheme();
 void start();

@@ -1,27 +1,29 @@
-// The state that all panes share: the view, the selection, the cursor, the visible range and the filter. The address mirrors it.
+// The state that all panes share. `view` has everything that the reader has chosen, and the address mirrors it.
 //
 // A pane reads the store and calls its methods. Each change calls `onChange`, which renders all panes again.
+import type { Interval } from "../../trace/annotations.ts";
 import type { DiffModel } from "../diff/diff-model.ts";
+import { NODES_MAX } from "../model/lane-bands.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Runs } from "../model/state-table.ts";
+import { AddressBar } from "./address-bar.ts";
 import { timeOfRecord } from "./cone.ts";
 import { DiffMarkLists } from "./diff-marks.ts";
 import { DiffWords } from "./diff-words.ts";
 import type { EventList } from "./event-list.ts";
-import { hashOf, opensTimeline, placeOf, type AxisName } from "./link.ts";
+import { parseLink } from "./link.ts";
 import type { MessageSet } from "./message-index.ts";
 import { EventOrder, HlcOrder } from "./order.ts";
 import { Player } from "./player.ts";
 import type { RequestIndex } from "./request-index.ts";
 import { formatFieldQuery, type Leaf } from "./run-details.ts";
-import type { EventGroup, RunEvent } from "./run-events.ts";
+import type { RunEvent } from "./run-events.ts";
 import { RunView } from "./run-view.ts";
 import { readScheme, type Scheme } from "./theme.ts";
 import { TimeWindow } from "./time-window.ts";
+import { PLAIN_VIEW, toggleItem, type AxisName, type ViewState } from "./view-state.ts";
 import type { Axis } from "./view.ts";
 
-/** Browsers refuse an address that changes with every frame. */
-const ADDRESS_DELAY_MS = 200;
 const NOTICE_MS = 5_000;
 /** The room around events that a range is fitted to, as a part of their span. */
 const FIT_MARGIN = 0.15;
@@ -33,33 +35,13 @@ const FITTED_MATCHES_MAX = 12;
 /** A fault is near the damage if it starts within this many lengths of the damage's range before it. */
 const NEAR_FAULT_FACTOR = 4;
 
-export interface Range {
-  readonly from: number;
-  readonly to: number;
-}
-
-/** The settings that a pane changes without further effects. */
-export interface Settings {
-  /** Of two runs, the one that the list, the map and the inspector show. */
-  readonly activeRun: number;
-  readonly axis: AxisName;
-  readonly showsHeartbeats: boolean;
-  /** The groups that the list leaves out, without and with a filter. */
-  readonly hiddenGroups: ReadonlySet<EventGroup>;
-  readonly hiddenMatches: ReadonlySet<EventGroup>;
-  readonly tab: "events" | "requests" | "variables";
-  /** The pane under the lanes of a phone. */
-  readonly pane: "details" | "cluster" | "events";
+/** What the page shows for the moment, or by the reader's system. No link carries it. */
+export interface ScreenState {
   readonly dialog: "export" | "help" | undefined;
   readonly scheme: Scheme;
-  /** The selected request, and the selected one of its steps; −1 for none. */
-  readonly request: number;
-  readonly span: number;
   /** Words about the event under the pointer. */
   readonly pointed: string;
   readonly notice: string;
-  /** The ends of the measured span. Without the second one, it follows the cursor. */
-  readonly ruler: readonly [anchor: number, end?: number] | undefined;
 }
 
 export class Store {
@@ -69,21 +51,18 @@ export class Store {
   readonly requests: RequestIndex | undefined;
   readonly endTime: number;
   readonly axes: readonly AxisName[];
-  /** The range at which the timeline opens. */
-  readonly home: Range;
+  /** The view at which the page opens. */
+  readonly first: ViewState;
+  /** Moves the range of the view. */
   readonly window: TimeWindow;
   readonly player: Player;
-  settings: Settings;
-  isTimelineShown = false;
-  cursor: number;
-  query = "";
-  /** The field of a body that the reader clicked. */
-  field: Leaf | undefined;
+  readonly address: AddressBar;
+  screen: ScreenState = { dialog: undefined, scheme: readScheme(), pointed: "", notice: "" };
   /** Resolves when the bodies are unpacked, which begins when the timeline is first shown. */
   loading: Promise<void> | undefined;
   onChange: () => void = () => undefined;
+  #view: ViewState;
   readonly #orders: Partial<Record<AxisName, Axis>> = {};
-  #addressTimer = 0;
   #noticeTimer = 0;
 
   constructor(page: ReportModel | DiffModel, requests?: RequestIndex) {
@@ -94,201 +73,264 @@ export class Store {
     this.requests = requests;
     this.endTime = Math.max(...this.models.map(({ endTime }) => endTime));
     this.axes = !isDiff && page.stamps.at.length > 0 ? ["time", "order", "hlc"] : ["time", "order"];
-    const failure = isDiff ? undefined : page.findings[0]?.time;
-    this.home = isDiff ? page.window : widen(findDamage(page), failure ?? page.window.to);
-    this.cursor = Math.min(this.endTime, isDiff ? page.time : (failure ?? page.cursor));
-    this.window = new TimeWindow(this.home, this.endTime, {
-      changed: () => this.onChange(),
-      settled: () => this.#writeAddressSoon(),
-    });
+    const home = isDiff ? page.window : widen(findDamage(page), page.failure?.time ?? page.window.to);
+    this.window = new TimeWindow(home, this.endTime, (range) => this.set({ range }));
     this.player = new Player(
       (by) => this.#play(by),
       () => this.onChange(),
     );
-    this.settings = {
-      activeRun: 0,
-      axis: "time",
-      showsHeartbeats: false,
-      hiddenGroups: new Set(["point"]),
-      hiddenMatches: new Set(),
-      tab: "events",
-      pane: "details",
-      dialog: undefined,
-      scheme: readScheme(),
+    this.first = {
+      ...PLAIN_VIEW,
+      cursor: this.#clamp(isDiff ? page.time : (page.failure?.time ?? page.cursor)),
+      range: { from: this.window.from, to: this.window.to },
       request: requests?.table.selected ?? -1,
-      span: -1,
-      pointed: "",
-      notice: "",
-      ruler: undefined,
+      variableLanes: isDiff ? [] : (page.variables?.lanes ?? []),
+      showsAllNodes: this.models.every(({ nodes }) => nodes.length <= NODES_MAX),
     };
+    this.#view = this.first;
+    this.address = new AddressBar(this.first);
+  }
+
+  get view(): ViewState {
+    return this.#view;
+  }
+
+  get cursor(): number {
+    return this.#view.cursor;
   }
 
   get run(): RunView {
-    return this.runs[this.settings.activeRun] ?? this.runs[0];
+    return this.runs[this.#view.activeRun] ?? this.runs[0];
   }
 
-  get measured(): Range | undefined {
-    if (this.settings.ruler === undefined) return undefined;
-    const [anchor, end = this.cursor] = this.settings.ruler;
-    const clamp = (time: number): number => Math.max(0, Math.min(this.endTime, Math.round(time)));
-    return { from: clamp(Math.min(anchor, end)), to: clamp(Math.max(anchor, end)) };
+  get measured(): Interval | undefined {
+    if (this.#view.ruler === undefined) return undefined;
+    const [anchor, end = this.cursor] = this.#view.ruler;
+    return { from: this.#clamp(Math.min(anchor, end)), to: this.#clamp(Math.max(anchor, end)) };
   }
 
   get messageSet(): MessageSet {
-    return this.settings.showsHeartbeats ? "all" : "regular";
+    return this.#view.showsHeartbeats ? "all" : "regular";
   }
 
   get list(): EventList {
-    const { hiddenGroups, hiddenMatches } = this.settings;
+    const { hiddenGroups, hiddenMatches } = this.#view;
     return this.run.listEvents(this.messageSet, this.run.result === undefined ? hiddenGroups : hiddenMatches);
   }
 
   /** The scale of the chosen axis; `undefined` for time. It is made on demand, because a large run has millions of moments. */
   get order(): Axis | undefined {
-    const { axis } = this.settings;
+    const { axis } = this.#view;
     if (axis === "time") return undefined;
     return (this.#orders[axis] ??= axis === "hlc" ? new HlcOrder(this.models[0]) : new EventOrder(...this.models));
   }
 
-  set(change: Partial<Settings>): void {
-    this.settings = { ...this.settings, ...change };
-    if ("axis" in change) this.writeAddress();
+  #clamp(time: number): number {
+    return Math.max(0, Math.min(this.endTime, Math.round(time)));
+  }
+
+  /** The only way in which the view changes. The matches and the selected events of the runs follow from it. */
+  set(change: Partial<ViewState>): void {
+    const before = this.#view;
+    this.#view = { ...before, ...change };
+    if (this.#view.query !== before.query) this.#search();
+    if ("selection" in change) this.#findSelected();
+    if (this.#view.page === "timeline") this.loading ??= this.#loadDetails();
+    else if (this.player.isPlaying) this.player.toggle();
+    this.onChange();
+  }
+
+  setScreen(change: Partial<ScreenState>): void {
+    this.screen = { ...this.screen, ...change };
+    this.onChange();
+  }
+
+  #search(): void {
+    for (const run of this.runs) run.filter(this.#view.query.trim());
+  }
+
+  /** Before the first difference of two runs, an event is selected in both. */
+  #findSelected(): void {
+    const { selection, showsAllNodes, pinnedNodes } = this.#view;
+    const event = selection && this.run.events.ofLink(selection);
+    const isShared = event !== undefined && event.record >= 0 && event.record < (this.diff?.record ?? 0);
+    for (const run of this.runs)
+      run.select(run === this.run ? event : isShared ? run.events.ofRecord(event.record) : undefined);
+    // A selected node leaves its folded group.
+    const node = this.run.model.nodes[event?.lane ?? -1]?.id;
+    if (node !== undefined && !showsAllNodes && !pinnedNodes.includes(node) && !this.run.isKeyNode(node))
+      this.#view = { ...this.#view, pinnedNodes: [...pinnedNodes, node] };
+  }
+
+  async #loadDetails(): Promise<void> {
+    await Promise.all(this.runs.map((run) => run.loadDetails()));
+    this.#search();
     this.onChange();
   }
 
   /** Shows a short message, and reads it out. */
   notify(notice: string): void {
     clearTimeout(this.#noticeTimer);
-    this.#noticeTimer = window.setTimeout(() => this.set({ notice: "" }), NOTICE_MS);
-    this.set({ notice });
+    this.#noticeTimer = window.setTimeout(() => this.setScreen({ notice: "" }), NOTICE_MS);
+    this.setScreen({ notice });
   }
 
-  /** Selects an event of a run. Before the first difference of two runs, it is selected in both. */
-  select(event: RunEvent | undefined, activeRun = this.settings.activeRun): void {
-    const isShared = event !== undefined && event.record >= 0 && event.record < (this.diff?.record ?? 0);
-    this.runs.forEach((run, index) =>
-      run.select(index === activeRun ? event : isShared ? run.events.ofRecord(event.record) : undefined),
-    );
-    this.set({ activeRun, span: -1 });
+  /** The first visit of the timeline selects the failure. */
+  showPage(page: ViewState["page"]): void {
+    const isFirstVisit = page === "timeline" && this.loading === undefined && this.#view.selection === undefined;
+    this.set({ page });
+    if (isFirstVisit) this.select(this.#findFailure());
+  }
+
+  showRun(activeRun: number): void {
+    this.select(this.runs[activeRun]?.event, activeRun);
+  }
+
+  select(event: RunEvent | undefined, activeRun = this.#view.activeRun): void {
+    const { events } = this.runs[activeRun] ?? this.run;
+    this.set({ activeRun, selection: event && events.linkTo(event), span: -1 });
   }
 
   /** Selects an event, and brings it into view. */
   open(event: RunEvent): void {
     this.select(event);
-    this.run.unfoldSelected();
+    this.unfoldSelected();
     this.goTo(event.time);
   }
 
-  openRecord(record: number, time: number, activeRun = this.settings.activeRun): void {
+  openRecord(record: number, time: number, activeRun = this.#view.activeRun): void {
     const { events } = this.runs[activeRun] ?? this.run;
     this.select(events.ofRecord(events.resolve(record)), activeRun);
     this.goTo(time);
   }
 
+  /** Selects the main failure, at the moment that the console and the summary name. */
+  openFailure(): void {
+    const event = this.#findFailure();
+    if (event === undefined) return;
+    this.open(event);
+    this.goTo(this.first.cursor);
+  }
+
+  #findFailure(): RunEvent | undefined {
+    const { model, events } = this.run;
+    return this.diff === undefined && model.failure
+      ? events.ofKey(events.keyOfFinding(model.failure.finding))
+      : undefined;
+  }
+
+  unfoldSelected(): void {
+    const { openNodes } = this.#view;
+    if (openNodes !== undefined && !this.run.isNarrow)
+      this.set({ openNodes: [...new Set([...openNodes, ...this.run.listNodesOfSelected()])] });
+  }
+
+  /** Takes the nodes that the lanes have unfolded by themselves, and have drawn already. */
+  keepOpenNodes(openNodes: readonly string[]): void {
+    this.#view = { ...this.#view, openNodes };
+    this.address.amend({ openNodes });
+  }
+
+  /** Chooses a variable, and adds or removes its lane. A new lane unfolds the nodes that have it. */
+  toggleVariable(path: string): void {
+    const { variableLanes, openNodes = [] } = this.#view;
+    const changes = variableLanes.includes(path) ? [] : (this.run.model.variables?.log.paths[path] ?? []);
+    this.set({
+      variable: path,
+      variableLanes: toggleItem(variableLanes, path),
+      openNodes: [...new Set([...openNodes, ...changes.map(({ node }) => node)])],
+    });
+  }
+
   goTo(at: number): void {
     if (at < this.window.from || at > this.window.to) this.window.reveal(at);
-    this.cursor = Math.max(0, Math.min(this.endTime, Math.round(at)));
-    this.writeAddress();
-    this.onChange();
+    this.set({ cursor: this.#clamp(at) });
   }
 
-  fit({ from, to }: Range): void {
+  fit({ from, to }: Interval): void {
     const margin = Math.max(FIT_MARGIN_MIN, (to - from) * FIT_MARGIN);
     this.window.ease(from - margin, to + margin);
-  }
-
-  filter(query: string, field?: Leaf): void {
-    this.query = query;
-    this.field = field;
-    for (const run of this.runs) run.filter(query.trim());
-    this.writeAddress();
-    this.onChange();
   }
 
   /** Filters by the value of a field, and shows all its matches if they are few. A second click ends the filter. */
   filterByField(field: Leaf): void {
     const query = formatFieldQuery(field);
-    if (query === this.query) return this.filter("");
-    this.filter(query, field);
-    this.set({ tab: "events" });
-    const times = this.run.result?.found.map(({ time }) => time) ?? [];
-    if (times.length > FITTED_MATCHES_MAX || times.every((time) => time >= this.window.from && time <= this.window.to))
-      return;
-    this.fit({ from: Math.min(...times), to: Math.max(...times) });
+    if (query === this.#view.query) return this.set({ query: "" });
+    this.set({ query, tab: "events" });
+    const span = this.run.findSpanOfMatches();
+    if (span === undefined || (this.run.result?.count ?? 0) > FITTED_MATCHES_MAX) return;
+    if (span.from < this.window.from || span.to > this.window.to) this.fit(span);
   }
 
   #play(by: number): boolean {
     const { from, to } = this.window;
     // While it plays slowly, parts of µs add up.
-    this.cursor = Math.min(this.endTime, this.cursor + by);
-    if (this.cursor < from || this.cursor > to + by) this.window.show(this.cursor, this.cursor + to - from);
-    else if (this.cursor > to - (to - from) / 20) this.window.show(from + by, to + by);
-    this.onChange();
-    return this.cursor < this.endTime;
+    const cursor = Math.min(this.endTime, this.cursor + by);
+    if (cursor < from || cursor > to + by) this.window.show(cursor, cursor + to - from);
+    else if (cursor > to - (to - from) / 20) this.window.show(from + by, to + by);
+    this.set({ cursor });
+    return cursor < this.endTime;
   }
 
-  /** The part of a link to the timeline as it is now. */
-  get hash(): string {
-    const { from, to } = this.window;
-    const { axis, activeRun } = this.settings;
-    const record = this.run.event?.record ?? -1;
-    return hashOf({ time: Math.round(this.cursor), from, to, record, run: activeRun, axis, query: this.query.trim() });
-  }
-
-  writeAddress(): void {
-    clearTimeout(this.#addressTimer);
-    if (this.isTimelineShown) history.replaceState(null, "", this.hash);
-  }
-
-  #writeAddressSoon(): void {
-    clearTimeout(this.#addressTimer);
-    this.#addressTimer = window.setTimeout(() => this.writeAddress(), ADDRESS_DELAY_MS);
-  }
-
+  /**
+   * Shows the view that the address has. The page itself always writes a range. An address without one is a link from the summary or
+   * the console, which names only a place and leaves the reader's other choices as they are.
+   */
   readAddress(): void {
-    const { hash } = location;
-    clearTimeout(this.#addressTimer);
-    // The address is not written while it is being read.
-    this.isTimelineShown = false;
-    if (opensTimeline(hash)) {
-      if (this.loading === undefined) this.#startTimeline();
-      if (hash.includes("=")) this.#readPlace(hash);
-      if (hash === "#requests" && this.requests !== undefined) this.set({ tab: "requests", pane: "events" });
-      if (hash === "#variables") this.set({ tab: "variables", pane: "events" });
-      this.isTimelineShown = true;
-    } else if (this.player.isPlaying) this.player.toggle();
-    this.onChange();
+    const given = parseLink(location.hash);
+    if (given.range !== undefined) {
+      const view = this.#validate({ ...this.first, ...given });
+      this.set(view);
+      this.window.show(view.range.from, view.range.to);
+    } else if (given.page === "summary") this.set(this.#validate({ ...this.#view, ...given }));
+    else this.#followLink(given);
+    this.address.adopt(this.#view, { isWhole: given.range !== undefined || given.page === "summary" });
   }
 
-  #startTimeline(): void {
-    const { model, events } = this.run;
-    if (this.diff === undefined && model.findings.length > 0) this.select(events.ofKey(events.keyOfFinding(0)));
-    this.loading = Promise.all(this.runs.map((run) => run.loadDetails())).then(() => {
-      for (const run of this.runs) run.filter(this.query.trim());
-      this.onChange();
-    });
+  /** Drops what this page does not have. The address may be that of another run. */
+  #validate(view: ViewState): ViewState {
+    const { requests, spans } = this.requests?.table ?? {};
+    const hasTab = {
+      events: true,
+      requests: this.requests !== undefined,
+      variables: this.run.model.variables !== undefined,
+    };
+    return {
+      ...view,
+      cursor: this.#clamp(view.cursor),
+      activeRun: Math.min(view.activeRun, this.runs.length - 1),
+      axis: this.axes.includes(view.axis) ? view.axis : "time",
+      tab: hasTab[view.tab] ? view.tab : "events",
+      request: view.request < (requests?.first.length ?? 0) ? view.request : -1,
+      span: view.span < (spans?.start.length ?? 0) ? view.span : -1,
+    };
   }
 
-  #readPlace(hash: string): void {
-    const { time, from, to, record = -1, run, query, axis } = placeOf(hash);
-    const activeRun = Math.min(run, this.runs.length - 1);
-    const { model, events } = this.runs[activeRun] as RunView;
-    this.set({ axis: this.axes.includes(axis) ? axis : "time" });
-    if (query !== this.query) this.filter(query);
-    const event = events.ofRecord(events.resolve(record));
-    this.select(event, activeRun);
-    this.run.unfoldSelected();
-    const request = this.requests?.findRequest(event?.record ?? record) ?? -1;
-    if (request >= 0) this.set({ request });
-    const at = time ?? timeOfRecord(model, record);
-    if (from !== undefined && to !== undefined && to > from) this.window.show(from, to);
-    else if (at !== undefined && this.diff === undefined) {
+  /** The range and the request follow from the moment or the record of a link. */
+  #followLink(given: Partial<ViewState>): void {
+    const { cursor, selection, request } = given;
+    const isPlace = cursor !== undefined || selection !== undefined;
+    if (!isPlace) this.showPage("timeline");
+    // A filter could hide the linked event.
+    const cleared = isPlace && { selection: undefined, span: -1, query: "", activeRun: 0 };
+    this.set(this.#validate({ ...this.#view, ...cleared, ...given }));
+    if (!isPlace) return;
+    // A failure at a deadline has no record that a link could name.
+    if (selection === undefined && cursor === this.run.model.failure?.time) this.select(this.#findFailure());
+    this.unfoldSelected();
+    const { model, event } = this.run;
+    const record = selection?.by === "record" ? selection.index : -1;
+    const own = this.requests?.findRequest(event?.record ?? record) ?? -1;
+    if (own >= 0 && request === undefined) this.set({ request: own });
+    const at = cursor ?? timeOfRecord(model, record) ?? event?.time;
+    if (at === undefined) return;
+    if (this.diff === undefined) {
       // A step of the summary opens as close as the damage is shown.
-      const { from: start, to: end } = findDamage(model);
-      const shift = at >= start && at <= end ? 0 : at - (start + end) / 2;
-      this.window.show(start + shift, end + shift);
+      const { from, to } = findDamage(model);
+      const shift = at >= from && at <= to ? 0 : at - (from + to) / 2;
+      this.window.show(from + shift, to + shift);
     }
-    if (at !== undefined) this.goTo(at);
+    this.goTo(at);
   }
 }
 
@@ -298,7 +340,7 @@ function compare(diff: DiffModel, run: 0 | 1): RunView {
 }
 
 /** The range of the model, extended to the start of the fault before a failure if that is near. */
-function findDamage({ window, findings, faults }: ReportModel): Range {
+function findDamage({ window, findings, faults }: ReportModel): Interval {
   const start = findings.length === 0 ? undefined : faults.findLast(({ from }) => from <= window.to)?.from;
   if (start === undefined || window.from - start > NEAR_FAULT_FACTOR * (window.to - window.from)) return window;
   const range = widen(window, start);
@@ -306,7 +348,7 @@ function findDamage({ window, findings, faults }: ReportModel): Range {
 }
 
 /** Extends a range so that a moment lies well inside it. */
-function widen(range: Range, at: number): Range {
+function widen(range: Interval, at: number): Interval {
   if (at >= range.from && at <= range.to) return range;
   const margin = (Math.max(range.to, at) - Math.min(range.from, at)) * FIT_MARGIN;
   return { from: Math.min(range.from, at - margin), to: Math.max(range.to, at + margin) };

@@ -1,4 +1,5 @@
 import { visibleText } from "../../text/visible-text.ts";
+import { listAbbreviations } from "../model/distinct-names.ts";
 import type { HatchKind, Ink } from "../page/palette.ts";
 import { splitAround, type Box, type Point } from "../page/split-line.ts";
 import type { Theme } from "./theme.ts";
@@ -184,9 +185,18 @@ export class Surface {
     return width;
   }
 
-  /** Cuts a text to a width, with an ellipsis. */
+  /** The names of the run's nodes and clients. */
+  names: readonly string[] = [];
+
+  /** Cuts a text to a width, with an ellipsis. If it ends with a name, that name keeps the part in which it differs from the others. */
   fit(text: string, room: number, options: TextOptions = {}): string {
     if (text.length <= TEXT_LENGTH_MAX && this.width(text, options) <= room) return text;
+    const name = this.names.find((one) => text === one || text.endsWith(` ${one}`)) ?? "";
+    const start = text.slice(0, text.length - name.length);
+    const fits = (form: string): boolean =>
+      start.length + form.length <= TEXT_LENGTH_MAX && this.width(start + form, options) <= room;
+    const form = name === "" ? undefined : listAbbreviations(name, this.names).find(fits);
+    if (form !== undefined) return start + form;
     const letters = Array.from(text.slice(0, TEXT_LENGTH_MAX));
     const cut = (length: number): string => `${letters.slice(0, length).join("").trimEnd()}…`;
     let low = 0;

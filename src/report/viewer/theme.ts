@@ -1,5 +1,6 @@
 import { HATCH_INKS, systemColor, type HatchKind, type Ink } from "../page/palette.ts";
 import { SANS_FONT, TOKENS } from "../page/tokens.ts";
+import { isDarkTheme } from "./chosen-theme.ts";
 
 export type InkOf = (ink: Ink) => string;
 
@@ -22,9 +23,7 @@ export function findPixelRatio(): number {
 
 export function readScheme(): Scheme {
   if (matchMedia("(forced-colors: active)").matches) return "forced";
-  const chosen = document.documentElement.dataset["theme"];
-  const isDark = chosen === undefined ? matchMedia("(prefers-color-scheme: dark)").matches : chosen === "dark";
-  return isDark ? "dark" : "light";
+  return isDarkTheme() ? "dark" : "light";
 }
 
 export function createTheme(context: CanvasRenderingContext2D, scheme: Scheme): Theme {

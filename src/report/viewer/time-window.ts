@@ -1,31 +1,24 @@
+import type { Interval } from "../../trace/annotations.ts";
+
 const SPAN_MIN = 200;
 const EASE_MS = 120;
 
 /** The stretch of the run in sight: inside the run, never shorter than a few µs, moved in a moment or at once. */
 export class TimeWindow {
   readonly #endTime: number;
-  readonly #changed: () => void;
-  readonly #settled: () => void;
+  readonly #changed: (range: Interval) => void;
   /** Counts the motions, so that a new one ends the one before it. */
   #motion = 0;
   #from: number;
   #to: number;
 
-  /**
-   * @param changed  Called whenever it moved, many times in one motion.
-   * @param settled  Called once a motion has ended.
-   */
-  constructor(
-    first: { readonly from: number; readonly to: number },
-    endTime: number,
-    hands: { readonly changed: () => void; readonly settled: () => void },
-  ) {
+  /** @param changed  Called whenever it moved, many times in one motion. */
+  constructor(first: Interval, endTime: number, changed: (range: Interval) => void) {
     this.#endTime = endTime;
     const { from, to } = this.#clip(first.from, first.to);
     this.#from = from;
     this.#to = to;
-    this.#changed = hands.changed;
-    this.#settled = hands.settled;
+    this.#changed = changed;
   }
 
   get from(): number {
@@ -38,14 +31,13 @@ export class TimeWindow {
   show(from: number, to: number): void {
     this.#motion++;
     this.#move(from, to);
-    this.#settled();
   }
 
   #move(from: number, to: number): void {
     const goal = this.#clip(from, to);
     this.#from = goal.from;
     this.#to = goal.to;
-    this.#changed();
+    this.#changed(goal);
   }
 
   pan(part: number): void {
@@ -82,7 +74,6 @@ export class TimeWindow {
       const eased = part * (2 - part);
       this.#move(start.from + (goal.from - start.from) * eased, start.to + (goal.to - start.to) * eased);
       if (part < 1) requestAnimationFrame(frame);
-      else this.#settled();
     };
     requestAnimationFrame(frame);
   }

@@ -10,7 +10,7 @@ export function createVariableTrack(
   { paths, lines, ends }: VariableLog,
   { path, node, endTime }: { readonly path: string; readonly node: string; readonly endTime: number },
 ): Track | undefined {
-  const own = paths[path]?.filter((change) => change.node === node) ?? [];
+  const own = Object.hasOwn(paths, path) ? (paths[path]?.filter((change) => change.node === node) ?? []) : [];
   const bands = own.flatMap(({ time, record, value, line }, i): Band[] => {
     const to = Math.min(own[i + 1]?.time ?? endTime, ends[node]?.find((end) => end >= time) ?? endTime);
     const text = formatValue(value);

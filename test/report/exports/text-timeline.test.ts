@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { EXPORT_FORMATS, ndjson, textTimeline } from "../../../src/report/exports/formats.ts";
+import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import { syntheticRun, type SyntheticRun } from "../synthetic.ts";
 
 function textOf({ result, trace }: SyntheticRun, from = 0, to = Infinity): string {
@@ -20,6 +21,13 @@ describe("the timeline of letters", () => {
     expect(row("n1")).toMatch(/L{10,}F{40,}$/);
     expect(row("cut").indexOf("▒")).toBe(at - 1);
     expect(text).toMatch(/Replay: `faultline run \S+ --seed 8841`\n$/);
+  });
+
+  it("gives each state a letter of its own", () => {
+    const writer = new TraceWriter({ keep: true });
+    for (const [i, state] of ["starting", "syncing", "serving"].entries()) writer.state(0, `n${i + 1}`, "role", state);
+    const result = { ...syntheticRun({ seconds: 1 }).result, faults: [], story: [], verdicts: [] };
+    expect(textOf({ result, trace: writer.trace! })).toMatch(/^n2 +Y{80}\n[^]* S starting, Y syncing, E serving$/m);
   });
 
   it("has rows that fit a comment", () => {

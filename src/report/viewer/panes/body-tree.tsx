@@ -4,7 +4,6 @@ import { formatSeconds } from "../../../text/units.ts";
 import { visibleText } from "../../../text/visible-text.ts";
 import { formatCount, plural } from "../../../text/words.ts";
 import { splitEnvelope } from "../../model/envelope.ts";
-import { FoundEvents } from "../event-list.ts";
 import { formatFieldQuery, type Body, type Leaf } from "../run-details.ts";
 import type { Store } from "../store.ts";
 
@@ -89,7 +88,7 @@ function LeafRow({
         {name} {text}
       </div>
     );
-  const isChosen = store.query === formatFieldQuery(leaf);
+  const isChosen = store.view.query === formatFieldQuery(leaf);
   return (
     <>
       <button
@@ -108,16 +107,18 @@ function LeafRow({
 
 function SameValue({ store, record }: TreeProps): JSX.Element {
   const { list, run } = store;
-  const others =
-    list instanceof FoundEvents ? [...list.found.keys()].filter((index) => list.found[index]?.record !== record) : [];
+  const keys = Array.from({ length: list.length }, (_, index) => list.keyAt(index));
+  const recordOf = (key: number): number | undefined =>
+    key >= 0 ? run.model.messages.record[key] : run.events.entries[~key]?.record;
+  const others = keys.filter((key) => recordOf(key) !== record);
   if (others.length === 0) return <p class="same">No other event has this value.</p>;
   if (others.length > LINKS_MAX)
     return <p class="same">Same value in {formatCount(others.length)} other events, listed under Events.</p>;
   return (
     <p class="same" aria-label={`Same value in ${plural(others.length, "other event")}`} role="group">
       Same value in{" "}
-      {others.map((index, place) => {
-        const event = run.events.ofKey(list.keyAt(index));
+      {others.map((key, place) => {
+        const event = run.events.ofKey(key);
         return (
           <>
             {place > 0 && " and "}

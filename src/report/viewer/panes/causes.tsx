@@ -3,7 +3,7 @@ import { plural } from "../../../text/words.ts";
 import type { RunEvent } from "../run-events.ts";
 import type { RunView } from "../run-view.ts";
 import type { Store } from "../store.ts";
-import { Line, Time } from "./parts.tsx";
+import { Line, Time, Who } from "./parts.tsx";
 import { visibleText } from "../../../text/visible-text.ts";
 import type { Reaction } from "../../model/told-model.ts";
 
@@ -60,7 +60,7 @@ export function Causes({ store, event }: CausesProps): JSX.Element | null {
             onClick={() => store.open(one)}
           >
             <Time at={one.time} />
-            <Line text={one.who} />
+            <Who model={store.run.model} event={one} length={6} />
             <Line
               class={one.isDropped === true ? "by-fault" : ""}
               text={one.isDropped === true ? `${one.title}, dropped` : one.title}

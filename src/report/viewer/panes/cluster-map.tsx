@@ -4,6 +4,7 @@ import { useMemo } from "preact/hooks";
 import { visibleText } from "../../../text/visible-text.ts";
 import { shorten } from "../../../text/words.ts";
 import { LINK_STATES, type LinkState } from "../../../trace/annotations.ts";
+import { listAbbreviations } from "../../model/distinct-names.ts";
 import { findLinksAt, isBlocked, type LinkStates } from "../../model/reachability.ts";
 import { between, connect, HEIGHT, placeMarks, placeNodes, WIDTH, type Point, type Ring } from "../map-layout.ts";
 import { findMainRow } from "../cone.ts";
@@ -79,7 +80,12 @@ export function ClusterMap({ run, cursor, messageSet, onChoose }: MapProps): JSX
         return way && <circle class="in-flight" cx={x} cy={y} r={3} />;
       })}
       {ring.centers.map((_, node) => (
-        <NodeBox ring={ring} state={describeNodeAt(model, node, cursor)} onChoose={() => onChoose(node)} />
+        <NodeBox
+          ring={ring}
+          names={model.names}
+          state={describeNodeAt(model, node, cursor)}
+          onChoose={() => onChoose(node)}
+        />
       ))}
     </svg>
   );
@@ -129,6 +135,8 @@ function Arrow({
   );
 }
 
+const TEXT_SIZE_MIN = 9;
+
 /** The first of some texts that fits a width, or the last one in smaller letters and cut. */
 function FittedText({
   texts,
@@ -145,7 +153,7 @@ function FittedText({
 }): JSX.Element {
   const short = texts.map((text) => visibleText(shorten(text, 40)));
   let text = short.find((one) => measureText(one, weight, size) <= room) ?? short.at(-1) ?? "";
-  const fitted = Math.max(9, Math.min(size, (size * room) / measureText(text, weight, size)));
+  const fitted = Math.max(TEXT_SIZE_MIN, Math.min(size, (size * room) / measureText(text, weight, size)));
   while (text.length > 2 && measureText(text, weight, fitted) > room + 1) text = `${text.slice(0, -2)}…`;
   return (
     <text y={y} style={{ fontSize: `${fitted}px`, fontWeight: weight }}>
@@ -156,10 +164,12 @@ function FittedText({
 
 function NodeBox({
   ring,
+  names,
   state,
   onChoose,
 }: {
   readonly ring: Ring;
+  readonly names: readonly string[];
   readonly state: NodeState;
   readonly onChoose: () => void;
 }): JSX.Element {
@@ -169,6 +179,9 @@ function NodeBox({
   const label = visibleText(
     shorten(`${name}: ${[...words, ...(clock === "" ? [] : [`clock ${clock}`])].join(", ")}`, 200),
   );
+  const shown =
+    listAbbreviations(name, names).find((form) => measureText(visibleText(form), 600, TEXT_SIZE_MIN) <= width - 10) ??
+    name;
   const badge = `${width > 80 ? "clock " : ""}${clock}`;
   const badgeWidth = clock === "" ? 0 : measureText(badge, 600, 10) + 12;
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -198,7 +211,7 @@ function NodeBox({
       {look === "guard" && (
         <rect class="plate" x={-width / 2 + 9} y={-height / 2 + 1} width={width - 18} height={height - 2} />
       )}
-      <FittedText texts={[name]} room={width - 10} y={-2} weight={600} size={height > 32 ? 13 : 12} />
+      <FittedText texts={[shown]} room={width - 10} y={-2} weight={600} size={height > 32 ? 13 : 12} />
       <FittedText
         texts={[words.join(" · "), words[0] ?? ""]}
         room={width - 10}

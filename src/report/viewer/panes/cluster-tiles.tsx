@@ -2,6 +2,7 @@ import type { JSX } from "preact";
 import { visibleText } from "../../../text/visible-text.ts";
 import { plural, shorten } from "../../../text/words.ts";
 import { groupLetter } from "../../words.ts";
+import { abbreviateName } from "../../model/distinct-names.ts";
 import { describeNodeAt } from "../cluster-state.ts";
 import type { MapProps } from "./cluster-map.tsx";
 import type { ReportModel } from "../../model/model.ts";
@@ -45,7 +46,7 @@ export function ClusterTiles({ run: { model, event }, cursor, onChoose }: MapPro
                   title={label}
                   onClick={() => onChoose(node)}
                 >
-                  {visibleText(shorten(name, 16))}
+                  {visibleText(abbreviateName(name, model.names, 16))}
                 </button>
               );
             })}

@@ -1,6 +1,6 @@
 import type { JSX, TargetedKeyboardEvent } from "preact";
 import { useMemo } from "preact/hooks";
-import { formatSeconds } from "../../../text/units.ts";
+import { formatSeconds, parseTime } from "../../../text/units.ts";
 import { plural } from "../../../text/words.ts";
 import { bandAt } from "../../model/state-at.ts";
 import { countActiveFaults, listUsedLinks } from "../cluster-state.ts";
@@ -30,8 +30,11 @@ export function ClusterPane({ store }: PaneProps): JSX.Element {
   const time = formatSeconds(Math.round(cursor)).replace(" s", "");
   const onKeyDown = ({ key, currentTarget }: TargetedKeyboardEvent<HTMLInputElement>): void => {
     if (key !== "Enter" && key !== "Escape") return;
-    const seconds = Number.parseFloat(currentTarget.value);
-    if (key === "Enter" && Number.isFinite(seconds)) store.goTo(seconds * 1_000_000);
+    const { value } = currentTarget;
+    const at = parseTime(value);
+    if (key === "Enter" && at !== undefined) store.goTo(at);
+    else if (key === "Enter")
+      store.notify(`"${value}" is not a time. Write seconds, or a time with its unit, such as 500ms.`);
     currentTarget.blur();
     store.onChange();
   };
@@ -45,7 +48,7 @@ export function ClusterPane({ store }: PaneProps): JSX.Element {
             id="goto"
             inputMode="decimal"
             autocomplete="off"
-            aria-label="Time of the cursor, in seconds"
+            aria-label="Time of the cursor, in seconds or with a unit"
             value={time}
             style={{ width: `calc(${time.length}ch + 8px)` }}
             onKeyDown={onKeyDown}
@@ -73,7 +76,6 @@ function selectNode(store: Store, node: number): void {
     lane && (lane.process.find(({ from, to }) => from <= cursor && cursor < to) ?? bandAt(lane, lane.mainKey, cursor));
   const name = model.names[node] ?? "";
   // A node without states has only its events to show.
-  if (band === undefined) return store.filter(store.query === `node:${name}` ? "" : `node:${name}`);
+  if (band === undefined) return store.set({ query: store.view.query === `node:${name}` ? "" : `node:${name}` });
   store.select(events.ofRecord(band.record));
-  store.writeAddress();
 }

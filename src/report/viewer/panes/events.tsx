@@ -1,18 +1,18 @@
 // The list of events: those of the visible range, or the matches of the filter in the whole run.
 import type { JSX, TargetedEvent, TargetedKeyboardEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { formatSeconds } from "../../../text/units.ts";
 import { visibleText } from "../../../text/visible-text.ts";
 import { formatCount, shorten } from "../../../text/words.ts";
-import { splitEnvelope } from "../../model/envelope.ts";
 import { stepEvent } from "../actions.ts";
 import { SAME_MARK } from "../diff-words.ts";
-import { FoundEvents } from "../event-list.ts";
 import { measureText } from "../measure-text.ts";
-import type { Body } from "../run-details.ts";
+import { listShownFields, type Body } from "../run-details.ts";
 import type { EventGroup, RunEvent } from "../run-events.ts";
 import type { RunView } from "../run-view.ts";
 import type { Store } from "../store.ts";
-import { Choice, Icon, Line, Time, useSize, type PaneProps } from "./parts.tsx";
+import { toggleItem } from "../view-state.ts";
+import { Choice, Icon, Line, px, Time, useSize, Who, measureWho, type PaneProps } from "./parts.tsx";
 import { VirtualList, type ListRow } from "./virtual-list.tsx";
 
 const FILTER_TEXT_SIZE = 13;
@@ -30,11 +30,9 @@ const GROUP_NAMES: Readonly<Record<EventGroup, string>> = {
 /** Browsers limit the height of an element, so a longer list is cut around the cursor. */
 const ROWS_MAX = 200_000;
 const TYPING_PAUSE_MS = 120;
-const FIELDS_MAX = 10;
-const VALUE_LENGTH_MAX = 120;
 
 export function EventsPane({ store }: PaneProps): JSX.Element {
-  const { run, list, window, cursor, settings } = store;
+  const { run, list, window, cursor, view } = store;
   const { result, event } = run;
   const start = result === undefined ? list.indexAfter(window.from - 1) : 0;
   const end = result === undefined ? list.indexAfter(window.to) : list.length;
@@ -43,12 +41,14 @@ export function EventsPane({ store }: PaneProps): JSX.Element {
   const first = Math.max(start, Math.min(end - ROWS_MAX, anchor - ROWS_MAX / 2));
   const count = Math.min(ROWS_MAX, end - first);
   const setting = result === undefined ? "hiddenGroups" : "hiddenMatches";
-  const toggle = (group: EventGroup): void => {
-    const hidden = new Set(settings[setting]);
-    store.set({ [setting]: hidden.delete(group) ? hidden : hidden.add(group) });
-  };
+  const toggle = (group: EventGroup): void => store.set({ [setting]: toggleItem(view[setting], group) });
   return (
-    <section id="events" class="lower" aria-label="Events">
+    <section
+      id="events"
+      class="lower"
+      aria-label="Events"
+      style={{ "--who": px(measureWho(run.model)), "--time": `${formatSeconds(store.endTime).length}ch` }}
+    >
       <div class="bar">
         <ListTabs store={store} />
         <span id="found-count" class="dim" role="status">
@@ -57,7 +57,7 @@ export function EventsPane({ store }: PaneProps): JSX.Element {
         <FilterField store={store} />
         {run.countGroups(store.messageSet, window).map(([group, members]) => (
           <label key={group} class="check">
-            <input type="checkbox" checked={!settings[setting].has(group)} onChange={() => toggle(group)} />
+            <input type="checkbox" checked={!view[setting].includes(group)} onChange={() => toggle(group)} />
             {GROUP_NAMES[group]} <span class="dim roomy">{formatCount(members)}</span>
           </label>
         ))}
@@ -73,14 +73,7 @@ export function EventsPane({ store }: PaneProps): JSX.Element {
           count={count}
           selected={selected >= first && selected < first + count ? selected - first : -1}
           anchor={Math.max(0, Math.min(count - 1, anchor - first))}
-          row={(index) =>
-            describeRow(
-              run,
-              run.events.ofKey(list.keyAt(first + index)),
-              list instanceof FoundEvents ? list : undefined,
-              first + index,
-            )
-          }
+          row={(index) => describeRow(run, run.events.ofKey(list.keyAt(first + index)))}
           onChoose={(index) => store.open(run.events.ofKey(list.keyAt(first + index)))}
         />
       )}
@@ -91,7 +84,7 @@ export function EventsPane({ store }: PaneProps): JSX.Element {
 
 /** The heading of the lower pane: a switch between events and requests, or between two runs. */
 export function ListTabs({ store }: { readonly store: Store }): JSX.Element {
-  const { requests, runs, settings } = store;
+  const { requests, runs, view } = store;
   if (runs.length > 1) {
     const options = runs.map(
       ({ result }, index) =>
@@ -101,9 +94,9 @@ export function ListTabs({ store }: { readonly store: Store }): JSX.Element {
       <Choice
         id="runs"
         label="Run"
-        value={settings.activeRun}
+        value={view.activeRun}
         options={options}
-        onChoose={(activeRun) => store.set({ activeRun })}
+        onChoose={(activeRun) => store.showRun(activeRun)}
       />
     );
   }
@@ -114,7 +107,7 @@ export function ListTabs({ store }: { readonly store: Store }): JSX.Element {
   ];
   if (options.length === 1) return <h2 class="desktop">Events</h2>;
   return (
-    <Choice id="list-tabs" label="List" value={settings.tab} options={options} onChoose={(tab) => store.set({ tab })} />
+    <Choice id="list-tabs" label="List" value={view.tab} options={options} onChoose={(tab) => store.set({ tab })} />
   );
 }
 
@@ -135,7 +128,7 @@ function FilterField({ store }: { readonly store: Store }): JSX.Element {
   const apply = (query: string): void => {
     clearTimeout(timer.current);
     setTyped(undefined);
-    if (query !== store.query) store.filter(query);
+    if (query !== store.view.query) store.set({ query });
   };
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLInputElement>): void => {
     if (!["Enter", "ArrowDown", "ArrowUp", "Escape"].includes(event.key)) return;
@@ -143,7 +136,7 @@ function FilterField({ store }: { readonly store: Store }): JSX.Element {
     apply(event.currentTarget.value);
     if (event.key === "Escape") return event.currentTarget.blur();
     const withMatches = store.runs.findIndex(({ result }) => result !== undefined && result.count > 0);
-    if (store.run.result?.count === 0 && withMatches >= 0) store.set({ activeRun: withMatches });
+    if (store.run.result?.count === 0 && withMatches >= 0) store.showRun(withMatches);
     stepEvent(store, event.key === "ArrowUp" || event.shiftKey ? -1 : 1);
   };
   const onInput = ({ currentTarget: { value } }: TargetedEvent<HTMLInputElement>): void => {
@@ -163,7 +156,7 @@ function FilterField({ store }: { readonly store: Store }): JSX.Element {
         aria-label="Filter the events"
         aria-invalid={store.runs.every(({ result }) => (result?.problem ?? "") !== "")}
         placeholder={suggestFilters(store.run.model.names[0] ?? "n1", width)}
-        value={typed ?? store.query}
+        value={typed ?? store.view.query}
         onInput={onInput}
         onKeyDown={onKeyDown}
       />
@@ -171,7 +164,7 @@ function FilterField({ store }: { readonly store: Store }): JSX.Element {
   );
 }
 
-function explainEmpty({ run: { result }, query }: Store): string {
+function explainEmpty({ run: { result }, view: { query } }: Store): string {
   if (result === undefined) return "No events in this range. Zoom out, or tick more kinds of events.";
   if (result.problem !== "") return result.problem;
   if (result.count > 0) return "All matches are of kinds that are not ticked.";
@@ -181,10 +174,11 @@ function explainEmpty({ run: { result }, query }: Store): string {
 /** Says what the list, or the page, has no room for. */
 function Omitted({ store, cut }: { readonly store: Store; readonly cut: number }): JSX.Element | null {
   const { result, details } = store.run;
-  const unlisted = result === undefined ? 0 : result.count - result.found.length;
   const notes = [
-    cut > 0 && `Zoom in to see ${formatCount(cut)} more events.`,
-    unlisted > 0 && `Narrow the filter to see ${formatCount(unlisted)} more matches.`,
+    cut > 0 && result === undefined && `Zoom in to see ${formatCount(cut)} more events.`,
+    cut > 0 &&
+      result !== undefined &&
+      `The list has the matches around the cursor. Move it to see ${formatCount(cut)} more.`,
     result !== undefined &&
       details !== undefined &&
       details.omitted > 0 &&
@@ -197,46 +191,38 @@ function Omitted({ store, cut }: { readonly store: Store; readonly cut: number }
   );
 }
 
-function describeRow(run: RunView, event: RunEvent, matches: FoundEvents | undefined, index: number): ListRow {
-  const { kind, time, who, title, text, end, record, isDropped } = event;
-  const found = matches?.found[index];
+function describeRow(run: RunView, event: RunEvent): ListRow {
+  const { kind, time, title, text, end, record, isDropped } = event;
   const body = text === "" ? run.details?.bodyOf(record) : undefined;
-  const mark = run.comparison?.words.head(
-    found ?? { kind: kind === "log" ? "point" : kind, time, record, who, what: "", end: "" },
-  );
+  const mark = run.comparison?.words.head(event);
   const hasMark =
-    mark !== undefined && mark !== SAME_MARK && (found !== undefined || (kind !== "fault" && kind !== "violation"));
+    mark !== undefined &&
+    mark !== SAME_MARK &&
+    (run.result !== undefined || (kind !== "fault" && kind !== "violation"));
   return {
     class: `event ${kind}`,
     cells: (
       <>
         <Time at={time} />
-        <Line text={who} />
+        <Who model={run.model} event={event} />
         <Icon name={kind === "violation" ? "failed" : isDropped === true ? "dropped" : kind} />
         <Line text={title} class={text === "" && body === undefined ? "spread" : ""} />
         {body !== undefined && <Fields body={body} />}
         {text !== "" && <Line class="mono content" text={text} />}
         <span class={isDropped === true ? "end by-fault" : "end dim"}>
-          {[end, found?.relation, hasMark && mark].filter(Boolean).join(" · ")}
+          {[end, run.result?.describeRelation(event), hasMark && mark].filter(Boolean).join(" · ")}
         </span>
       </>
     ),
   };
 }
 
-/** The first fields of a body in one line, without its envelope and its empty fields. */
 function Fields({ body }: { readonly body: Body }): JSX.Element {
-  const isObject = (value: unknown): value is Body =>
-    typeof value === "object" && value !== null && !Array.isArray(value);
-  const filled = Object.entries(splitEnvelope(body).payload).filter(([, value]) => value !== "" && value !== null);
-  const only = filled.length === 1 ? filled[0]?.[1] : body["json"];
-  const fields = isObject(only) ? Object.entries(only) : filled;
   return (
     <span class="one-line mono content">
-      {fields.slice(0, FIELDS_MAX).map(([name, value]) => (
+      {listShownFields(body).map(([name, text]) => (
         <span class="pair">
-          <span class="dim">{visibleText(name)}:</span>{" "}
-          {visibleText(shorten(JSON.stringify(value), VALUE_LENGTH_MAX))}{" "}
+          <span class="dim">{visibleText(name)}:</span> {visibleText(text)}{" "}
         </span>
       ))}
     </span>

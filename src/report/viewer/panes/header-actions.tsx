@@ -22,17 +22,20 @@ const COMMANDS = [
 ] as const;
 
 export function HeaderActions({ store, actions }: PaneProps): JSX.Element {
-  const { dialog, notice } = store.settings;
+  const { dialog, notice } = store.screen;
   return (
     <>
-      <button type="button" class="btn flat desktop" onClick={actions.copyLink}>
-        <Icon name="copy" /> Copy link
+      <button type="button" class="btn flat" onClick={actions.copyLink}>
+        <Icon name="copy" /> <span class="label">Copy link</span>
       </button>
-      <button type="button" class="btn flat desktop" onClick={actions.export}>
-        <Icon name="save" /> Export
+      <button type="button" class="btn flat" onClick={actions.export}>
+        <Icon name="save" /> <span class="label">Export</span>
       </button>
-      <button type="button" class="btn flat desktop" onClick={actions.help}>
-        Shortcuts
+      <button type="button" class="btn flat" onClick={actions.help}>
+        <span class="phone" aria-hidden="true">
+          ?
+        </span>{" "}
+        <span class="label">Shortcuts</span>
       </button>
       <IconButton icon="theme" label="Switch between the light and the dark theme" onClick={actions.switchTheme} />
       {dialog === "export" && (
@@ -68,7 +71,7 @@ function Dialog({
   const close = (): void => {
     // Closing the element first gives the focus back to where it was.
     element.current?.close();
-    store.set({ dialog: undefined });
+    store.setScreen({ dialog: undefined });
   };
   return (
     <dialog
@@ -108,7 +111,7 @@ function Export({ store }: { readonly store: Store }): JSX.Element {
       {COMMANDS.map(([format, tool]) => (
         <>
           <h3>
-            For {tool} <span class="dim">needs the run's trace.bin</span>
+            For {tool} <span class="dim">needs the run's trace.bin, which faultline replay writes again</span>
           </h3>
           <div class="command">
             <code id={`for-${format}`}>{formatExportCommand(store, format)}</code>

@@ -4,14 +4,14 @@ import { SHORTCUTS } from "../keys.ts";
 type Entries = readonly (readonly [term: string, meaning: string])[];
 
 const FILTERS: Entries = [
-  ["any text", "A name, a message type, or a value in a body"],
+  ["any text", "Any text of a row, or a value in a body"],
   ["number:9", "A field with this value, at any depth of a body"],
   ["n1->n3", "Messages on one link"],
   ["node:n1  client:c1", "Events of one node or client"],
-  ["type:vote", "Messages of a type"],
-  ["kind:state", "One kind: message, state, point (an event of a program), call, fault or violation"],
+  ["type:vote", "Messages of exactly this type; * stands for any text"],
+  ["kind:state", "One kind: message, state, call, fault, log, point (an event of a program) or violation"],
   ["dropped  cause:cut", "Dropped messages, or those that the fault cut dropped"],
-  ["9s..14s", "A range of time"],
+  ["9s..14s  500ms..", "A range of time"],
   ["-word", "Leaves out the matches of a word"],
   ["A preceded by B within 2s", "Also followed by, and either with not"],
 ];

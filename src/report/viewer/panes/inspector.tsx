@@ -27,7 +27,7 @@ interface EventProps {
 }
 
 export function Inspector({ store }: PaneProps): JSX.Element {
-  const { run, requests, settings, diff } = store;
+  const { run, requests, view, diff } = store;
   // A failure is shown as the event at which the rule failed, if there is one.
   const event =
     run.event?.kind === "violation"
@@ -44,10 +44,10 @@ export function Inspector({ store }: PaneProps): JSX.Element {
           <span class={event.isDropped === true ? "end by-fault" : "end dim"}>{describeEnd(event)}</span>
         )}
       </div>
-      {requests !== undefined && settings.span >= 0 && <RequestStep index={requests} span={settings.span} />}
+      {requests !== undefined && view.span >= 0 && <RequestStep index={requests} span={view.span} />}
       {event !== undefined && <EventSections store={store} event={event} />}
       {diff !== undefined && <StateDifferences store={store} />}
-      {event === undefined && settings.span < 0 && <NothingSelected store={store} />}
+      {event === undefined && view.span < 0 && <NothingSelected store={store} />}
     </section>
   );
 }
@@ -67,7 +67,7 @@ function NothingSelected({ store }: { readonly store: Store }): JSX.Element {
           aria-current={step === current}
           onClick={() => {
             store.openRecord(step.record, step.time);
-            run.unfoldSelected();
+            store.unfoldSelected();
           }}
         >
           <span class="mark number">{step.number}</span>

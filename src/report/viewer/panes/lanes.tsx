@@ -7,11 +7,12 @@ import { describeRange } from "../draw-axis.ts";
 import { drawInversions } from "../draw-points.ts";
 import { AXIS_HEIGHT, type LaneBox, type Layout } from "../layout.ts";
 import { listenToPointer } from "../pointer.ts";
-import { listLeaves } from "../run-details.ts";
+import { formatFieldQuery, listLeaves } from "../run-details.ts";
 import type { RunView } from "../run-view.ts";
 import type { Scene } from "../scene.ts";
 import type { Store } from "../store.ts";
 import { Timeline } from "../timeline.ts";
+import { toggleItem } from "../view-state.ts";
 import { findPlot, type View } from "../view.ts";
 import { Icon, Line, px, useSize } from "./parts.tsx";
 
@@ -27,14 +28,16 @@ export function Lanes({ store, run, index }: Props): JSX.Element {
   const { width, height } = useSize(stage);
   const [scrollTop, setScrollTop] = useState(0);
   const { model, suffix, event } = run;
-  const layout = width === 0 ? undefined : run.layOut(store.window, { width, height });
+  if (width > 0 && store.view.openNodes === undefined)
+    store.keepOpenNodes(run.chooseOpenNodes(store.view, { width, height }));
+  const layout = width === 0 ? undefined : run.layOut(store.view, height);
 
   useLayoutEffect(() => {
     run.timeline = new Timeline(canvas.current as HTMLCanvasElement);
     listenToPointer(run.timeline, {
       window: store.window,
       hover: (hit) => {
-        if ((hit?.words ?? "") !== store.settings.pointed) store.set({ pointed: hit?.words ?? "" });
+        if ((hit?.words ?? "") !== store.screen.pointed) store.setScreen({ pointed: hit?.words ?? "" });
       },
       measure: (anchor, end) => store.set({ ruler: [anchor, end] }),
       choose: (hit, at) => store.openRecord(hit?.record ?? -1, hit?.time ?? at, index),
@@ -55,9 +58,9 @@ export function Lanes({ store, run, index }: Props): JSX.Element {
     const top = Math.max(0, Math.min(scrollTop, layout.height - height));
     run.timeline?.draw(
       createScene(store, run, { layout, width, height, scrollTop: top }),
-      store.settings.scheme,
+      store.screen.scheme,
       (surface, scene) => {
-        if (store.settings.axis === "hlc") drawInversions(surface, scene);
+        if (store.view.axis === "hlc") drawInversions(surface, scene);
         if (store.diff !== undefined) drawDivergence(surface, scene, store.diff.time);
         run.comparison?.marks.draw(surface, scene);
       },
@@ -65,9 +68,10 @@ export function Lanes({ store, run, index }: Props): JSX.Element {
   });
 
   const name = suffix.slice(1).toUpperCase();
-  const toggle = (box: LaneBox): void => {
-    run.toggle(box);
-    store.onChange();
+  const toggle = ({ kind, name: node, members }: LaneBox): void => {
+    const { openNodes = [], pinnedNodes } = store.view;
+    if (kind !== "group") store.set({ openNodes: toggleItem(openNodes, node) });
+    else store.set({ pinnedNodes: [...pinnedNodes, ...members.flatMap((member) => model.names[member] ?? [])] });
   };
   return (
     <>
@@ -126,11 +130,15 @@ function createScene(
   place: Pick<Scene, "width" | "height" | "scrollTop"> & { layout: Layout },
 ): Scene {
   const { layout, width, height, scrollTop } = place;
-  const { field, cursor, messageSet } = store;
+  const { cursor, messageSet } = store;
+  const query = store.view.query.trim().toLowerCase();
+  // A filter such as `term:2` labels the arrows with that field.
+  const field = /^\S+?:(?=\S+$)/.exec(query)?.[0];
   const labelOf = (record: number): string => {
-    const leaves = field === undefined ? [] : listLeaves(run.details?.bodyOf(record) ?? {});
-    const own = leaves.filter(({ name }) => name === field?.name);
-    const leaf = own.find(({ value }) => value === field?.value) ?? own[0];
+    if (field === undefined) return "";
+    const leaves = listLeaves(run.details?.bodyOf(record) ?? {});
+    const own = leaves.filter((one) => formatFieldQuery(one).toLowerCase().startsWith(field));
+    const leaf = own.find((one) => formatFieldQuery(one).toLowerCase() === query) ?? own[0];
     return leaf === undefined ? "" : `${leaf.name} ${String(leaf.value)}`;
   };
   return {
@@ -149,9 +157,9 @@ function createScene(
   };
 }
 
-function createView({ window: { from, to }, order, settings }: Store, { model }: RunView, width: number): View {
+function createView({ window: { from, to }, order, view }: Store, { model }: RunView, width: number): View {
   const seen = { from, to };
-  if (order !== undefined && settings.axis === "hlc")
+  if (order !== undefined && view.axis === "hlc")
     for (const lane of model.nodes.keys()) {
       seen.from = Math.min(seen.from, order.time(order.rank(from), lane));
       seen.to = Math.max(seen.to, order.time(order.rank(to), lane));

@@ -7,13 +7,17 @@ import { describeRange, formatSpan } from "../draw-axis.ts";
 
 /** The line under the lanes: the measured span, the event under the pointer, or else a remark about the axis, or else the meanings of the marks. */
 export function Legend({ store }: PaneProps): JSX.Element {
-  const { pointed, axis } = store.settings;
+  const { axis } = store.view;
+  const { pointed } = store.screen;
   const remark = axis === "hlc" ? describeInversions(store.run.model, store.window) : "";
   const { measured } = store;
   if (measured !== undefined)
     return (
       <div id="legend">
-        <span class="says" role="status">{`Measured ${formatSpan(measured)}, from ${describeRange(measured)}`}</span>
+        <span
+          class="says"
+          role="status"
+        >{`Measured ${formatSpan(measured)}${axis === "time" ? "" : " of true time"}, from ${describeRange(measured)}`}</span>
         <span class="hint">Esc clears</span>
       </div>
     );

@@ -8,7 +8,8 @@ import { RunScale, ticksBy, tickLabel, tickStep } from "../../page/axis.ts";
 import { describeRange } from "../draw-axis.ts";
 import { listFaultPeriods } from "../draw-faults.ts";
 import { measureText } from "../measure-text.ts";
-import type { Range, Store } from "../store.ts";
+import type { Interval } from "../../../trace/annotations.ts";
+import type { Store } from "../store.ts";
 import { findPlot, isNarrow, type Span } from "../view.ts";
 import { px, useSize, type PaneProps } from "./parts.tsx";
 
@@ -93,7 +94,7 @@ export function Overview({ store }: PaneProps): JSX.Element {
 
 type BrushPart = "range" | "from" | "to";
 
-function moveBrush({ from, to }: Range, part: BrushPart, shift: number): [from: number, to: number] {
+function moveBrush({ from, to }: Interval, part: BrushPart, shift: number): [from: number, to: number] {
   if (part === "from") return [Math.max(0, Math.min(from + shift, to - 1)), to];
   return part === "to" ? [from, Math.max(to + shift, from + 1)] : [from + shift, to + shift];
 }
@@ -146,7 +147,7 @@ interface PictureProps {
 
 function Picture({ model, endTime, scale, width, leaders }: PictureProps): JSX.Element {
   const narrow = isNarrow(width);
-  const boxes = (periods: readonly Range[], top: number, height: number): string =>
+  const boxes = (periods: readonly Interval[], top: number, height: number): string =>
     periods
       .map(
         ({ from, to }) =>

@@ -21,11 +21,9 @@ interface Props {
 
 export function RequestsPane({ store, index }: Props): JSX.Element {
   const { requests, cutAt } = index.table;
-  const [query, setQuery] = useState("");
-  const [group, setGroup] = useState(0);
+  const { request, requestQuery: query, requestGroup: group } = store.view;
   const shown = useFilter(index, query, group);
   const groups = useMemo(() => countGroups(index), [index]);
-  const { request } = store.settings;
   const selected = useMemo(() => shown.indexOf(request), [shown, request]);
   const choose = (place: number): void => {
     store.set({ request: shown[place] as number });
@@ -50,7 +48,7 @@ export function RequestsPane({ store, index }: Props): JSX.Element {
             aria-label="Filter the requests"
             placeholder="Filter: path, query, key, status or file"
             value={query}
-            onInput={({ currentTarget }) => setQuery(currentTarget.value)}
+            onInput={({ currentTarget }) => store.set({ requestQuery: currentTarget.value })}
           />
         </label>
         {groups.length > 0 && (
@@ -58,7 +56,7 @@ export function RequestsPane({ store, index }: Props): JSX.Element {
             class="btn"
             aria-label="Group of requests"
             value={group}
-            onChange={({ currentTarget }) => setGroup(Number(currentTarget.value))}
+            onChange={({ currentTarget }) => store.set({ requestGroup: Number(currentTarget.value) })}
           >
             <option value={0}>All requests</option>
             {groups.map(({ bit, name, count }) => (

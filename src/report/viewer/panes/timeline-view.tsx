@@ -20,8 +20,13 @@ const PANES = [
 /** All panes on one screen. A phone shows one of the lower three at a time. */
 export function TimelineView(props: PaneProps): JSX.Element {
   const { store } = props;
-  const { pane, tab } = store.settings;
+  const { pane, tab } = store.view;
   const { variables } = store.run.model;
+  const choosePane = (chosen: typeof pane): void => {
+    store.set({ pane: chosen });
+    // On a low screen, the pane lies below the lanes, out of sight.
+    scrollTo(0, document.body.scrollHeight);
+  };
   return (
     <div class="panes" data-pane={pane}>
       <h1 class="unseen">Timeline</h1>
@@ -32,14 +37,7 @@ export function TimelineView(props: PaneProps): JSX.Element {
           <Lanes key={run.suffix} store={store} run={run} index={index} />
         ))}
         <Legend {...props} />
-        <Choice
-          id="pane-tabs"
-          class="tabs"
-          label="Pane"
-          value={pane}
-          options={PANES}
-          onChoose={(chosen) => store.set({ pane: chosen })}
-        />
+        <Choice id="pane-tabs" class="tabs" label="Pane" value={pane} options={PANES} onChoose={choosePane} />
         <Divider pane="list" />
         {tab === "requests" && store.requests !== undefined ? (
           <RequestsPane store={store} index={store.requests} />

@@ -1,19 +1,18 @@
 import type { JSX } from "preact";
-import type { AxisName } from "../link.ts";
+import { useState } from "preact/hooks";
 import { SPEEDS } from "../player.ts";
+import type { AxisName } from "../view-state.ts";
 import { Choice, Icon, IconButton, type PaneProps } from "./parts.tsx";
 
 const AXIS_NAMES: Readonly<Record<AxisName, string>> = { time: "Time", order: "Event order", hlc: "HLC" };
 
 export function Toolbar({ store, actions }: PaneProps): JSX.Element {
-  const { player, settings, run, runs, diff } = store;
+  const { player, view, run, runs, diff } = store;
   const step = diff === undefined ? "event" : "difference";
-  const showNodes = (isAll: boolean): void => {
-    for (const one of runs) one.showNodes(isAll);
-    store.onChange();
-  };
+  // A phone has room for one row, and shows the other controls on request.
+  const [hasMore, setHasMore] = useState(false);
   return (
-    <div id="tools" class="bar" role="group" aria-label="Timeline controls">
+    <div id="tools" class={hasMore ? "bar with-more" : "bar"} role="group" aria-label="Timeline controls">
       <div class="set">
         <IconButton icon="previous" label={`Previous ${step}`} onClick={actions.previousEvent} />
         <IconButton
@@ -25,7 +24,7 @@ export function Toolbar({ store, actions }: PaneProps): JSX.Element {
         <IconButton icon="next" label={`Next ${step}`} onClick={actions.nextEvent} />
         <select
           id="speed"
-          class="btn desktop"
+          class="btn extra"
           aria-label="Playback speed"
           value={player.speed}
           onChange={({ currentTarget }) => (player.speed = Number(currentTarget.value))}
@@ -42,8 +41,8 @@ export function Toolbar({ store, actions }: PaneProps): JSX.Element {
           First <span class="desktop">difference</span>
         </button>
       )}
-      {diff === undefined && run.model.findings.length > 0 && (
-        <button type="button" class="btn" onClick={actions.nextFailure}>
+      {diff === undefined && run.model.failure !== undefined && (
+        <button type="button" class="btn" onClick={() => store.openFailure()}>
           <Icon name="failed" />
           <span class="desktop">Go to failure</span>
           <span class="phone">Failure</span>
@@ -54,7 +53,7 @@ export function Toolbar({ store, actions }: PaneProps): JSX.Element {
         <IconButton icon="plus" label="Zoom in" onClick={actions.zoomIn} />
         <button
           type="button"
-          class="btn desktop"
+          class="btn extra"
           disabled={run.event === undefined && run.result === undefined}
           onClick={actions.fitSelection}
         >
@@ -64,14 +63,23 @@ export function Toolbar({ store, actions }: PaneProps): JSX.Element {
           Fit run
         </button>
       </div>
-      <div class="options desktop">
+      <button
+        type="button"
+        class="btn square phone"
+        aria-label="More controls"
+        aria-expanded={hasMore}
+        onClick={() => setHasMore(!hasMore)}
+      >
+        ⋯
+      </button>
+      <div class="options extra">
         <span class="dim roomy" aria-hidden="true">
           Axis
         </span>
         <Choice
           id="axis"
           label="Axis"
-          value={settings.axis}
+          value={view.axis}
           options={store.axes.map((axis) => [axis, AXIS_NAMES[axis]] as const)}
           onChoose={(axis) => store.set({ axis })}
         />
@@ -80,8 +88,10 @@ export function Toolbar({ store, actions }: PaneProps): JSX.Element {
             id="nodes"
             class="btn"
             aria-label="Nodes with a lane"
-            value={run.showsAllNodes ? "all" : "key"}
-            onChange={({ currentTarget }) => showNodes(currentTarget.value === "all")}
+            value={view.showsAllNodes ? "all" : "key"}
+            onChange={({ currentTarget }) =>
+              store.set({ showsAllNodes: currentTarget.value === "all", pinnedNodes: [] })
+            }
           >
             <option value="all">All nodes</option>
             <option value="key">Key nodes</option>
@@ -91,7 +101,7 @@ export function Toolbar({ store, actions }: PaneProps): JSX.Element {
           <label class="check" title="Heartbeats, pings and TCP acknowledgements">
             <input
               type="checkbox"
-              checked={settings.showsHeartbeats}
+              checked={view.showsHeartbeats}
               onChange={({ currentTarget }) => store.set({ showsHeartbeats: currentTarget.checked })}
             />
             Heartbeats

@@ -1,6 +1,5 @@
 // The variables of all nodes side by side at the cursor. A click on one gives it a lane, and shows its entry for `observe`.
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import { formatSeconds } from "../../../text/units.ts";
 import { formatCount, plural } from "../../../text/words.ts";
 import {
@@ -24,22 +23,17 @@ interface Row {
 }
 
 export function VariablesPane({ store, log }: { readonly store: Store; readonly log: VariableLog }): JSX.Element {
-  const [filter, setFilter] = useState("");
-  const [chosen, setChosen] = useState<string | undefined>(undefined);
+  const { variableQuery: filter, variable, variableLanes } = store.view;
+  const chosen = Object.hasOwn(log.paths, variable) ? variable : undefined;
   const { run, cursor } = store;
   const nodes = run.model.nodes.map(({ id }) => id).filter((id) => Object.hasOwn(log.ends, id));
   const rows = Object.keys(log.paths)
     .filter((path) => path.toLowerCase().includes(filter.trim().toLowerCase()))
     .map((path) => readRow(log, { path, nodes, time: cursor }))
-    .filter(({ path, changes }) => run.variableLanes.includes(path) || changes.some((change) => change !== undefined));
+    .filter(({ path, changes }) => variableLanes.includes(path) || changes.some((change) => change !== undefined));
   // The order must not depend on the cursor, or rows would jump while it moves.
   const rank = ({ path }: Row): number => (run.model.variables?.lanes.includes(path) ? 0 : path.includes(">") ? 2 : 1);
   const shown = rows.toSorted((a, b) => rank(a) - rank(b)).slice(0, ROWS_MAX);
-  const choose = (path: string): void => {
-    run.toggleVariable(path);
-    setChosen(path);
-    store.set({});
-  };
   const notes = [
     chosen === undefined && "Click a variable to give it a lane. Values that differ are marked.",
     rows.length > shown.length && `Filter to see ${formatCount(rows.length - shown.length)} more.`,
@@ -59,7 +53,7 @@ export function VariablesPane({ store, log }: { readonly store: Store; readonly 
             aria-label="Filter the variables"
             placeholder="Filter"
             value={filter}
-            onInput={(event) => setFilter(event.currentTarget.value)}
+            onInput={(event) => store.set({ variableQuery: event.currentTarget.value })}
           />
         </label>
       </div>
@@ -77,9 +71,9 @@ export function VariablesPane({ store, log }: { readonly store: Store; readonly 
           </thead>
           <tbody>
             {shown.map(({ path, changes, odd }) => (
-              <tr key={path} onClick={() => choose(path)}>
+              <tr key={path} onClick={() => store.toggleVariable(path)}>
                 <th>
-                  <button class="mono" aria-pressed={run.variableLanes.includes(path)}>
+                  <button class="mono" aria-pressed={variableLanes.includes(path)}>
                     <Line text={path} />
                   </button>
                 </th>

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { PHONE, SHORT } from "../../page/screens.ts";
 import { px, useSize } from "./parts.tsx";
 
 /** Heights of a row, px: with a mouse, and on a phone. */
@@ -30,7 +31,7 @@ export function VirtualList({ id, label, count, selected, anchor, row, onChoose 
   const box = useRef<HTMLDivElement>(null);
   const { height } = useSize(box);
   const [scrollTop, setScrollTop] = useState(0);
-  const rowHeight = innerWidth <= 760 ? TOUCH_ROW_HEIGHT : ROW_HEIGHT;
+  const rowHeight = matchMedia(`${PHONE},${SHORT}`).matches ? TOUCH_ROW_HEIGHT : ROW_HEIGHT;
   const pageRows = Math.max(1, Math.floor(height / rowHeight));
   const wasChosenHere = useRef(false);
 

@@ -33,7 +33,7 @@ export function Waterfall({
     to = Math.max(to, (start[span] as number) + (took[span] as number));
     if (index.text(mark, span).endsWith("!")) failing = span;
   }
-  const { span } = store.settings;
+  const { span } = store.view;
   const selected = span >= first && span < end ? span - first : -1;
   const percent = (length: number): string => `${((100 * length) / (to - from)).toFixed(2)}%`;
   return (
