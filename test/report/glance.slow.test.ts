@@ -139,3 +139,12 @@ it("counts the openings of a breaker, and numbers two faults of one kind", async
   expect(html).not.toContain("<span>pos</span> <span>makes no calls");
   expect(page.glance!.rows.slice(0, 2).map(({ name }) => name)).toEqual(["Fault: ofd-fails 1", "Fault: ofd-fails 2"]);
 });
+
+it("draws no work as served during an outage", async () => {
+  const { glance } = await show("scenarios/receipts/kleppmann-gc.yaml");
+  const { bars, bucket } = glance!.work.find(({ name }) => name === "Requests")!;
+  const drawn = bars.map(({ from, servedIn }) => servedIn ?? { from, to: from + bucket });
+  // Clients wait from 4.6 s to 25 s.
+  expect(drawn.filter(({ from, to }) => to > 4_700_000 && from < 25_000_000)).toEqual([]);
+  expect(bars.reduce((sum, { served }) => sum + served, 0)).toBeCloseTo(5);
+});

@@ -9,6 +9,7 @@ import type { Disclosure } from "../../text/secrets/masks.ts";
 import { formatCount } from "../../text/words.ts";
 import { RunScale, tickStep } from "../page/axis.ts";
 import type { ReportModel } from "./model.ts";
+import { firstAfter } from "./state-at.ts";
 import { formatLength } from "../../explain/diagnosis.ts";
 
 const BARS_MIN = 40;
@@ -42,6 +43,8 @@ interface Bar {
   readonly from: Micros;
   served: number;
   unserved: number;
+  /** The part of the bar in which work was served; absent for all of it. */
+  readonly servedIn?: Interval;
 }
 
 interface Outcomes {
@@ -51,7 +54,7 @@ interface Outcomes {
 }
 
 export function foldWorkRows(sources: GlanceSources): WorkRow[] {
-  const { model, activity, outage, stalled, isBare } = sources;
+  const { activity, outage, stalled, isBare } = sources;
   const all = activity?.work ?? [];
   const requests =
     readOperations(sources) ??
@@ -66,10 +69,10 @@ export function foldWorkRows(sources: GlanceSources): WorkRow[] {
   const work = suffering ?? (hasRequests ? undefined : all.find(({ gapMax }) => gapMax !== undefined));
   // A stall is compared with its control run bar by bar.
   const bucket = stalled && Math.ceil(stalled.until / stalled.counts.length);
-  const rows = hasRequests ? [countBars(requests, model)] : [];
+  const rows = hasRequests ? [countBars(requests, sources)] : [];
   if (work !== undefined && (work.type !== "request" || stalled))
-    rows.push(countBars(readAttempts(isBare ? "Work" : work.label, [work]), model, bucket));
-  else if (stalled) rows.push(countBars(readAttempts(stalled.label, []), model));
+    rows.push(countBars(readAttempts(isBare ? "Work" : work.label, [work]), sources, bucket));
+  else if (stalled) rows.push(countBars(readAttempts(stalled.label, []), sources));
   return stalled ? [...rows, createControlRow(stalled)] : rows;
 }
 
@@ -98,7 +101,11 @@ function countOnce({ time }: { readonly time: Micros }): Outcomes["unserved"][nu
   return { from: time, to: time, count: 1 };
 }
 
-function countBars({ name, served, unserved }: Outcomes, model: ReportModel, givenBucket?: Micros): WorkRow {
+function countBars(
+  { name, served, unserved }: Outcomes,
+  { model, outage }: GlanceSources,
+  givenBucket?: Micros,
+): WorkRow {
   const length = Math.max(new RunScale(model).length, model.endTime / 10);
   const times = Float64Array.from(served).sort();
   const gaps = times
@@ -117,11 +124,36 @@ function countBars({ name, served, unserved }: Outcomes, model: ReportModel, giv
     spreadOverBars(period, bucket, (start, share) => (barAt(start)[key] += share));
   // Each success stands for one usual gap. Whole counts would draw a steady rate with holes and double bars.
   const width = givenBucket === undefined ? usualGap : 0;
-  for (const time of served) spread("served", { from: time, to: Math.min(time + width, model.endTime), count: 1 });
+  for (const time of served) {
+    // It must not reach into an outage, in which nothing may have been served.
+    const limit = outage?.downtime.find(({ to }) => to > time)?.from ?? model.endTime;
+    spread("served", { from: time, to: Math.max(time, Math.min(time + width, limit, model.endTime)), count: 1 });
+  }
   for (const period of unserved) spread("unserved", period);
   const lost = Math.round(unserved.reduce((sum, { count }) => sum + count, 0));
   const totals = [`${formatCount(served.length)} served`, lost === 0 ? "" : `${formatCount(lost)} failed`] as const;
-  return { name, totals, bucket, bars: bars.filter((bar) => bar.served + bar.unserved > 0) };
+  const filled = bars.filter((bar) => bar.served + bar.unserved > 0);
+  return { name, totals, bucket, bars: filled.map((bar) => trimToSuccesses(bar, { bucket, times, outage })) };
+}
+
+/** The served work of a bar in which an outage begins or ends is drawn beside that outage, unless some of it was served inside. */
+function trimToSuccesses(
+  bar: Bar,
+  { bucket, times, outage }: Pick<GlanceSources, "outage"> & { readonly bucket: Micros; readonly times: Float64Array },
+): Bar {
+  let from = bar.from;
+  let to = from + bucket;
+  for (const down of outage?.downtime ?? []) {
+    const start = Math.max(from, down.from);
+    const end = Math.min(to, down.to);
+    if (start >= end) continue;
+    // The answers at its two ends belong to the time around it.
+    const isServedInside = (times[firstAfter(times, start)] ?? Infinity) < end;
+    if (isServedInside) continue;
+    if (down.from > from && down.to >= to) to = down.from;
+    else if (down.from <= from && down.to < to) from = down.to;
+  }
+  return to - from === bucket ? bar : { ...bar, servedIn: { from, to } };
 }
 
 function createControlRow({ until, counts, control }: WorkChart): WorkRow {

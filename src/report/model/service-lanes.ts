@@ -1,6 +1,7 @@
 // The rows that any Node.js service gets: its start, its locks, its work and its errors. Their number and size have fixed limits.
 import { formatLength } from "../../explain/diagnosis.ts";
 import type { Activity } from "../../explain/service/activity.ts";
+import type { Hold, LockWait } from "../../explain/service/lock-periods.ts";
 import { describeAnswer, isSlow, listPauses, type WorkSeries } from "../../explain/service/work-series.ts";
 import { maskKey } from "../../service/leases.ts";
 import { isRecent } from "../../service/regular/normal.ts";
@@ -81,13 +82,30 @@ function createLockRow(node: string, activity: Activity, hasOwnLocks: boolean): 
       record,
     };
   });
-  const awaited = waits.map(({ from, to, lease, holder, steps }): Period => {
-    const lock = lease === undefined ? "a database lock" : `lock ${activity.quote(lease.key, 40)}`;
-    const words = `waits for ${holder ?? "a lock"}, ${lock}`;
-    return { from, to, value: "waits", words, family: "waits for locks", record: steps[0]?.record ?? -1 };
-  });
+  const awaited = waits
+    .flatMap((wait) => omitOwnHolds(wait, holds))
+    .map(({ from, to, lease, holder, steps }): Period => {
+      const lock = lease === undefined ? "a database lock" : `lock ${activity.quote(lease.key, 40)}`;
+      const words = `waits for ${holder ?? "a lock"}, ${lock}`;
+      return { from, to, value: "waits", words, family: "waits for locks", record: steps[0]?.record ?? -1 };
+    });
   const { size } = new Set([...holds, ...waits].flatMap(({ lease }) => lease?.key ?? []));
-  return { name: "Locks", instance: size > 1 ? plural(size, "key") : "", periods: [...awaited, ...held] };
+  return { name: "Locks", instance: size > 1 ? plural(size, "key") : "", periods: [...held, ...awaited] };
+}
+
+/**
+ * A wait covers a hold, since a node may hold one lock and wait for another. But it does not wait for a lock that it has, although one
+ * of its requests may still hang, or go to a server that has another holder.
+ */
+function omitOwnHolds(wait: LockWait, holds: readonly Hold[]): LockWait[] {
+  const parts: LockWait[] = [];
+  let { from } = wait;
+  for (const hold of holds) {
+    if (hold.lease.key !== wait.lease?.key || hold.to <= from || hold.from >= wait.to) continue;
+    if (hold.from > from) parts.push({ ...wait, from, to: hold.from });
+    from = hold.to;
+  }
+  return from > wait.from && from >= wait.to ? parts : [...parts, { ...wait, from }];
 }
 
 /** The requests of clients share a row. So do all calls, apart from the regular one that says most. */

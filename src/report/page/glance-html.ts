@@ -8,8 +8,11 @@ import type { Glance, GlanceBand, GlanceRow } from "../model/glance.ts";
 import type { ReportModel } from "../model/model.ts";
 import { joinIntervals } from "../model/state-at.ts";
 import { RunScale, tickLabel, ticksBy, tickStep } from "./axis.ts";
+import { abbreviateName } from "../model/distinct-names.ts";
 import { escapeHtml, hrefOf } from "./escape.ts";
 
+/** Characters of a node's name beside its line. */
+const NAME_LENGTH = 8;
 export const GLANCE_STYLE = `
 .glance{position:relative;margin-top:16px;padding-bottom:24px;--left:192px}
 .glance .back{position:absolute;inset:0 0 0 var(--left)}
@@ -141,7 +144,9 @@ function turnsHtml({ bands }: GlanceRow, holders: readonly string[]): string {
 
 function holdersHtml(holders: readonly string[]): string {
   if (holders.length === 0) return "";
-  const keys = holders.map((node, i) => `<i class="turn${i}"></i>${escapeHtml(abbreviate(node))}`);
+  const keys = holders.map(
+    (node, i) => `<i class="turn${i}"></i>${escapeHtml(abbreviateName(node, holders, NAME_LENGTH))}`,
+  );
   return `<span class="holders">${holders.length > LINES_MAX ? `${holders.length} nodes` : keys.join(" ")}, in turn</span>`;
 }
 
@@ -174,7 +179,7 @@ function linesHtml({ kind, bands, repeats = [] }: GlanceRow): string {
     return [...nodes]
       .map(
         ([node, own]) =>
-          `<div class="bands several"><small>${escapeHtml(abbreviate(node))}</small>${lineHtml(own)}</div>`,
+          `<div class="bands several"><small>${escapeHtml(abbreviateName(node, [...nodes.keys()], NAME_LENGTH))}</small>${lineHtml(own)}</div>`,
       )
       .join("");
   const lines: GlanceBand[][] = [[]];
@@ -194,11 +199,6 @@ function countHtml(text: string, bands: readonly GlanceBand[]): string {
   if (100 - to >= need) side = `left:${percent(to)}`;
   else if (from >= need) side = `right:${percent(100 - from)}`;
   return `<em class="count" style="${side}">${escapeHtml(text)}</em>`;
-}
-
-/** Replicas differ at the ends of their names. */
-function abbreviate(name: string): string {
-  return name.length > 8 ? `…${name.slice(-7)}` : name;
 }
 
 /** Text that does not fit wraps out of sight: first the words, then the node's name. */
@@ -226,8 +226,9 @@ function workHtml({ name, totals: [served, unserved], bucket, bars }: WorkRow, s
     const boxes = bars
       .filter((bar) => bar[part] > 0)
       .map((bar) => {
-        const left = Math.round(20 * scale.x(bar.from));
-        const width = Math.max(1, Math.round(20 * scale.x(bar.from + bucket)) - left - 2);
+        const { from = bar.from, to = bar.from + bucket } = (part === "served" ? bar.servedIn : undefined) ?? {};
+        const left = Math.round(20 * scale.x(from));
+        const width = Math.max(1, Math.round(20 * scale.x(to)) - left - 2);
         const height = Math.ceil((40 * bar[part]) / most);
         return `M${left} ${part === "served" ? 40 - height : 0}h${width}v${height}h-${width}`;
       });
