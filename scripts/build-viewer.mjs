@@ -1,5 +1,5 @@
 // Builds the scripts that every page with a timeline carries: the modules of src/report/viewer and what they import, in one file,
-// and the small one that unpacks it, without types and comments.
+// and the small one that unpacks it, without types and comments. The page of many runs has a third one.
 import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,7 +10,7 @@ import { failOnWarning } from "./bundle/warnings.mjs";
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
 /** Scripts by the module they begin with. */
-const SCRIPTS = { "timeline.js": "main.tsx", "start.js": "start.ts" };
+const SCRIPTS = { "timeline.js": "main.tsx", "suite.js": "suite-page.ts", "start.js": "start.ts" };
 
 async function scriptOf(input) {
   const bundle = await rolldown({

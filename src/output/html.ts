@@ -1,4 +1,5 @@
 // The page of many runs, for `run`, `corpus`, `sweep`, `explore` and `merge` alike.
+import { dirname } from "node:path";
 import {
   countAll,
   sumCounts,
@@ -106,5 +107,5 @@ function describeIncidents({ table, checkedOnly, advice }: TestIncidents, folder
 }
 
 function link<Run extends Pick<RunLink, "report">>(run: Run, folder: string): Run {
-  return run.report === undefined ? run : { ...run, report: relative(folder, run.report) };
+  return run.report === undefined ? run : { ...run, report: relative(folder, run.report), folder: dirname(run.report) };
 }

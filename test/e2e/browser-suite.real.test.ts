@@ -78,7 +78,7 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
     page.on("pageerror", (error) => troubles.push(error.message));
     await page.goto(`file://${join(folder.path, file)}`);
   }
-  const listScenarios = (): Promise<string[]> => page.locator(".scn:visible > b").allInnerTexts();
+  const listScenarios = (): Promise<string[]> => page.locator(".grid tr:visible > td > b").allInnerTexts();
 
   it("keeps markup as text, filters, and switches the theme", async () => {
     await open();
@@ -89,19 +89,22 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
     expect(await listScenarios()).toEqual(["calm"]);
     expect(await page.innerText("#failures")).not.toContain("Rule failed");
     await page.getByRole("searchbox").fill("One-Leader");
-    expect(await page.innerText("#no-match")).toBe("No runs match this filter.");
+    expect(await page.innerText(".no-match")).toBe("No rows match this filter.");
     await page.getByRole("button", { name: "All 5" }).click();
     expect(await listScenarios()).toEqual([MARKUP]);
 
     await page.click("#theme");
     expect(await page.evaluate("getComputedStyle(document.body).backgroundColor")).toBe("rgb(17, 20, 24)");
+    await page.reload();
+    expect(await page.evaluate("getComputedStyle(document.body).backgroundColor")).toBe("rgb(17, 20, 24)");
+    expect(await listScenarios()).toEqual([MARKUP]);
   });
 
   it("leads by keyboard to the command of a seed, and to a report", async () => {
     await open({ permissions: ["clipboard-read", "clipboard-write"] });
-    await page.focus(".note [data-copy]");
+    await page.focus(".grid");
     for (const key of ["Tab", "ArrowRight", "Enter", "Tab", "Enter"]) await page.keyboard.press(key);
-    expect(await page.innerText("#picked b")).toBe("Seed 2: inconclusive");
+    expect(await page.innerText(".picked b")).toBe("Seed 2: inconclusive");
     await expect.poll(() => page.evaluate("navigator.clipboard.readText()")).toBe(cell("2", "passed").command);
 
     for (const key of ["Shift+Tab", "Home", "Enter"]) await page.keyboard.press(key);
@@ -109,7 +112,50 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
     expect(await page.title()).toBe("the run");
   });
 
-  it.each([1280, 1000, 390])("shows all columns and remarks of a table of incidents at %i px", async (width) => {
+  it("begins a search with its finding, and filters its incidents by their own counts", async () => {
+    const states = ["failed", "passed", "passed", "known", "untested"] as const;
+    const rows = states.map((state, i) => {
+      const run = state === "untested" ? undefined : cell(String(i), "passed");
+      return {
+        title: `row ${i}`,
+        target: `t${i}`,
+        state,
+        verdictText: state,
+        reason: undefined,
+        metrics: { downtime: "1 s" },
+        run,
+      };
+    });
+    const incidents = { rows, summary: "5 rows", runs: 2, notes: [] };
+    folder.write(
+      "search.html",
+      renderSuite({ ...MODEL, kind: "search", scenarios: [{ ...MODEL.scenarios[0]!, incidents }] }),
+    );
+    await open({}, "search.html");
+    expect((await page.locator("#failures").boundingBox())!.y).toBeLessThan(200);
+    const table = page.locator(".table:has(.incidents)");
+    expect(await table.locator("h2").innerText()).toContain("they share 2 of the 3 runs");
+    expect(await table.locator(".legend").innerText()).toMatch(/downtime\s*how long the work stood still/);
+    const listRows = (): Promise<string[]> =>
+      table.locator("tr:not(.remarks):visible > td:first-child").allInnerTexts();
+
+    for (const [name, shown] of [
+      ["All 5", [0, 1, 2, 3, 4]],
+      ["Untested 1", [4]],
+      ["Failed 1", [0]],
+      ["Passed 3", [1, 2, 3]],
+    ] as const) {
+      await table.getByRole("button", { name }).click();
+      expect(await listRows()).toEqual(shown.map((i) => `row ${i}`));
+      expect(await table.locator(".no-match").textContent()).toBe("");
+    }
+    await table.getByRole("button", { name: "Show command" }).first().click();
+    expect(await table.locator(".picked code").innerText()).toBe(`${cell("1", "passed").command} --open`);
+    await page.goBack();
+    await expect.poll(listRows).toEqual(["row 0"]);
+  });
+
+  it.each([1280, 1000, 844, 390])("shows all columns and remarks of a table of incidents at %i px", async (width) => {
     const metrics = {
       "failed requests": "≥ 1,234",
       downtime: "≥ 22 min",

@@ -46,10 +46,11 @@ export interface KeptRun extends ShrunkRun {
   readonly shrinkCommand?: string | undefined;
 }
 
+/** Their commands name the folder of the run, which an upload keeps, and not the scenario beside it. */
 export function listShrunkRuns({ result, findings = [] }: ReportedSweep): KeptRun[] {
   return findings.map(({ failure, run, files, faultsBefore, isShrunk }) => {
     const command =
-      files === undefined ? repeatLine(result, failure) : commandLine(`replay ${shellWord(files.scenario)}`);
+      files === undefined ? repeatLine(result, failure) : commandLine(`replay ${shellWord(files.folder)}`);
     const shown = { seed: failure.seed, command, report: files && join(files.folder, "timeline.html") };
     return { failure, result: maskRun(run).result, run: shown, ...(isShrunk && { shrunkFrom: faultsBefore }) };
   });

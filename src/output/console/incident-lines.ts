@@ -6,8 +6,7 @@ import {
   type IncidentTable,
   type SuiteIncident,
 } from "../../report/suite/suite-model.ts";
-import { INCIDENT_COUNTS, OUTAGE_WORDS } from "../../results/metrics.ts";
-import { GAVE_UP } from "../../suite/incidents/row-words.ts";
+import { listColumnMeanings } from "../../report/suite/table-legend.ts";
 import { shortenUuids } from "../../text/words.ts";
 import { pc } from "./output.ts";
 
@@ -54,20 +53,7 @@ function findSharedWork(rows: readonly SuiteIncident[]): string | undefined {
 }
 
 function formatLegend(rows: readonly SuiteIncident[], columns: readonly string[]): string[] {
-  const cells = rows.flatMap(({ metrics }) => Object.values(metrics));
-  const entries = columns.flatMap((column): [string, string][] => {
-    const ofOutage = Object.values(OUTAGE_WORDS).find((words) => words?.label === column)?.meaning;
-    const meaning =
-      ofOutage ??
-      Object.values(INCIDENT_COUNTS)
-        .find(({ label }) => label === column)
-        ?.title.toLowerCase();
-    return meaning === undefined ? [] : [[column, meaning]];
-  });
-  if (cells.some((text) => text.startsWith("≥")))
-    entries.push(["≥", "it had not ended when Faultline stopped waiting"]);
-  if (cells.some((text) => text.endsWith(GAVE_UP)))
-    entries.push([GAVE_UP, "the client's own time limit ended the wait"]);
+  const entries = listColumnMeanings(rows, columns);
   if (rows.some(({ state }) => state === "warned")) entries.push(["!", "a warning, which does not fail the build"]);
   const width = Math.max(0, ...entries.map(([name]) => name.length));
   return entries.map(([name, meaning]) => pc.dim(`  ${name.padEnd(width)}  ${meaning}`));

@@ -64,10 +64,15 @@ export function formatWarnedRuns({ warnedRuns = [] }: ReportedSweep): string[] {
   ]);
 }
 
-/** Command that repeats a failed run, from the files of its failure if there are any. */
+/**
+ * Command that repeats a failed run, from the files of its failure if there are any.
+ *
+ * @param from  Of a finding. Its `scenario` also runs after the code has changed, but only its `folder` is in an upload.
+ */
 export function replayOf(
   { result, reruns, findings, drafts }: Pick<ReportedSweep, "result" | "reruns" | "findings" | "drafts">,
   failure: Failure,
+  from: "scenario" | "folder" = "scenario",
 ): string {
   const finding =
     findings?.find((one) => one.failure === failure) ??
@@ -75,7 +80,7 @@ export function replayOf(
   // Drawn faults are in no file but the result of their run.
   const rerun =
     result.plan.plans === "scenario" ? undefined : reruns?.find((one) => one.failure.place === failure.place);
-  const kept = finding?.files?.scenario ?? drafts?.get(failure.fingerprint) ?? rerun?.folder;
+  const kept = finding?.files?.[from] ?? drafts?.get(failure.fingerprint) ?? rerun?.folder;
   return kept === undefined ? repeatLine(result, failure) : commandLine(`replay ${shellWord(kept)}`);
 }
 

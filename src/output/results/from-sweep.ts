@@ -100,7 +100,7 @@ function listGroups(sweep: ReportedSweep): RunGroup[] {
     count: group.count,
     firstSeed: group.first,
     message: group.message,
-    replay: replayOf(sweep, findQuickest(result, group)),
+    replay: replayOf(sweep, findQuickest(result, group), "folder"),
   }));
   const undecided = result.plan.scenarios
     .flatMap((_, index) => groupUndecided(result, index))

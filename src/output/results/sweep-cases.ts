@@ -153,7 +153,7 @@ class Ways {
         ...compared,
         `${plural(group.count, "run")}, first seed ${group.first}, shortest run at seed ${group.quickest}, ${group.fingerprint}`,
         `digest ${failure.digest}`,
-        `replay ${replayOf(this.#told, failure)}`,
+        `replay ${replayOf(this.#told, failure, "folder")}`,
       ];
     });
   }

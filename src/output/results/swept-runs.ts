@@ -174,7 +174,11 @@ export class SweptRuns {
 /** The first one of a signature stands for all its runs, except those with the same kinds of faults as a later one. */
 function listKeptRuns(sweep: ReportedSweep): KeptRun[] {
   const whole = (sweep.reruns ?? []).map(({ failure, result, folder }): KeptRun => {
-    const run = { seed: failure.seed, command: replayOf(sweep, failure), report: join(folder, "timeline.html") };
+    const run = {
+      seed: failure.seed,
+      command: replayOf(sweep, failure, "folder"),
+      report: join(folder, "timeline.html"),
+    };
     return { failure, result, run, shrinkCommand: commandLine(`shrink ${shellWord(folder)}`) };
   });
   return [...listShrunkRuns(sweep), ...whole];

@@ -11,7 +11,7 @@ import { commandHtml, iconHtml } from "./suite-parts.ts";
 
 const FAILURES_SHOWN = 4;
 
-/** The scenarios that vary a setting. They lead the page, since they are what the sweep was made for. */
+/** The scenarios that vary a setting. They follow the failures, since they are what the sweep was made for. */
 export function comparisonsHtml(all: readonly Comparison[]): string {
   return all
     .filter(({ settings }) => settings.length > 0)

@@ -30,7 +30,7 @@ function foldHtml({ scenarios }: SuiteModel, { table, title, summarize }: Fold):
   if (listed.length === 0) return "";
   const bodies = listed.map(({ name, [table]: facts }) => {
     const head = scenarios.length > 1 ? `<tr><th colspan="2" scope="rowgroup">${escapeHtml(name)}</th></tr>` : "";
-    return `<tbody>${head}${facts.map((fact) => factHtml(fact, name)).join("")}</tbody>`;
+    return `<tbody data-group>${head}${facts.map((fact) => factHtml(fact, name)).join("")}</tbody>`;
   });
   const summary = summarize(listed.flatMap((scenario) => scenario[table]));
   return `<details class="fold" id="${table}"><summary class="row">${iconHtml("next")}<b>${title}</b><span class="dim">${summary}</span></summary><table>${bodies.join("")}</table></details>`;
@@ -38,7 +38,7 @@ function foldHtml({ scenarios }: SuiteModel, { table, title, summarize }: Fold):
 
 function factHtml({ name, kind, text, state }: SuiteFact, scenario: string): string {
   const label = `${kind === undefined ? "" : `<span class="dim">${escapeHtml(kind)}</span> `}${escapeHtml(name)}`;
-  return `<tr ${filterAttributes([], [scenario, name])}><td><span class="row">${iconHtml(state)}<span>${label}</span></span></td><td class="${state === "failed" ? "bad" : "dim"}">${escapeHtml(text)}</td></tr>`;
+  return `<tr ${filterAttributes([scenario, name])}><td><span class="row">${iconHtml(state)}<span>${label}</span></span></td><td class="${state === "failed" ? "bad" : "dim"}">${escapeHtml(text)}</td></tr>`;
 }
 
 /** A rule of several scenarios counts once, under the first of these states that it has. */

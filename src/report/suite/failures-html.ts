@@ -4,7 +4,7 @@ import { formatSeconds } from "../../text/units.ts";
 import { listWords, plural, sentence } from "../../text/words.ts";
 import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import { groupLetter } from "../words.ts";
-import type { FaultPlan, SuiteFailure, SuiteModel, SuiteNote } from "./suite-model.ts";
+import { sumCounts, type FaultPlan, type SuiteFailure, type SuiteModel, type SuiteNote } from "./suite-model.ts";
 import { commandHtml, filterAttributes, openRunHtml } from "./suite-parts.ts";
 
 /** The last faults before the failure. The run's report has all. */
@@ -15,7 +15,7 @@ const HEADLINES_SHOWN = 8;
 const AXIS_WIDTH = 150;
 const FAILURE_X = 128;
 
-export function failuresHtml({ failures, notes }: SuiteModel, isBare: boolean): string {
+export function failuresHtml({ failures, notes, scenarios }: SuiteModel, isBare: boolean): string {
   if (failures.length + notes.length === 0) return "";
   const hasOnlyWarnings = notes.every(({ verdict }) => verdict === "warned");
   const title = failures.length > 0 ? "Failures" : hasOnlyWarnings ? "Warnings" : "Inconclusive";
@@ -23,17 +23,19 @@ export function failuresHtml({ failures, notes }: SuiteModel, isBare: boolean): 
     cardHtml(isBare ? { ...failure, message: "", headlines: [] } : failure, index),
   );
   const lines = notes.map((note) => noteHtml(isBare && note.count > 0 ? { ...note, message: "" } : note));
-  return `<section id="failures"><h2>${title}</h2>\n${[...cards, ...lines].join("\n")}</section>`;
+  const isShared = failures.reduce((sum, { count }) => sum + count, 0) > sumCounts(scenarios).failed;
+  const remark = isShared ? ' <span class="dim">a run with several failures counts for each</span>' : "";
+  return `<section id="failures" data-group><h2>${title}${remark}</h2>\n${[...cards, ...lines].join("\n")}</section>`;
 }
 
 function cardHtml(failure: SuiteFailure, index: number): string {
   const { title, message, rules, scenarios, count, run, plan, shrinkCommand, drawn = [] } = failure;
   const others = rules.length < 2 ? "" : `<p class="dim">Failed in this run: ${escapeHtml(listNames(rules))}</p>`;
-  const shrink = shrinkCommand === undefined ? "" : commandHtml(shrinkCommand);
-  return `<article class="card group" ${filterAttributes(["failed"], [title, ...rules, ...scenarios])}><div>
+  const shrink = shrinkCommand === undefined ? "" : commandHtml(shrinkCommand, run);
+  return `<article class="card group" ${filterAttributes([title, message, ...rules, ...scenarios], ["failed"])}><div>
 <div class="row"><span class="cell failed">${groupLetter(index)}</span><h3>${escapeHtml(title)}</h3><b class="end bad count">${plural(count, "run")}</b></div>
 ${causeHtml(listNames(scenarios), message)}${others}${drawn.map((text) => `<p class="dim">With ${escapeHtml(text)}</p>`).join("")}${headlinesHtml(failure)}
-<div class="row wrap">${openRunHtml(run, "btn main")}${commandHtml(run.command)}</div></div>
+<div class="row wrap">${openRunHtml(run, "btn main")}${commandHtml(run.command, run)}</div></div>
 <div class="faults"><p class="dim">Seed ${escapeHtml(run.seed)}${describePlan(plan)}</p>${plan === undefined ? "" : planHtml(plan)}${shrink}</div></article>`;
 }
 
@@ -93,6 +95,6 @@ function noteHtml({ verdict, scenario, message, count, run }: SuiteNote): string
       : count === 0
         ? "Inconclusive"
         : `${plural(count, "run")} inconclusive`;
-  const action = run === undefined ? "" : openRunHtml(run, "btn end") || commandHtml(run.command);
-  return `<div class="card note row wrap" ${filterAttributes([verdict], [scenario, message])}><span class="cell ${verdict}" aria-hidden="true">${verdict === "warned" ? "!" : "?"}</span><b class="count">${label}</b>${causeHtml(scenario, message)}${action}</div>`;
+  const action = run === undefined ? "" : openRunHtml(run, "btn end") || commandHtml(run.command, run);
+  return `<div class="card note row wrap" ${filterAttributes([scenario, message], [verdict])}><span class="cell ${verdict}" aria-hidden="true">${verdict === "warned" ? "!" : "?"}</span><b class="count">${label}</b>${causeHtml(scenario, message)}${action}</div>`;
 }

@@ -1,9 +1,17 @@
 // The grid of the suite page: a row for each scenario, and a cell for each seed.
 import { formatCount, plural } from "../../text/words.ts";
-import { escapeHtml } from "../page/escape.ts";
+import { escapeHtml, formatHref } from "../page/escape.ts";
 import { groupLetter } from "../words.ts";
-import { countAll, type SuiteCell, type SuiteModel, type SuiteScenario, type VerdictCounts } from "./suite-model.ts";
-import { commandHtml, filterAttributes, formatHref, iconHtml } from "./suite-parts.ts";
+import {
+  countAll,
+  sumCounts,
+  type SuiteCell,
+  type SuiteModel,
+  type SuiteScenario,
+  type VerdictCounts,
+} from "./suite-model.ts";
+import { iconHtml } from "./suite-parts.ts";
+import { commandAttributes, tableHtml, type LegendEntry, type TableRow } from "./table-html.ts";
 
 /** Seeds share a header if they fit in one line. Otherwise each cell shows its own. */
 const COLUMNS = 20;
@@ -24,11 +32,28 @@ export function gridHtml(model: SuiteModel): string {
   const isAligned =
     seeds !== undefined && seeds.length <= COLUMNS && seeds.every(({ length }) => length <= HEADER_LENGTH_MAX);
   const header = isAligned
-    ? `<div class="scn head dim wide" aria-hidden="true"><span>Seed</span><div class="cells">${seeds.map((seed) => `<span>${escapeHtml(seed)}</span>`).join("")}</div></div>`
-    : "";
-  const picked = `<div id="picked" class="row wrap" hidden><b role="status"></b>${commandHtml("")}</div>`;
-  return `<section id="runs"><h2>Scenarios by seed</h2><div class="card grid${isAligned ? " aligned" : ""}">${header}
-${model.scenarios.map((scenario) => rowHtml(scenario, model)).join("\n")}${picked}</div></section>`;
+    ? `<span class="spoken">Seeds</span><div class="cells" aria-hidden="true">${seeds.map((seed) => `<span>${escapeHtml(seed)}</span>`).join("")}</div>`
+    : "Seeds";
+  const counts = sumCounts(model.scenarios);
+  return tableHtml({
+    title: "Scenarios by seed",
+    summary: plural(countAll(counts), "run"),
+    counts,
+    layout: isAligned ? "grid aligned" : "grid",
+    columnsHtml: ["Scenario", header, "Runs"],
+    groups: [{ label: "", rows: model.scenarios.map((scenario) => describeRow(scenario, model)) }],
+    legend: listLegend(model),
+  });
+}
+
+function listLegend({ scenarios }: SuiteModel): LegendEntry[] {
+  const shown = new Set(scenarios.flatMap(({ cells }) => cells.map(({ verdict }) => verdict)));
+  const verdicts = (Object.keys(VERDICT_WORDS) as SuiteCell["verdict"][]).filter((verdict) => shown.has(verdict));
+  const marks = verdicts.map((verdict): LegendEntry => {
+    const mark = `<span class="cell ${verdict}">${verdict === "failed" ? groupLetter(0) : MARKS[verdict]}</span>`;
+    return [mark, verdict === "failed" ? "failed, with the letter of its failure" : VERDICT_WORDS[verdict]];
+  });
+  return [...marks, ["a cell", "opens its run, or shows the command that repeats it"]];
 }
 
 /** The seeds of the cells, if all scenarios have the same ones. */
@@ -38,26 +63,24 @@ export function findSharedSeeds({ scenarios }: SuiteModel): readonly string[] | 
   return isWhole && others.every((seeds) => seeds.join() === first?.join()) ? first : undefined;
 }
 
-function rowHtml({ name, counts, cells }: SuiteScenario, { failures }: SuiteModel): string {
+function describeRow({ name, counts, cells }: SuiteScenario, { failures }: SuiteModel): TableRow {
   const verdicts = (["failed", "inconclusive", "passed", "warned"] as const).filter((verdict) => counts[verdict] > 0);
   const own = failures.filter(({ scenarios }) => scenarios.includes(name));
   const texts = [name, ...own.flatMap(({ title, rules }) => [title, ...rules])];
   const label = escapeHtml(`Runs of ${name}. Arrow keys move between seeds.`);
   const role = cells.length === 0 ? "" : ` role="toolbar" aria-label="${label}"`;
-  return `<div class="scn" ${filterAttributes(verdicts, texts)}><b>${escapeHtml(name)}</b><div class="cells"${role}>${cells.map(cellHtml).join("")}${restHtml(counts, cells)}</div><span class="dim">${countsHtml(counts)}</span></div>`;
+  const seeds = `<div class="cells"${role}>${cells.map(cellHtml).join("")}${restHtml(counts, cells)}</div>`;
+  return { cellsHtml: [`<b>${escapeHtml(name)}</b>`, seeds, countsHtml(counts)], verdicts, texts };
 }
 
 function cellHtml({ seed, verdict, failure, command, report }: SuiteCell): string {
   const letter = groupLetter(failure ?? 0);
-  const words = escapeHtml(
-    `Seed ${seed}: ${VERDICT_WORDS[verdict]}${verdict === "failed" ? `, failure ${letter}` : ""}`,
-  );
-  const attributes = `class="cell ${verdict}" title="${words}"`;
+  const words = `Seed ${seed}: ${VERDICT_WORDS[verdict]}${verdict === "failed" ? `, failure ${letter}` : ""}`;
   const mark = verdict === "failed" ? letter : MARKS[verdict];
-  const content = `<span aria-hidden="true">${mark}</span><small aria-hidden="true">${escapeHtml(seed)}</small><span class="spoken">${words}</span>`;
+  const content = `<span aria-hidden="true">${mark}</span><small aria-hidden="true">${escapeHtml(seed)}</small><span class="spoken">${escapeHtml(words)}</span>`;
   return report === undefined
-    ? `<button ${attributes} data-command="${escapeHtml(command)}">${content}</button>`
-    : `<a ${attributes} href="${formatHref(report)}">${content}</a>`;
+    ? `<button class="cell ${verdict}" ${commandAttributes(command, words)}>${content}</button>`
+    : `<a class="cell ${verdict}" title="${escapeHtml(words)}" href="${formatHref(report)}">${content}</a>`;
 }
 
 /** The runs that have no cell. */

@@ -1,21 +1,26 @@
 // The sections of a page that say which incidents a service survives, what each costs, and which have changed.
 import { groupBy } from "../../data/maps.ts";
-import { escapeHtml, sentenceHtml } from "../page/escape.ts";
+import { escapeHtml, formatHref, sentenceHtml } from "../page/escape.ts";
 import { chartHtml } from "./chart-html.ts";
 import {
+  countAll,
   formatOtherRows,
   listChangedRows,
   listMetricColumns,
   WORK_COLUMN,
   type ChangedRow,
+  type IncidentTable,
   type RowChange,
   type SuiteIncident,
   type SuiteModel,
+  type SuiteScenario,
   type RunLink,
 } from "./suite-model.ts";
-import { commandHtml, filterAttributes, formatHref, iconHtml } from "./suite-parts.ts";
+import { commandHtml, filterAttributes, iconHtml } from "./suite-parts.ts";
 import { concludeBlame, describeBlame } from "../../results/regression.ts";
-import { sentence } from "../../text/words.ts";
+import { commandAttributes, tableHtml, type LegendEntry, type TableRow } from "./table-html.ts";
+import { listColumnMeanings } from "./table-legend.ts";
+import { plural, sentence } from "../../text/words.ts";
 import { hunksHtml } from "../page/hunks-html.ts";
 
 /** The icon of each state, and the filters that show it. */
@@ -31,7 +36,7 @@ const STATES = {
 const PLAIN_COLUMNS_MAX = 5;
 const DENSE_COLUMNS_MAX = 8;
 
-const LEGEND = `<span class="legend dim end"><i class="served"></i>served<i class="lost"></i>failed<i class="span"></i>fault</span>`;
+const CHART_KEYS = `<span class="swatches"><i class="served"></i>served<i class="lost"></i>failed<i class="span"></i>fault</span>`;
 
 export function listChanges({ scenarios }: SuiteModel): ChangedRow[] {
   return listChangedRows(scenarios.flatMap(({ incidents }) => incidents?.rows ?? []));
@@ -45,12 +50,12 @@ export function changesHtml(model: SuiteModel, isBare: boolean): string {
     const actions =
       run === undefined || state !== "failed"
         ? ""
-        : `<div class="row wrap">${timelineHtml(run, "btn main")}${openCommandHtml(run)}</div>`;
-    return `<article class="card change ${state}" ${filterAttributes(filters, [change.title, ...details])}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${isBare ? "" : causeHtml(change)}${actions}</div>${state === "failed" ? growthHtml(change) || chartHtml(chart) : ""}</article>`;
+        : `<div class="row wrap">${timelineHtml(run, "btn main")}${commandHtml(formatOpenCommand(run), run)}</div>`;
+    return `<article class="card change ${state}" ${filterAttributes([change.title, ...details], filters)}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${isBare ? "" : causeHtml(change)}${actions}</div>${state === "failed" ? growthHtml(change) || chartHtml(chart) : ""}</article>`;
   });
   return cards.length === 0
     ? ""
-    : `<h2>Changes <span class="dim">against the accepted results</span></h2>${cards.join("")}`;
+    : `<section data-group><h2>Changes <span class="dim">against the accepted results</span></h2>${cards.join("")}</section>`;
 }
 
 function causeHtml({ cause }: RowChange): string {
@@ -71,48 +76,66 @@ function growthHtml({ growth }: RowChange): string {
   return `<div class="growth" aria-hidden="true"><b>${escapeHtml(growth.metric)}</b>${bar("accepted", growth.acceptedShare)}${bar("now", 1)}</div>`;
 }
 
-export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean): string {
-  const sections = scenarios.map(({ name, incidents }) => {
-    if (incidents === undefined) return "";
-    const { rows, summary, notes, notices = [] } = incidents;
-    const title = scenarios.length > 1 || kind === "suite" ? `Incidents of ${escapeHtml(name)}` : "Incidents";
-    const columns = listMetricColumns(rows).filter((column) => !isBare || column !== WORK_COLUMN);
-    const hasCharts = rows.some(({ chart }) => chart !== undefined);
-    const titles = [
-      "Incident",
-      "Verdict",
-      ...(hasCharts ? [kind === "suite" ? "Worst timing" : "Outage"] : []),
-      ...columns,
-      "Timeline",
-    ];
-    const head = titles.map((column) => `<th scope="col">${escapeHtml(column)}</th>`).join("");
-    const failed = rows.filter(({ state }) => state === "failed");
-    const byTarget = groupBy(
-      rows.filter((row) => !failed.includes(row)),
-      ({ target }) => target,
-    );
-    // A remedy stands under the first row that has it.
-    const advised = new Set<string>();
-    const withNewAdvice = (row: SuiteIncident): SuiteIncident => {
-      const advice = row.advice?.filter((text) => !advised.has(text));
-      for (const text of advice ?? []) advised.add(text);
-      return { ...row, advice };
-    };
-    const groups = [...(failed.length === 0 ? [] : [["Failed", failed] as const]), ...byTarget].map(
-      ([target, own], _, { length }) => {
-        const filter = filterAttributes(
-          own.flatMap(({ state }) => STATES[state].filters),
-          [name, ...own.map((row) => row.title)],
-        );
-        const label = `<tr ${filter}><th colspan="${titles.length}" scope="rowgroup">${escapeHtml(target || "other")}</th></tr>`;
-        return `<tbody>${length > 1 ? label : ""}${own.map((row) => rowHtml(withNewAdvice(row), { name, columns, hasCharts, isBare })).join("")}</tbody>`;
-      },
-    );
-    const table = `<div class="card incidents${chooseLayout(columns.length)}" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead>${groups.join("")}</table></div>`;
-    const remarks = notes.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
-    return `<h2 class="row wrap">${title} <span class="dim">${escapeHtml(summary)}</span>${hasCharts ? LEGEND : ""}</h2>${isBare ? "" : notices.map(noteHtml).join("")}${rows.length === 0 ? "" : table}${remarks}`;
+export function incidentsHtml(model: SuiteModel, isBare: boolean): string {
+  return model.scenarios
+    .map((scenario) =>
+      scenario.incidents ? scenarioHtml({ ...scenario, incidents: scenario.incidents }, model, isBare) : "",
+    )
+    .join("");
+}
+
+function scenarioHtml(
+  { name, counts, incidents }: SuiteScenario & { readonly incidents: IncidentTable },
+  { scenarios, kind }: SuiteModel,
+  isBare: boolean,
+): string {
+  const { rows, summary, runs = 0, notes, notices = [] } = incidents;
+  const columns = listMetricColumns(rows).filter((column) => !isBare || column !== WORK_COLUMN);
+  const hasCharts = rows.some(({ chart }) => chart !== undefined);
+  const chartTitle = kind === "suite" ? "Worst timing" : "Outage";
+  const failed = rows.filter(({ state }) => state === "failed");
+  const byTarget = groupBy(
+    rows.filter((row) => !failed.includes(row)),
+    ({ target }) => target,
+  );
+  // A remedy stands under the first row that has it.
+  const advised = new Set<string>();
+  const withNewAdvice = (row: SuiteIncident): SuiteIncident => {
+    const advice = row.advice?.filter((text) => !advised.has(text));
+    for (const text of advice ?? []) advised.add(text);
+    return { ...row, advice };
+  };
+  const count = (filter: string): number =>
+    rows.filter(({ state }) => STATES[state].filters.some((own) => own === filter)).length;
+  const table = tableHtml({
+    title: scenarios.length > 1 || kind === "suite" ? `Incidents of ${name}` : "Incidents",
+    summary: runs === 0 ? summary : `${summary}; they share ${runs} of the ${plural(countAll(counts), "run")}`,
+    counts: {
+      passed: count("passed"),
+      failed: count("failed"),
+      inconclusive: count("inconclusive"),
+      warned: count("warned"),
+      untested: count("untested"),
+    },
+    noticesHtml: isBare ? "" : notices.map(noteHtml).join(""),
+    layout: `incidents${chooseLayout(columns.length)}`,
+    columnsHtml: ["Incident", "Verdict", ...(hasCharts ? [chartTitle] : []), ...columns, "Timeline"].map(escapeHtml),
+    groups: [...(failed.length === 0 ? [] : [["Failed", failed] as const]), ...byTarget].map(([target, own]) => ({
+      label: target || "other",
+      rows: own.map((row) => describeRow(withNewAdvice(row), { name, columns, hasCharts, isBare })),
+    })),
+    legend: listLegend(rows, { name, columns, hasCharts, isBare }),
   });
-  return sections.join("");
+  return table + notes.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
+}
+
+function listLegend(rows: readonly SuiteIncident[], { columns, hasCharts }: RowOptions): LegendEntry[] {
+  const entries = listColumnMeanings(rows, columns).map(([term, meaning]): LegendEntry => [escapeHtml(term), meaning]);
+  if (columns.includes(WORK_COLUMN)) entries.push([WORK_COLUMN, "the work that decided these costs"]);
+  if (hasCharts) entries.push([CHART_KEYS, "the work of one timing, over time"]);
+  if (rows.some(({ run }) => run !== undefined && run.report === undefined))
+    entries.push(["Show command", "the row has no timeline yet; its command writes and opens one"]);
+  return entries;
 }
 
 /** More columns than those of an outage need a denser table, and those of further metrics may not fit one at all. */
@@ -133,7 +156,7 @@ interface RowOptions {
   readonly isBare: boolean;
 }
 
-function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOptions): string {
+function describeRow(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOptions): TableRow {
   const { title, state, verdictText, metrics, chart, run, sameFailure } = row;
   const { icon, filters } = STATES[state];
   const reason = isBare ? "" : (row.reason ?? "");
@@ -143,7 +166,7 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
   );
   const cells = [
     `<span class="row">${iconHtml(icon)}<span>${withWholeTimes(escapeHtml(title))}${row.isExpensive === true ? ' <span class="tag">expensive</span>' : ""}</span></span>`,
-    state === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
+    state === "failed" ? `<b class="bad">${escapeHtml(verdictText)}</b>` : escapeHtml(verdictText),
     ...(hasCharts ? [chartHtml(chart)] : []),
     ...columns.map((column) => {
       const text = escapeHtml(metrics[column] ?? "");
@@ -152,13 +175,10 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
         ? ""
         : `<span class="${classes}" data-label="${escapeHtml(column)}">${withWholeTimes(text)}</span>`;
     }),
-    run === undefined
-      ? ""
-      : `<div class="row">${timelineHtml(run, "btn")}${openCommandHtml(run, run.report === undefined ? "Copy command" : "")}</div>`,
+    run === undefined ? "" : timelineHtml(run, "btn") || commandButtonHtml(run, title),
   ];
-  const filter = filterAttributes(filters, [name, title, reason]);
-  const below = remarks.map((text) => `<small>${text}</small>`).join("");
-  return `<tr ${filter}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>${below && `<tr class="remarks" ${filter}><td colspan="${cells.length}">${below}</td></tr>`}`;
+  const texts = [name, row.target, title, verdictText, reason];
+  return { cellsHtml: cells, remarksHtml: remarks, verdicts: filters, texts };
 }
 
 /** Keeps a number and its unit on one line. */
@@ -177,6 +197,10 @@ function timelineHtml({ report }: RunLink, classes: string): string {
     : `<a class="${classes}" href="${formatHref(report)}">Open timeline${iconHtml("next")}</a>`;
 }
 
-function openCommandHtml({ command }: RunLink, label?: string): string {
-  return commandHtml(command.includes(" --seed ") ? `${command} --open` : command, label);
+function commandButtonHtml(run: RunLink, title: string): string {
+  return `<button class="btn" ${commandAttributes(formatOpenCommand(run), `To see “${title}”:`)}>Show command</button>`;
+}
+
+function formatOpenCommand({ command }: RunLink): string {
+  return command.includes(" --seed ") ? `${command} --open` : command;
 }

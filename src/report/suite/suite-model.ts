@@ -32,6 +32,8 @@ export interface RunLink {
   readonly command: string;
   /** Path of its report from the page's folder; absent if none was written. */
   readonly report?: string | undefined;
+  /** The folder of its report, as its commands name it. The page follows that folder when it moves. */
+  readonly folder?: string | undefined;
 }
 
 /** The runs that failed for one cause. */
@@ -108,6 +110,8 @@ export interface IncidentTable {
   readonly rows: readonly SuiteIncident[];
   /** Such as `2 worse, 14 unchanged`. */
   readonly summary: string;
+  /** Of a search, which tries several incidents in one run: the number of those runs. */
+  readonly runs?: number;
   /** Sentences. Further lines of one are YAML to add to the scenario. */
   readonly notes: readonly string[];
   /** Those of the notes that only say what was measured. The console has them with `--update` and `--reporter verbose`. */
@@ -169,6 +173,8 @@ export interface OutageChart {
 
 /** The column that names the work behind the metrics of a row. */
 export const WORK_COLUMN = "affected";
+/** Follows a wait that the time limit of its client has ended. */
+export const GAVE_UP = "gave up";
 
 export function listMetricColumns(rows: readonly SuiteIncident[]): string[] {
   const fullestFirst = rows.map(({ metrics }) => Object.keys(metrics)).sort((a, b) => b.length - a.length);

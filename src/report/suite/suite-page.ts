@@ -1,20 +1,22 @@
-// The page of a suite, a sweep or a search: the verdict, the distinct failures, the grid of runs, and what was covered.
+// The page of a suite, a sweep or a search: the verdict, the findings, the tables of incidents and of runs, and what was covered.
 import { createHash } from "node:crypto";
 import { maskSecrets, type Disclosure } from "../../text/secrets/masks.ts";
 import { maskTexts } from "../../text/secrets/secrets.ts";
-import { formatCount, plural, shorten } from "../../text/words.ts";
+import { formatCount, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
+import { builtScript } from "../page/html-page.ts";
 import { factsHtml } from "./facts-html.ts";
 import { failuresHtml } from "./failures-html.ts";
 import { findSharedSeeds, gridHtml } from "./grid-html.ts";
 import { countAll, sumCounts, type SuiteModel, type VerdictCounts } from "./suite-model.ts";
 import { iconHtml } from "./suite-parts.ts";
-import { SUITE_SCRIPT } from "./suite-script.ts";
 import { SUITE_STYLE } from "./suite-style.ts";
 import { changesHtml, incidentsHtml, listChanges } from "./incidents-html.ts";
 import { comparisonsHtml, distributionsHtml } from "./comparison-html.ts";
 
 const SEEDS_LENGTH_MAX = 40;
+const SEARCH_HINT = "Filter by scenario, incident or rule";
+const SEARCH_FIELD = `<label class="field row end">${iconHtml("find")}<input type="search" placeholder="${SEARCH_HINT}" aria-label="${SEARCH_HINT}" size="26"></label>`;
 
 /** One file that works offline. A bare page quotes nothing that a program sent or printed. */
 export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare: false }): string {
@@ -25,7 +27,8 @@ export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare
   const isOpen = model.caveat !== undefined || counts.inconclusive > 0 || counts.passed === 0;
   const mark = counts.failed > 0 ? "failed" : isOpen ? "inconclusive" : "passed";
   const ofRuns = model.scenarios.filter(({ incidents }) => model.kind !== "suite" || incidents === undefined);
-  const hash = createHash("sha256").update(SUITE_SCRIPT).digest("base64");
+  const script = builtScript("suite");
+  const hash = createHash("sha256").update(script).digest("base64");
   const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
 <html lang="en">
@@ -37,15 +40,14 @@ export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare
 <style>${SUITE_STYLE}</style>
 </head>
 <body>
-<header class="row"><b>Faultline</b><i aria-hidden="true">/</i>${model.kind}<span class="dim end">${escapeHtml(describeSeeds(model.seeds))}</span><button id="theme" class="btn sq flat" aria-label="Switch between light and dark" title="Light or dark">${iconHtml("theme")}</button></header>
+<header class="row"><b>Faultline</b><i aria-hidden="true">/</i>${model.kind}<span class="dim end">${escapeHtml(describeSeeds(model))}</span><button id="theme" class="btn sq flat" aria-label="Switch between light and dark" title="Light or dark">${iconHtml("theme")}</button></header>
 <main>
-<div class="top row wrap"><div><h1 class="row">${iconHtml(mark)}${escapeHtml(title)}</h1><p class="lede">${describeExtent(model, counts)}</p>${model.checkedOnly === undefined ? "" : `<p class="remark">${escapeHtml(model.checkedOnly)}</p>`}</div>${filtersHtml(counts)}</div>
-${comparisonsHtml(model.comparisons ?? [])}${changesHtml(model, isBare)}${incidentsHtml(model, isBare)}${failuresHtml(model, isBare)}
+<div class="top row wrap"><div><h1 class="row">${iconHtml(mark)}${escapeHtml(title)}</h1><p class="lede">${describeExtent(model, counts)}</p>${model.checkedOnly === undefined ? "" : `<p class="remark">${escapeHtml(model.checkedOnly)}</p>`}</div>${SEARCH_FIELD}</div>
+${changesHtml(model, isBare)}${failuresHtml(model, isBare)}${comparisonsHtml(model.comparisons ?? [])}${incidentsHtml(model, isBare)}
 ${ofRuns.length === 0 && hasRows(model) ? "" : gridHtml({ ...model, scenarios: ofRuns })}
-<p id="no-match" class="dim" role="status"></p>
 ${distributionsHtml(model.comparisons ?? [])}${factsHtml(model)}
 </main>
-<script>${SUITE_SCRIPT}</script>
+<script>${script}</script>
 </body>
 </html>
 `;
@@ -73,9 +75,10 @@ function describeCounts(counts: VerdictCounts, unit: string): string {
   return `${runs === 1 ? `1 ${unit}` : `All ${plural(runs, unit)}`} passed${warnings}`;
 }
 
-function describeSeeds(seeds: string): string {
-  if (seeds === "") return "";
-  const text = shorten(seeds.replaceAll("..", " to ").replaceAll(",", ", "), SEEDS_LENGTH_MAX);
+/** Empty for a long list, which the table of runs has in full. */
+function describeSeeds({ seeds }: SuiteModel): string {
+  const text = seeds.replaceAll("..", " to ").replaceAll(",", ", ");
+  if (text === "" || text.length > SEEDS_LENGTH_MAX) return "";
   return `${text.includes(" ") ? "seeds" : "seed"} ${text}`;
 }
 
@@ -89,18 +92,4 @@ function describeExtent(model: SuiteModel, counts: VerdictCounts): string {
     missing > 0 ? `${formatCount(missing)} of ${plural(planned, "planned run")} did not run` : "",
   ];
   return parts.filter((part) => part !== "").join(" · ");
-}
-
-function filtersHtml(counts: VerdictCounts): string {
-  const button = (verdict: string, label: string, count: number): string =>
-    `<button class="btn" data-filter="${verdict}" aria-pressed="${verdict === ""}">${label} <b class="${count > 0 ? verdict : ""}">${formatCount(count)}</b></button>`;
-  const buttons = [
-    button("", "All", countAll(counts)),
-    button("failed", "Failed", counts.failed),
-    button("inconclusive", "Inconclusive", counts.inconclusive),
-    button("passed", "Passed", counts.passed),
-    counts.warned === 0 ? "" : button("warned", "Warnings", counts.warned),
-  ];
-  const hint = "Filter by scenario or rule";
-  return `<div class="set end" role="group" aria-label="Filter by verdict">${buttons.join("")}</div><label class="field row">${iconHtml("find")}<input type="search" placeholder="${hint}" aria-label="${hint}" size="26"></label>`;
 }

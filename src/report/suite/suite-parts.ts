@@ -1,6 +1,10 @@
 // The small parts that all sections of the suite page share.
-import { escapeHtml } from "../page/escape.ts";
+import { shellWord } from "../../results/replay-line.ts";
+import { commandWordsHtml, escapeHtml, formatHref } from "../page/escape.ts";
 import type { RunLink } from "./suite-model.ts";
+
+/** A longer seed, such as that of an incident, has no room on a button. */
+const SEED_LENGTH_MAX = 16;
 
 const RING = "M8 1.7a6.3 6.3 0 1 0 .01 0";
 const ICONS = {
@@ -19,27 +23,29 @@ export function iconHtml(name: keyof typeof ICONS): string {
   return `<svg class="i ${name}" viewBox="0 0 16 16" aria-hidden="true"><path d="${ICONS[name]}"/></svg>`;
 }
 
-/** @param label  Where the command has no room: the words of its button, whose tooltip then shows the command. */
-export function commandHtml(command: string, label?: string): string {
-  const title = label === undefined ? "Copy the command" : escapeHtml(command);
-  const copy = `<button class="btn ${label ? "" : "sq "}flat" data-copy aria-label="${label || "Copy the command"}" title="${title}">${iconHtml("copy")}${label ?? ""}</button>`;
-  // Otherwise a line may break inside `--seed`.
-  const words = escapeHtml(command).replace(/(?<= )--\S+/g, "<span>$&</span>");
-  return `<div class="cmd row"><code${label === undefined ? "" : ' class="spoken"'}>${words}</code>${copy}</div>`;
-}
-
-/** The value of an `href`. A path may contain `#`, `?` or `:`, which mean something else in a URL. */
-export function formatHref(path: string): string {
-  return escapeHtml(path.split(/[\\/]/).map(encodeURIComponent).join("/"));
+/** @param run  The run whose folder the command may end with. */
+export function commandHtml(command: string, run?: RunLink): string {
+  const copy = `<button class="btn sq flat" data-copy aria-label="Copy the command" title="Copy the command">${iconHtml("copy")}</button>`;
+  const { report, folder } = run ?? {};
+  const named =
+    report === undefined || folder === undefined
+      ? undefined
+      : { word: shellWord(folder), href: formatHref(report).replace(/[^/]*$/, ".") };
+  return `<div class="cmd row"><code>${commandWordsHtml(command, named)}</code>${copy}</div>`;
 }
 
 /** Empty for a run without a report. */
 export function openRunHtml({ seed, report }: RunLink, classes: string): string {
   if (report === undefined) return "";
-  return `<a class="${classes}" href="${formatHref(report)}">Open seed ${escapeHtml(seed)}${iconHtml("next")}</a>`;
+  return `<a class="${classes}" href="${formatHref(report)}">${seed.length > SEED_LENGTH_MAX ? "Open timeline" : `Open seed ${escapeHtml(seed)}`}${iconHtml("next")}</a>`;
 }
 
-/** The attributes by which the page's script shows or hides an element. */
-export function filterAttributes(verdicts: readonly string[], texts: readonly string[]): string {
-  return `data-verdicts="${verdicts.join(" ")}" data-text="${escapeHtml(texts.join(" ").toLowerCase())}"`;
+/**
+ * The attributes by which the page's script shows or hides an element.
+ *
+ * @param verdicts  Absent for one that only the text filters.
+ */
+export function filterAttributes(texts: readonly string[], verdicts?: readonly string[]): string {
+  const text = `data-text="${escapeHtml(texts.join(" ").toLowerCase())}"`;
+  return verdicts === undefined ? text : `data-verdicts="${verdicts.join(" ")}" ${text}`;
 }

@@ -32,10 +32,12 @@ header{min-height:44px;padding:0 10px 0 16px;border-bottom:1px solid var(--line)
 main{max-width:1248px;margin:auto;padding:26px 24px 32px}
 h1{font-size:27px;line-height:1.2;letter-spacing:-.02em}h1 .i{width:28px;height:28px;margin-right:2px}
 h2{font-size:14px;margin:22px 0 9px}h3{font-size:16px;letter-spacing:-.01em}.lede{font-size:15px;color:var(--ink2);margin-top:6px}
-#no-match:not(:empty){margin-top:22px}
+.table>.row{margin:22px 0 9px}.table h2{margin:0}.table>.remark{margin:0 0 9px}.no-match:not(:empty){padding:12px 16px;border:1px solid var(--edge);border-radius:8px}
+.legend{columns:340px;column-gap:28px;margin:0 0 12px;font-size:12px;color:var(--ink3)}.legend>div{break-inside:avoid;padding:2px 0}.legend :is(dt,dd){display:inline;margin:0}.legend dt{margin-right:8px;color:var(--ink);font-weight:500}
+.legend .cell{display:inline-grid;height:20px;min-width:20px;vertical-align:middle}.grid+.legend{display:flex;flex-wrap:wrap;align-items:center;gap:0 20px}.picked .row{padding:4px 0}.picked .cmd{flex:1 1 420px}.btn[aria-expanded=true]{background:var(--quiet)}
 
 .card{border:1px solid var(--edge);border-radius:8px;margin-bottom:10px;overflow:hidden}
-.cmd{flex:1;min-width:0;padding:2px 2px 2px 10px;border-radius:6px;background:var(--panel);color:var(--ink2)}.cmd code{flex:1;min-width:0;padding:4px 0}.cmd span{display:inline-block}
+.cmd{flex:1;min-width:0;padding:2px 2px 2px 10px;border-radius:6px;background:var(--panel);color:var(--ink2)}.cmd code{flex:1;min-width:0;padding:4px 0}.option{display:inline-block}
 .cause{color:var(--ink2)}
 .group{display:grid;grid-template-columns:minmax(0,1fr) 480px}
 .group>div{padding:14px 16px;display:grid;gap:9px;grid-template-columns:minmax(0,1fr);align-content:start}
@@ -48,14 +50,14 @@ h2{font-size:14px;margin:22px 0 9px}h3{font-size:16px;letter-spacing:-.01em}.led
 .cell{position:relative;display:grid;place-items:center;place-content:center;flex:none;height:26px;min-width:26px;border-radius:5px;font-weight:600;font-size:12px;white-space:nowrap}
 .cell.passed,.cell.warned{background:var(--ok-t);color:var(--ok)}.cell.warned{color:var(--ink);border:1.5px solid var(--ink3)}
 .cell.failed{background:var(--bad);color:var(--bg)}.cell.inconclusive{border:1.5px dashed var(--ink3)}.cell.not-run{background:var(--panel);color:var(--ink3)}
-.cell small{font-size:11px;font-weight:400;line-height:1.1}.cell.on{outline:2px solid var(--ink);outline-offset:1px}
-.grid{padding:8px 0}.scn{display:grid;grid-template-columns:150px minmax(0,1fr) 250px;gap:12px;align-items:center;padding:3px 16px}
-.scn>.dim{text-align:right}.scn>.dim>span{white-space:nowrap}.head{font-size:11px}
-.cells{display:flex;flex-wrap:wrap;gap:4px;text-align:center}.cells .cell{height:36px;min-width:36px;padding:0 4px}
+.cell small{font-size:11px;font-weight:400;line-height:1.1}.cell[aria-expanded=true]{outline:2px solid var(--ink);outline-offset:1px}
+.grid{position:relative;padding:8px 0}.grid table{width:100%;margin:0}.grid :is(table,thead,tbody,td,th){display:block;padding:0;border:0}.grid th{font-size:11px;font-weight:500;color:var(--ink3)}
+.grid tr{display:grid;grid-template-columns:150px minmax(0,1fr) 250px;gap:12px;align-items:center;padding:3px 16px}.grid .picked{display:block}
+.grid tr>:nth-child(3){text-align:right;color:var(--ink3)}.grid td>span{white-space:nowrap}
+.cells{display:flex;flex-wrap:wrap;gap:4px;text-align:center}.cells .cell{height:auto;min-height:36px;min-width:36px;max-width:100%;padding:0 4px;white-space:normal}
 .cells .rest{display:flex;align-items:center;gap:4px;padding:0 10px}
 [data-verdict=failed] .cells .cell:not(.failed),[data-verdict=inconclusive] .cells .cell:not(.inconclusive),[data-verdict=passed] .cells .cell:not(.passed,.warned){background:none;border:0;color:var(--ink3);font-weight:400}
 [data-verdict=failed] .cells .i,[data-verdict=inconclusive] .cells .i{color:inherit}
-#picked{padding:4px 16px 8px}
 
 .facts{margin-top:18px}.fold+.fold{border-top:1px solid var(--line)}
 summary{padding:9px 16px}summary::-webkit-details-marker{display:none}summary>b{width:110px;flex:none}[open]>summary>.i{rotate:90deg}
@@ -66,12 +68,12 @@ h2>.dim{font-weight:400;margin-left:6px}.incidents{overflow-x:auto}.incidents ta
 .incidents th{font-size:11px;font-weight:500;color:var(--ink3)}.incidents :is(th+th,td+td){text-align:left;padding-left:12px;white-space:nowrap;font-variant-numeric:tabular-nums}
 .incidents thead th:first-letter{text-transform:uppercase}.incidents tbody th{font-size:12px;font-weight:600;color:var(--ink)}
 .incidents td{padding-block:3px}.incidents td:first-child{min-width:170px}.incidents .outage{width:120px}.incidents :is(thead th+th,td:nth-child(2),.cost){white-space:normal;overflow-wrap:normal}.incidents .cost{display:block}.incidents .work{display:block;min-width:90px;font-size:12px;overflow-wrap:anywhere}.incidents .remarks td{border:0;padding:0 0 6px 24px}.incidents small{display:block;font-size:12px;color:var(--ink3)}
-.incidents .cmd{position:relative;flex:none;background:none;padding:0;color:var(--ink3)}
+.incidents .picked td{flex:1;min-width:0}
 .tag{padding:1px 6px;border-radius:9px;background:var(--quiet);color:var(--ink2);font-size:11px;white-space:nowrap}.unit{white-space:nowrap}
 .change>.growth{flex:0 1 300px;align-self:start;grid-template-columns:auto 1fr;gap:6px 10px;color:var(--ink2)}.growth b{grid-column:1/3}
 .growth i{min-width:2px;border-radius:3px;background:var(--wire)}.growth .now{background:var(--bad)}.change ul.others{font-size:13px}
 .outage{width:160px;height:24px;border-bottom:1px solid var(--edge);fill:currentColor}.served{color:color-mix(in srgb,var(--ok) 65%,var(--bg));fill:currentColor}.lost{color:var(--bad);fill:currentColor}.span{color:var(--fault);fill:currentColor;opacity:.28}.cap{fill:var(--fault)}
-h2>.legend{margin-left:auto;font-size:11px}.legend i{display:inline-block;width:8px;height:8px;margin:0 4px 0 12px;background:currentColor}
+.swatches i{display:inline-block;width:8px;height:8px;margin:0 4px 0 10px;background:currentColor}.swatches i:first-child{margin-left:0}
 .remarks a{color:var(--ink);text-decoration:underline;text-underline-offset:3px}
 .remark{color:var(--ink2);margin-top:6px}pre.cmd{margin:6px 0;padding:8px 10px;white-space:pre-wrap}
 .change{display:flex;flex-wrap:wrap;align-items:center;gap:12px 32px;padding:14px 16px}.change>div{flex:1 1 480px;min-width:0;display:grid;grid-template-columns:minmax(0,1fr);gap:9px}
@@ -89,8 +91,8 @@ h2>.legend{margin-left:auto;font-size:11px}.legend i{display:inline-block;width:
 table.figures{table-layout:auto}.figures :is(th,td){text-align:left;padding:4px 16px 4px 0;white-space:nowrap;font-variant-numeric:tabular-nums}.figures button{text-decoration:underline dotted}
 .run{position:sticky;bottom:0;padding:8px 16px;border-top:1px solid var(--edge);background:var(--bg)}
 
-@media(min-width:1101px){.aligned .cells{display:grid;grid-template-columns:repeat(20,minmax(0,1fr))}.aligned .cells .cell{height:26px;min-width:0;padding:0}.aligned small{display:none}}
-@media(max-width:1100px){.wide{display:none}.wrap{flex-wrap:wrap}.group{grid-template-columns:minmax(0,1fr)}.group>.faults{border:0}}
+@media(min-width:1101px){.aligned .cells{display:grid;grid-template-columns:repeat(20,minmax(0,1fr))}.aligned .cells .cell{min-height:26px;min-width:0;padding:0}.aligned small{display:none}}
+@media(max-width:1100px){.grid thead{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}.wrap{flex-wrap:wrap}.group{grid-template-columns:minmax(0,1fr)}.group>.faults{border:0}}
 .dense :is(th+th,td+td){padding-left:8px}.dense .outage{width:72px}.dense td:first-child{min-width:150px}
 ${styleAsCards(".incidents.cards")}
 @media(max-width:1240px){${styleAsCards(".incidents.dense")}}
@@ -98,8 +100,8 @@ ${styleAsCards(".incidents.cards")}
 @media(max-width:760px){
 main{padding:16px}h1{font-size:21px}h3{font-size:15px}.lede{font-size:14px}.plan svg{display:none}
 main .btn,main .btn.main,.field{height:40px;min-width:40px}.set,.main,.field,.wrap>.cmd,.note .cause{flex:1 0 100%}.btn.main{width:100%}
-.set>.btn{flex:auto;padding:0 4px;gap:4px}.set:has(>:nth-child(5))>.btn{flex-direction:column;gap:0;line-height:1.2}
-.scn{grid-template-columns:auto 1fr;padding:8px 12px;gap:6px 12px}.cells{grid-area:2/1/3/3}.cells .cell{height:42px;min-width:42px}
+.set>.btn{flex:auto;padding:0 4px;gap:4px}.set:has(>:nth-child(5))>.btn{flex-direction:column;gap:0;padding:0 2px;font-size:11.5px;line-height:1.2}
+.grid tr{grid-template-columns:auto 1fr;padding:8px 12px;gap:6px 12px}.grid td:nth-child(2){grid-area:2/1/3/3}.cells .cell{min-height:42px;min-width:42px}
 .aligned .cells{display:grid;grid-template-columns:repeat(auto-fill,minmax(42px,1fr))}
 summary>b{width:70px}table{width:calc(100% - 32px);margin-left:16px}}
 @media print{button.sq,.set,.field{display:none}.card{break-inside:avoid}*{print-color-adjust:exact}}

@@ -78,7 +78,8 @@ export function tabulateSearch(
     { findRun: (row) => runs.get(row) },
   );
   const hasPass = table.rows.some(({ state }) => state === "passed");
-  return hasPass ? { ...table, notes: [...table.notes, MORE_TIMINGS] } : table;
+  const { size } = new Set(Object.values(tallies[scenario]?.incidents ?? {}).map(({ seed }) => seed));
+  return { ...table, runs: size, notes: hasPass ? [...table.notes, MORE_TIMINGS] : table.notes };
 }
 
 /** An incident has not been survived if another run has failed by the same fault. */

@@ -1,6 +1,6 @@
 // The words of a row that the table of a search and that of a suite share.
 import { formatRoughly } from "../../service/recovery/words.ts";
-import { WORK_COLUMN, type SuiteIncident } from "../../report/suite/suite-model.ts";
+import { GAVE_UP, WORK_COLUMN, type SuiteIncident } from "../../report/suite/suite-model.ts";
 import { groupBy } from "../../data/maps.ts";
 import { truncate } from "../../trace/decoder.ts";
 import {
@@ -28,9 +28,6 @@ export const VERDICT_WORDS: Readonly<Record<IncidentVerdict, Pick<SuiteIncident,
 };
 
 export const KNOWN_WORDS = { state: "known", verdictText: "known failure" } as const;
-
-/** Follows a wait that the time limit of its client has ended. */
-export const GAVE_UP = "gave up";
 
 const NOT_COUNTED = "not counted";
 /** The last column names the work of the first of these metrics that is above 0. */

@@ -110,7 +110,7 @@ describe("the page of a sweep", () => {
   });
 
   it("gives a card and a cell the report of their own seed, when a longer run was shrunk", async () => {
-    const run = { seed: "2", command: "faultline replay small.yaml", report: "small-2/timeline.html" };
+    const run = { seed: "2", command: "faultline replay small-2", report: "small-2/timeline.html" };
     const files = { scenario: "small.yaml", folder: "small-2" };
     const shrunk = { run: { result: await brokenResult() }, files, faultsBefore: 4, isShrunk: true };
     const findings = [{ failure: failure(1001, "a"), ...shrunk } as WrittenFinding];

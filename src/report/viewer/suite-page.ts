@@ -1,0 +1,146 @@
+// The script of the page of many runs: filters, commands, arrow keys and the theme. It writes only `textContent`, so no text of a run can
+// become markup. `suite/table-html.ts` describes the attributes by which it filters.
+import { restoreTheme, switchTheme } from "./chosen-theme.ts";
+import { locateFolders } from "./page-folder.ts";
+
+const COPIED_MS = 1_500;
+
+const one = (selector: string, root: ParentNode = document): HTMLElement | null => root.querySelector(selector);
+const all = (selector: string, root: ParentNode = document): HTMLElement[] => [
+  ...root.querySelectorAll<HTMLElement>(selector),
+];
+const input = one(".field input") as HTMLInputElement;
+
+/** What the reader has chosen. The address has it as `#verdict=failed&f=redis`. */
+interface Filters {
+  readonly verdict: string;
+  readonly query: string;
+}
+
+let filters: Filters = { verdict: "", query: "" };
+
+function readAddress(): void {
+  const given = new URLSearchParams(location.hash.slice(1));
+  const verdict = all("[data-filter]").find(({ dataset }) => dataset["filter"] === given.get("verdict"))?.dataset[
+    "filter"
+  ];
+  show({ verdict: verdict ?? "", query: given.get("f") ?? "" });
+}
+
+function choose(change: Partial<Filters>): void {
+  // Each further letter of the query replaces the entry of the first.
+  const isTyping = change.query !== undefined && filters.query !== "";
+  show({ ...filters, ...change });
+  const given = Object.entries({ verdict: filters.verdict, f: filters.query }).filter(([, value]) => value !== "");
+  const hash = `#${new URLSearchParams(given).toString()}`;
+  if (hash !== (location.hash || "#")) history[isTyping ? "replaceState" : "pushState"](null, "", hash);
+}
+
+function show(chosen: Filters): void {
+  const { verdict, query } = (filters = chosen);
+  const words = query.toLowerCase().split(" ").filter(Boolean);
+  if (input.value !== query) input.value = query;
+  for (const element of all("[data-text]")) {
+    const { text = "", verdicts } = element.dataset;
+    const hasVerdict = verdict === "" || verdicts === undefined || verdicts.split(" ").includes(verdict);
+    element.hidden = !hasVerdict || !words.every((word) => text.includes(word));
+  }
+  for (const group of all("[data-group]"))
+    group.hidden = all("[data-text]", group).every(({ hidden }) => hidden === true);
+  for (const table of all(".table"))
+    (one(".no-match", table) as HTMLElement).textContent =
+      one("[data-group]", table)?.hidden === true ? "No rows match this filter." : "";
+  for (const button of all("[data-filter]"))
+    button.setAttribute("aria-pressed", String(button.dataset["filter"] === verdict));
+  (one("main") as HTMLElement).dataset["verdict"] = verdict;
+  closeCommand();
+}
+
+/** The findings above a table come and go with the filter, and its button should stay under the pointer. */
+function chooseVerdict(button: HTMLElement): void {
+  const { top } = button.getBoundingClientRect();
+  choose({ verdict: button.dataset["filter"] ?? "" });
+  scrollBy(0, button.getBoundingClientRect().top - top);
+}
+
+function closeCommand(): void {
+  one("[data-command][aria-expanded=true]")?.setAttribute("aria-expanded", "false");
+  for (const row of all(".picked")) row.hidden = true;
+}
+
+/** Shows the command of a row or a cell under its row. */
+function toggleCommand(button: HTMLElement): void {
+  const wasOpen = button.getAttribute("aria-expanded") === "true";
+  closeCommand();
+  if (wasOpen) return;
+  const picked = one(".picked", button.closest("table") as HTMLElement) as HTMLElement;
+  button.setAttribute("aria-expanded", "true");
+  button.closest("tr")?.after(picked);
+  fillCommand(picked, { label: button.title, command: button.dataset["command"] ?? "" });
+}
+
+function showRun(point: HTMLElement): void {
+  one("[data-run].on")?.classList.remove("on");
+  point.classList.add("on");
+  const { label = "", run: command = "" } = point.dataset;
+  fillCommand(one(".run", point.closest(".compare") as HTMLElement) as HTMLElement, { label, command });
+}
+
+function fillCommand(box: HTMLElement, { label, command }: { readonly label: string; readonly command: string }): void {
+  box.hidden = false;
+  (one("b", box) as HTMLElement).textContent = label;
+  (one("code", box) as HTMLElement).textContent = command;
+}
+
+async function copy(button: HTMLElement): Promise<void> {
+  const code = button.previousElementSibling as HTMLElement;
+  // If the browser refuses the clipboard, the command is selected for Ctrl-C.
+  getSelection()?.selectAllChildren(code);
+  const clipboard = navigator.clipboard as Clipboard | undefined;
+  const isCopied = await clipboard?.writeText(code.textContent).then(
+    () => true,
+    () => false,
+  );
+  button.classList.toggle("copied", isCopied === true);
+  setTimeout(() => button.classList.remove("copied"), COPIED_MS);
+}
+
+function click(target: Element): void {
+  const point = target.closest<HTMLElement>("[data-run]");
+  const button = target.closest("button");
+  if (point !== null) showRun(point);
+  else if (button === null) return;
+  else if (button.id === "theme") switchTheme();
+  else if ("copy" in button.dataset) void copy(button);
+  else if ("command" in button.dataset) toggleCommand(button);
+  else chooseVerdict(button);
+}
+
+/** A row of seeds is one stop of the Tab key. */
+function listenToArrows(row: HTMLElement): void {
+  const cells = all("a, button", row);
+  const select = (chosen: unknown): void => cells.forEach((cell) => (cell.tabIndex = cell === chosen ? 0 : -1));
+  select(cells[0]);
+  row.addEventListener("focusin", ({ target }) => select(target));
+  row.addEventListener("keydown", (event) => {
+    const at = cells.indexOf(event.target as HTMLElement);
+    const places: Readonly<Record<string, number>> = {
+      ArrowLeft: at - 1,
+      ArrowRight: at + 1,
+      Home: 0,
+      End: cells.length - 1,
+    };
+    const next = cells[places[event.key] ?? -1];
+    if (next === undefined || event.altKey || event.metaKey) return;
+    event.preventDefault();
+    next.focus();
+  });
+}
+
+restoreTheme();
+locateFolders();
+readAddress();
+addEventListener("hashchange", readAddress);
+input.addEventListener("input", () => choose({ query: input.value }));
+document.addEventListener("click", ({ target }) => click(target as Element));
+all("[role=toolbar]").forEach(listenToArrows);
