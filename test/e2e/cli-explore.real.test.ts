@@ -51,13 +51,11 @@ describe("faultline explore", () => {
     expect(stdout).toContain("- { kind: reset, at: { after: api -> pay POST /charges }, links: [ [ api, pay ] ] }");
     expect(stdout).toMatch(/POST \/charges took effect twice for \/orders\/o1[^]*shop\.mjs:\d+/);
     const kept = /faultline replay (\S+)/.exec(stdout)?.[1] ?? "";
-    expect(readFileSync(join(folder.path, "junit.xml"), "utf8")).toContain(`replay ${kept}`);
-    expect(
-      readFileSync(
-        join(folder.path, /report +(\S+)/.exec(stdout.slice(stdout.indexOf("scenario reports")))?.[1] ?? ""),
-        "utf8",
-      ),
-    ).toContain("Your code");
+    const [, report = "", run = ""] =
+      /report +((\S+)\/timeline\.html)/.exec(stdout.slice(stdout.indexOf("scenario reports"))) ?? [];
+    // An upload has the folder of the run, and not the scenario.
+    expect(readFileSync(join(folder.path, "junit.xml"), "utf8")).toContain(`replay ${run}</failure>`);
+    expect(readFileSync(join(folder.path, report), "utf8")).toContain("Your code");
     const again = faultline(folder.path, ["replay", kept, "--no-report"]);
     expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("it fails as recorded")]);
   });
