@@ -70,7 +70,7 @@ it("finds a storm of retries", () => {
   const folder = createFolder(createShop(["erp answers 503"]));
   folder.run("run shop.yaml --update --no-report");
   folder.write("api.mjs", API.replace("attempt < 3", "attempt < 9"));
-  expect(folder.run("run shop.yaml --no-report").text).toMatch(/got worse\n +outage-calls \d+ → \d+/);
+  expect(folder.run("run shop.yaml --no-report").text).toMatch(/got worse\n +calls in the outage \d+ → \d+/);
 });
 
 it("lists the error handlers that never ran, with a cold cache and a warm one, one worker and two", () => {
@@ -168,7 +168,7 @@ process.once("SIGTERM", () => server.close(() => process.exit(0)));
   });
   folder.run("run api.yaml --update --no-report");
   folder.edit("api.mjs", "server.close(() => process.exit(0))", "process.exit(0)");
-  expect(folder.run("run api.yaml --no-report").text).toMatch(/got worse\n(.*\n)* +failed-attempts \d+ → \d+/);
+  expect(folder.run("run api.yaml --no-report").text).toMatch(/got worse\n(.*\n)* +cured failures \d+ → \d+/);
 });
 
 it("counts a connection that an error path keeps, and names the call", () => {
@@ -194,5 +194,5 @@ setInterval(() => work().catch(() => {}), 1000);
   const folder = createFolder({ "worker.mjs": worker, "db.yaml": JSON.stringify(scenario) });
   expect(folder.run("run db.yaml --update --no-report").text).toContain("1 survived");
   folder.edit("worker.mjs", "client.release(error);", "");
-  expect(folder.run("run db.yaml --no-report").text).toMatch(/held-connections 0 → \d[^]*SELECT.* at worker\.mjs:7/);
+  expect(folder.run("run db.yaml --no-report").text).toMatch(/kept connections 0 → \d[^]*SELECT.* at worker\.mjs:7/);
 });
