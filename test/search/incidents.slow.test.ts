@@ -236,7 +236,7 @@ describe("the incidents of a service", () => {
       /The affected work is GET \/\.[^]*connections to mail are reset +survived one timing +[56] +[4-6]\S* s +[56]\S* s +0 s +incident\.connections-to-mail-are-reset\.1/,
     );
     expect(sweepHtml(report, ".")).toMatch(
-      /connections to mail are reset.*?survived.*?--seed<\/span> incident\.connections-to-mail-are-reset\.1/,
+      /connections to mail are reset.*?survived.*?data-command="[^"]*--seed incident\.connections-to-mail-are-reset\.1/,
     );
     const parts = [];
     for (const shard of ["2/2", "1/2"])
