@@ -6,6 +6,7 @@ import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import type { Blame } from "../results/regression.ts";
 import { plural, shortSeconds } from "../text/words.ts";
 import { groupByCause } from "./causes.ts";
+import type { BrokenPromise } from "./incidents/audited-table.ts";
 import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
 import { linkTimelines } from "./timelines.ts";
 
@@ -16,6 +17,7 @@ export interface SuiteFacts extends Pick<
 > {
   /** The number of all its rows, whether or not the command has chosen them. */
   readonly rowCount: number;
+  readonly brokenPromises?: readonly BrokenPromise[] | undefined;
   /** Absent without the key `incidents`. */
   readonly incidents?: {
     /** True if any row is expected to meet work. */
@@ -57,7 +59,9 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
   const rows = linkTimelines(parts.rows.map(({ result }) => result));
   const checked = [...new Set(parts.rows.flatMap((row) => row.checked))];
   const mayPass = rows.every((row) => row.exitCode === 0 && !isUnfinished(row));
-  const doubts = mayPass ? listDoubts(parts, coverage) : [];
+  // A row that fails has better evidence than a control run.
+  const broken = mayPass ? listBrokenPromises(parts.facts) : [];
+  const doubts = mayPass && broken.length === 0 ? listDoubts(parts, coverage) : [];
   const notices = [...listUnaccepted(parts), ...rows.flatMap((row) => row.notices ?? [])];
   return {
     schema: SUITE_VERSION,
@@ -71,6 +75,7 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     rows,
     causes: listCauses(parts.rows),
     doubts,
+    ...(broken.length > 0 && { brokenPromises: broken }),
     // A fault that is too short weakens only a pass.
     notes: [...notes, ...(mayPass ? describeOutgrown(rows) : [])],
     notices: update === undefined ? [...new Set(notices)] : [],
@@ -79,8 +84,13 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     exitCode: worstExitCode([
       ...rows.map(({ exitCode }) => exitCode),
       doubts.length > 0 ? exitCodeOf("inconclusive") : 0,
+      broken.length > 0 ? exitCodeOf("violated") : 0,
     ]),
   };
+}
+
+function listBrokenPromises({ brokenPromises = [], update }: SuiteFacts): string[] {
+  return brokenPromises.flatMap(({ text, isDeclared }) => (isDeclared || update === undefined ? text : []));
 }
 
 function listCauses(rows: readonly JudgedRow[]): Cause[] {

@@ -9,7 +9,7 @@ import { measureFailover } from "../runner/faults/failover.ts";
 import { runExclusively } from "../runner/run-alone.ts";
 import { surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
 import { hasPassed } from "../runner/faults/variations.ts";
-import { describeData } from "./incidents/audited-table.ts";
+import { describeData, type BrokenPromise } from "./incidents/audited-table.ts";
 import { learnPromises } from "./incidents/incident-run.ts";
 import { listAcceptedPromises } from "./known-failures.ts";
 import { SURVEY_SEED, type Survey } from "../runner/survey/survey.ts";
@@ -41,6 +41,7 @@ export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly notes: readonly string[];
   readonly acceptedPromises?: PlannedRow["promises"];
   readonly isDataUnjudged?: true | undefined;
+  readonly brokenPromises?: readonly BrokenPromise[] | undefined;
   /** With incidents: the run without faults, and what it has shown. */
   readonly faultless?: RunResult;
   readonly survey?: Survey;
@@ -118,9 +119,10 @@ async function planIncidents(
       ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
       ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
       ...(data?.notes ?? []),
-      ...listScenarioNotes(faultless),
+      ...listScenarioNotes(faultless, { judgesData: data?.promises !== undefined && !data.isUnjudged }),
     ],
     acceptedPromises,
+    brokenPromises: data?.broken,
     ...(data?.isUnjudged === true && { isDataUnjudged: true }),
     faultless,
     survey,

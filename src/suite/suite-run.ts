@@ -212,6 +212,7 @@ export class SuiteRun {
       margins,
       notes: [...notes, ...usual.map((warning) => `Without faults, a warning of ${formatWarning(warning)}`)],
       isDataUnjudged: this.plan.isDataUnjudged,
+      brokenPromises: this.plan.brokenPromises,
       rowCount: this.all.length,
       ...(input.incidents !== undefined && { incidents }),
       requiredFile: this.#requiresAccepted ? (this.#path ?? "their file") : undefined,

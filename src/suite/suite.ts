@@ -221,6 +221,8 @@ export interface SuiteResult {
   readonly causes?: readonly Cause[];
   /** Reasons why it is inconclusive as a whole, in sentences. */
   readonly doubts: readonly string[];
+  /** The promises that only a control run has broken, in sentences. They fail the suite although its rows pass. */
+  readonly brokenPromises?: readonly string[];
   readonly notes: readonly string[];
   /** The notices of all rows, each once. They weaken the comparison, so reporters show them first. Absent in version 0.10. */
   readonly notices?: readonly string[];

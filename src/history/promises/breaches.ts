@@ -88,6 +88,11 @@ function listSilences(audit: Audit, { served, servedByAll }: Reading): Breach[] 
   });
 }
 
+/** False for a difference that may mean nothing. */
+export function isCertain(breach: Breach): boolean {
+  return breach.type !== "difference" || breach.difference.kind !== "doubt";
+}
+
 /** The reads that a breach rests on. */
 export function listReadsOf(breach: Breach): readonly Exchange[] {
   switch (breach.type) {

@@ -48,6 +48,8 @@ export interface Lesson extends Reading {
   readonly promises: readonly PromiseName[];
   /** Those for which the steps give evidence, whether or not they held. */
   readonly judgeable: readonly PromiseName[];
+  /** For a promise that a control has broken: what happened there, in sentences. */
+  readonly refutations?: Readonly<Partial<Record<PromiseName, string>>>;
 }
 
 export function learn({ calm, slow, stalled, restart }: Controls): Lesson {

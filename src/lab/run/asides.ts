@@ -105,6 +105,6 @@ export function watchAdvice(): RunHooks {
 }
 
 /** The notes of a run without faults that hold for each timing of a table too. */
-export function listScenarioNotes({ notes = [] }: Pick<RunResult, "notes">): string[] {
-  return notes.filter((note) => note.startsWith(HEAVY_READS) || note.startsWith(ADVICE));
+export function listScenarioNotes({ notes = [] }: Pick<RunResult, "notes">, { judgesData = false } = {}): string[] {
+  return notes.filter((note) => note.startsWith(HEAVY_READS) || (note.startsWith(ADVICE) && !judgesData));
 }

@@ -157,10 +157,11 @@ function formatFoot({ result, table, page }: EndedSuite): string[] {
   return [
     `${mark} ${pc.bold(`${scenario}: ${table.summary}`)}${exitCode === 0 ? "" : `  ${pc.dim(`exit ${exitCode}${compared}`)}`}`,
     ...[
+      ...(result.brokenPromises ?? []),
       ...doubts,
       ...(exitCode === 0 && isGeneric ? [pc.dim(text)] : []),
       ...adviseOnBase(result),
-      ...adviseOnUpdate(result),
+      ...(result.brokenPromises === undefined ? adviseOnUpdate(result) : []),
       ...(page === undefined ? [] : [`report ${page}`]),
     ].map((line) => `  ${line}`),
   ];

@@ -9,10 +9,12 @@ import {
   type Exchange,
   type Write,
 } from "../../history/promises/audit.ts";
-import { listReadsOf, type Breach } from "../../history/promises/breaches.ts";
+import { isCertain, listBreaches, listReadsOf, type Breach } from "../../history/promises/breaches.ts";
 import { isTooHigh, type Count } from "../../history/promises/counters.ts";
+import type { Controls, Lesson } from "../../history/promises/learn.ts";
 import type { Miss } from "../../history/promises/registers.ts";
 import type { Violation, ViolationStep } from "../../results/verdict.ts";
+import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords, plural, shorten } from "../../text/words.ts";
 
@@ -69,6 +71,20 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
     steps,
     facts: { check: "", key: read.key || (writes.at(-1)?.key ?? ""), shown: show(read) },
   };
+}
+
+/** Words the first certain breach of each promise that the controls have not taught. */
+export function describeRefutations(lesson: Lesson, controls: Controls): NonNullable<Lesson["refutations"]> {
+  const lacking = lesson.judgeable.filter((name) => !lesson.promises.includes(name));
+  const entries = lacking.flatMap((name) => {
+    for (const audit of Object.values<Audit>({ ...controls })) {
+      const breaches = listBreaches(audit, lesson, [...lesson.promises, name]);
+      const breach = breaches.find((one) => one.promise === name && isCertain(one));
+      if (breach !== undefined) return [[name, maskSecrets(describeBreach(breach, audit).message)] as const];
+    }
+    return [];
+  });
+  return Object.fromEntries(entries);
 }
 
 function toFinding(breach: Breach, audit: Audit): Finding {

@@ -1,6 +1,6 @@
 // One rule for each promise of a cluster. `history/promises` finds the breaches, and `breach-words.ts` words them.
 import { PROMISES, type Audit, type PromiseName } from "../../history/promises/audit.ts";
-import { listBreaches, type Breach } from "../../history/promises/breaches.ts";
+import { isCertain, listBreaches, type Breach } from "../../history/promises/breaches.ts";
 import type { Lesson } from "../../history/promises/learn.ts";
 import { defineChecker, type Checker, type CheckerContext } from "../../lab/checkers/checker.ts";
 import { auditLog, type AuditLog } from "../../lab/checkers/history/audit-log.ts";
@@ -92,7 +92,7 @@ function judgePromise(context: CheckerContext, name: PromiseName, { judge, state
 
   context.judged(audit.exchanges.length);
   const own = judge.listBreaches(audit, lesson, held).filter(({ promise }) => promise === name);
-  const certain = own.find((breach) => breach.type !== "difference" || breach.difference.kind !== "doubt");
+  const certain = own.find(isCertain);
   const breach = certain ?? own[0];
   if (breach === undefined) return;
   const violation = describeBreach(breach, audit);

@@ -15,6 +15,7 @@ import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { Audit } from "../../history/promises/audit.ts";
 import { learn, type Controls, type Lesson } from "../../history/promises/learn.ts";
 import { auditLog, type AuditLog } from "../../lab/checkers/history/audit-log.ts";
+import { describeRefutations } from "../promises/breach-words.ts";
 import { createControlInputs } from "./promise-controls.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -93,7 +94,8 @@ export class RelatedRuns implements OtherRuns {
         if (audit === undefined) return { problem: "a control run did not get to the end of its final reads" };
         controls[name as keyof Controls] = audit;
       }
-      return { value: learn(controls as Controls) };
+      const lesson = learn(controls as Controls);
+      return { value: { ...lesson, refutations: describeRefutations(lesson, controls as Controls) } };
     });
   }
 

@@ -34,11 +34,20 @@ export function withAudit(open: LoadedScenario, base: IncidentBase): LoadedScena
   });
 }
 
+export interface BrokenPromise {
+  /** In sentences, with the evidence and the next step. */
+  readonly text: string;
+  /** False for an accepted promise, which an update gives up. */
+  readonly isDeclared: boolean;
+}
+
 /** What a table says about its data. Plain data. */
 export interface DataReport {
   /** Those that an update stores; absent if the table has no auditor. */
   readonly promises?: readonly PromiseName[];
   readonly isUnjudged: boolean;
+  /** The declared and accepted promises that a control run has broken. */
+  readonly broken?: readonly BrokenPromise[];
   readonly notes: readonly string[];
 }
 
@@ -73,6 +82,7 @@ export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | u
   if (hasData)
     return {
       promises,
+      broken: held.flatMap((name) => describeBroken(name, lesson, stated[name] === true) ?? []),
       isUnjudged: false,
       notes: [lines.join(" "), ...(advice === undefined ? [] : [`Not judged: ${advice}`])],
     };
@@ -80,6 +90,16 @@ export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | u
     advice ?? "No step writes. Add one, and a step that reads what it has written.",
   );
   return { promises, isUnjudged, notes: [lines.join(" "), ...notes] };
+}
+
+function describeBroken(name: PromiseName, lesson: Lesson, isDeclared: boolean): BrokenPromise | undefined {
+  const evidence = lesson.refutations?.[name];
+  if (evidence === undefined) return undefined;
+  const { claim, refutation } = PROMISE_WORDS[name];
+  const acceptance = isDeclared ? `write promises: { ${name}: false }` : "run --update";
+  const next = `faultline explore with promises: { ${name}: true } searches for such a run, and shows its variables. If that is intended, ${acceptance}.`;
+  const text = `A control run breaks the promise "${claim}": ${refutation}. ${evidence} ${next}`;
+  return { text, isDeclared };
 }
 
 function adviseOnUnreadSteps({ steps, registers, counters, acknowledgements }: Lesson): string | undefined {

@@ -115,6 +115,19 @@ describe("a promise", () => {
     expect(folder.run({ only, env: { MODE: "sync", BUG: "never-loads" } }, 1)).toContain("data-survives-restart");
   });
 
+  it("fails the table if only a control run breaks it, and an update gives up an accepted one", () => {
+    const folder = open();
+    const only = ["a member of n is paused"];
+    const forgetful = { only, env: { BUG: "never-loads" } };
+    const evidence = /a promise is broken[^]*"data survives a restart".* although n\d acknowledged/;
+    expect(folder.run({ ...forgetful, more: { promises: { durable: true } } }, 1)).toMatch(evidence);
+    folder.run({ only }, 0, "run s.yaml --update");
+    expect(folder.run(forgetful, 1, "run s.yaml --output-file.junit=junit.xml")).toMatch(evidence);
+    expect(folder.read("junit.xml")).toMatch(/<failure[^>]*A control run breaks/);
+    folder.run(forgetful, 0, "run s.yaml --update");
+    folder.run(forgetful, 0);
+  });
+
   it("only warns beside the accepted results of 0.12.0, like a new row", () => {
     const folder = open();
     const add = [{ name: "cut", faults: [{ kind: "partition", shape: "isolate", node: "n1", for: "5.3s" }] }];
