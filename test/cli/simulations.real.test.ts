@@ -187,6 +187,7 @@ describe("a service", () => {
       [
         "long run 305",
         "timeline 42",
+        "explanation 42",
         "trial without a fault 42",
       ]
     `);
