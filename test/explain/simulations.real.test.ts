@@ -23,10 +23,10 @@ function countSimulations(args: readonly string[]) {
   return { code, counts, folder };
 }
 
-it("passes a service that has lost locks with the run and its baseline, and still has the lines for its page", () => {
+it("passes a service that has lost locks with the run and its baseline, and its page adds only the run for the variables", () => {
   const { code, counts, folder } = countSimulations(["run", "test/explain/fixtures/paused-jobs.yaml", "--seed", "1"]);
   expect(code).toBe(0);
-  expect(counts).toEqual([2]);
+  expect(counts).toEqual([3]);
   expect(readFileSync(join(folder, "paused-jobs-1/origins.json"), "utf8")).toContain("tasks.mjs");
 });
 
@@ -41,13 +41,13 @@ it("needs no further simulation for the long run, the printed lines, or the rule
   ]);
   expect(code).toBe(0);
   expect(counts).toHaveLength(2);
-  expect(counts).toEqual(expect.arrayContaining([2, 1]));
+  expect(counts).toEqual(expect.arrayContaining([3, 1]));
 });
 
-it("judges and explains late writes with the run, its baseline and one run without faults", () => {
+it("judges and explains late writes with the run, its baseline, its variables and one run without faults", () => {
   const { code, counts, folder } = countSimulations(["run", "examples/billing/draft.yaml", "--seed", "1"]);
   expect(code).toBe(1);
-  expect(counts).toEqual([3]);
+  expect(counts).toEqual([4]);
   expect(JSON.parse(readFileSync(join(folder, "billing-draft-1/result.json"), "utf8"))).toMatchObject({
     explanation: { trials: { partition: "needed" } },
   });
