@@ -10,7 +10,7 @@ const modules = await Promise.all(
     "cli/scenario-files.js",
     "runner/run-scenario.js",
     "lab/scenario/patch.js",
-    "report/text-trace.js",
+    "trace/text-trace.js",
     "report/model/build-model.js",
     "report/packed/data-block.js",
   ].map((path) => import(new URL(path, dist).href)),

@@ -31,7 +31,7 @@ export async function problemsOf(expected) {
   const { loadScenarios } = await from("cli/scenario-files.js");
   const { runScenario } = await from("index.js");
   const { whySlice } = await from("results/why/slice.js");
-  const { recordText } = await from("report/text-trace.js");
+  const { recordText } = await from("trace/text-trace.js");
   const [loaded] = await loadScenarios([join(root, scenario)]);
   const seed = loaded.input.found?.seed ?? recorded;
   const { result, trace } = await runScenario(loaded, { seed, keepTrace: true, strict: false });
