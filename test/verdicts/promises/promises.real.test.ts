@@ -106,6 +106,13 @@ describe("a promise", () => {
     expect(folder.run(single({ counted: true }), 3)).toContain("no read shows a sum of the writes");
   });
 
+  it("of fresh reads is broken by a copy that lags for 20 ms, and kept by a store that waits for it", () => {
+    const faults = [{ kind: "delay", links: [["n1", "n2"]], by: "20ms", at: "0s", for: "8s" }];
+    const options = { steps: KEYS.slice(0, 2), more: { incidents: undefined, faults, promises: { fresh: true } } };
+    expect(open().run(options, 1)).toContain("reads-are-fresh failed");
+    open().run({ ...options, env: { MODE: "sync" } }, 0);
+  });
+
   it("that is accepted makes a change worse that loses it, with the evidence", () => {
     const folder = open();
     const only = ["the links within n are slow", "all of n restarts"];

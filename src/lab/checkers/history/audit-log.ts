@@ -12,6 +12,8 @@ export const AUDIT_END_POINT = "audit.end";
 
 export interface ExchangeFields extends Omit<Exchange, "begunAt" | "time" | "record"> {
   readonly tookMs: number;
+  /** Only the auditor's have it: how many of its exchanges had ended when this one began. */
+  readonly after?: number | undefined;
 }
 
 export interface AuditEnd extends Pick<Audit, "steps" | "members"> {
@@ -19,12 +21,19 @@ export interface AuditEnd extends Pick<Audit, "steps" | "members"> {
   readonly isSettled: boolean;
 }
 
-/** A client's clock shows whole milliseconds, so the request may have begun up to one earlier. */
+/**
+ * A client's clock shows whole milliseconds, so the request may have begun up to one earlier. That alone would make a read that
+ * follows a write at once overlap it, and such a read could never be stale.
+ *
+ * @param earlier  The auditor's exchanges so far.
+ */
 export function toExchange(
-  { tookMs, ...fields }: ExchangeFields,
+  { tookMs, after = 0, ...fields }: ExchangeFields,
   { time, id }: Pick<TraceRecord, "time" | "id">,
+  earlier: readonly Exchange[],
 ): Exchange {
-  return { ...fields, begunAt: time - 1_000 * (tookMs + 1), time, record: id };
+  const begunAt = Math.max(time - 1_000 * (tookMs + 1), (earlier[after - 1]?.time ?? -Infinity) + 1);
+  return { ...fields, begunAt, time, record: id };
 }
 
 export class AuditLog implements TraceListener {
@@ -32,6 +41,7 @@ export class AuditLog implements TraceListener {
   readonly #nodes: ReadonlySet<string>;
   readonly #started = new Set<string>();
   readonly #exchanges: Exchange[] = [];
+  readonly #ofAuditor: Exchange[] = [];
   #end: AuditEnd | undefined;
   #restartedAt: Micros | undefined;
 
@@ -43,11 +53,17 @@ export class AuditLog implements TraceListener {
     if (record.kind === "point" && record.name === AUDIT_END_POINT)
       this.#end = JSON.parse(record.fields["audit"] as string) as AuditEnd;
     else if (record.kind === "point")
-      this.#exchanges.push(toExchange(JSON.parse(record.fields["exchange"] as string) as ExchangeFields, record));
+      this.#add(JSON.parse(record.fields["exchange"] as string) as ExchangeFields, record);
     else if (isProcessRecord(record) && isStart(record) && this.#nodes.has(record.node) && this.#end === undefined) {
       if (this.#started.has(record.node)) this.#restartedAt = record.time;
       this.#started.add(record.node);
     }
+  }
+
+  #add(fields: ExchangeFields, record: TraceRecord): void {
+    const exchange = toExchange(fields, record, this.#ofAuditor);
+    this.#exchanges.push(exchange);
+    if (fields.after !== undefined) this.#ofAuditor.push(exchange);
   }
 
   /** @returns `undefined` unless the auditor has finished its final reads. */

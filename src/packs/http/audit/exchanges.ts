@@ -1,7 +1,7 @@
 // Turns a request of a workload's steps, with its answer, into an exchange of the audit.
 import { toCanonicalText } from "../../../data/exact-json.ts";
 import { byCodeUnit, type Plain } from "../../../data/plain.ts";
-import type { AuditedStep, Exchange, Leaves, Scope } from "../../../history/promises/audit.ts";
+import type { AuditedStep, Leaves, Scope } from "../../../history/promises/audit.ts";
 import { readNumber } from "../../../history/promises/counters.ts";
 import { EXCHANGE_POINT, type ExchangeFields } from "../../../lab/checkers/history/audit-log.ts";
 import { crc32 } from "../../../ports/crc32.ts";
@@ -49,7 +49,7 @@ export function describeSteps(steps: readonly Step[], setup: readonly Step[]): A
 }
 
 /** What only the sender of a request knows. */
-export type Origin = Pick<Exchange, "step" | "round" | "key" | "phase" | "marks">;
+export type Origin = Pick<ExchangeFields, "step" | "round" | "key" | "phase" | "marks" | "after">;
 
 /** Writes an exchange into the records of the run. @returns `undefined` for a write that reached no server. */
 export function recordExchange({ observer }: NodeEnv, origin: Origin, sent: Sent): ExchangeFields | undefined {

@@ -76,6 +76,7 @@ export class MemberClient {
     const { isWrite, scope } = this.#options.audited[step] as AuditedStep;
     const written = this.#options.steps[step] as Step;
     round.names.set("uuid", createUuid(this.#env.random));
+    const after = this.exchanges.length;
     const { type, exchange } = await this.run(member, written, round.names);
     if (exchange === undefined) return false;
     const marks = isWrite ? listSentMarks(exchange, round) : this.#listShownMarks(exchange, step, round);
@@ -84,9 +85,9 @@ export class MemberClient {
       round: isWrite || scope === "round" ? round.number : 0,
       key: isWrite || scope !== "all" ? round.key : "",
     };
-    const fields = recordExchange(this.#env, { step, phase, marks, ...subject }, exchange);
-    if (fields !== undefined)
-      this.exchanges.push(toExchange(fields, { time: 1_000 * this.#env.clock.monotonic(), id: this.exchanges.length }));
+    const fields = recordExchange(this.#env, { step, phase, marks, after, ...subject }, exchange);
+    const record = { time: 1_000 * this.#env.clock.monotonic(), id: this.exchanges.length };
+    if (fields !== undefined) this.exchanges.push(toExchange(fields, record, this.exchanges));
     return type === "succeeded" || (!isWrite && written.keep === undefined);
   }
 
