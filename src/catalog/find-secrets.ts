@@ -12,6 +12,7 @@ import { isSettingName } from "../text/secrets/names.ts";
 import { looksLikeKey } from "../text/secrets/spelling-index.ts";
 import { maskTrace } from "../lab/secrets/mask-records.ts";
 import { maskResult } from "../lab/secrets/mask-result.ts";
+import { learnVariableSecrets } from "../lab/secrets/private-values.ts";
 import { allowLockTokens, learnRecordSecrets } from "../lab/secrets/record-secrets.ts";
 import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
 import { SecretWatcher } from "../lab/secrets/secret-watcher.ts";
@@ -65,10 +66,13 @@ function findRecords({ result, trace }: RecordedRun): ReadRecords {
 }
 
 function readRecords(result: RunResult, trace: Trace): ReadRecords {
-  const secrets = findScenarioSecrets(trace.withheld?.scenario ?? result.scenario);
-  for (const { id } of result.nodes) secrets.allow(id);
+  const scenario = trace.withheld?.scenario ?? result.scenario;
+  const secrets = findScenarioSecrets(scenario);
+  const nodes = result.nodes.map(({ id }) => id);
+  for (const id of nodes) secrets.allow(id);
   allowLockTokens(trace, secrets);
   learnRecordSecrets(trace, secrets);
+  learnVariableSecrets(trace, scenario, nodes, secrets);
   if (!trace.strings.some((text) => text === "tcp.data" || text === "stdout" || text === "stderr"))
     return { secrets, decoded: trace };
   const watcher = new SecretWatcher(secrets, findRunCatalog(result).decoders);

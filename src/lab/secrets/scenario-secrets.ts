@@ -47,12 +47,19 @@ export function findScenarioSecrets(scenario: unknown, secrets = new Secrets()):
   return secrets;
 }
 
-/** The values that no variable of a program may show, also as numbers: all of an `envFile`, and those with the names of secrets. */
+/** All values of an `envFile`, and those of `env` with the names of secrets. */
 export function listPrivateValues(scenario: unknown): string[] {
   return listEntries(scenario)
     .flatMap((entry) => (entry.name === "envFile" ? readEntries(entry.value) : entry))
     .filter(({ name, parent, isFromFile }) => isFromFile ?? (parent === "env" && isSecretVariable(name)))
     .map(({ value }) => value);
+}
+
+/** The names of the states that `observe` reads off variables. */
+export function listVariableStates(scenario: unknown): string[] {
+  return listEntries(scenario).flatMap(({ name, parent }) =>
+    name === "variable" || name === "expression" ? parent : [],
+  );
 }
 
 /** The files of `envFile` in a scenario, by their paths from the working directory. */

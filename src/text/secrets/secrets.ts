@@ -37,7 +37,8 @@ export class Secrets {
   readonly #lockTokens = new Set<string>();
   /** Values that are too short for the index. They are masked only after the name of a secret. */
   readonly #short = new Set<string>();
-  /** Patterns for the short values after the names of their variables. */
+  readonly #words = new Set<string>();
+  /** Patterns for the short values after the names of their variables, and for the words. */
   readonly #shortPatterns: RegExp[] = [];
 
   get isEmpty(): boolean {
@@ -81,6 +82,17 @@ export class Secrets {
     this.add(value);
     for (let at = 1; value.length <= SPLIT_MAX && at <= value.length - PART_MIN; at++)
       if (looksLikeKey(value.slice(at, at + PART_MIN))) this.#index.add(value.slice(at), "exact");
+  }
+
+  /** Adds a value that is masked at any length, and a short one wherever it is no part of a word or a number. */
+  addWord(value: string): void {
+    if (value.length >= LENGTH_MIN || this.isAllowed(value)) return this.add(value);
+    if (this.#words.has(value)) return;
+    this.#words.add(value);
+    this.#short.add(value);
+    this.#shortPatterns.push(
+      new RegExp(String.raw`(?<![A-Za-z\d]|\d\.)${escapeRegExp(value)}(?![A-Za-z\d]|\.\d)`, "g"),
+    );
   }
 
   /** Adds the values that a text names as secrets. */

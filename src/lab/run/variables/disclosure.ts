@@ -11,31 +11,26 @@ import {
 import { isSecretField, isSecretVariable } from "../../../text/secrets/names.ts";
 import { looksLikeKey } from "../../../text/secrets/spelling-index.ts";
 import { OBJECT_TEXT, UNKNOWN_TEXT, type VariableValue } from "../../../trace/variables.ts";
+import type { PrivateValues } from "../../secrets/private-values.ts";
 
 const TEXT_MAX = 40;
 /** A field that reads as a name in code, and not as an id. */
 const FIELD_NAME = /^#?[A-Za-z_$]{1,30}\d{0,2}$/;
-/** `n2`, `n2:7000` or `http://n2:8000`. */
-const ADDRESS = /^(?:[a-z]+:\/\/)?([\w-]+)(?::\d{2,5})?\/?$/;
 
 export interface HarmlessTexts {
-  readonly nodes: ReadonlySet<string>;
   readonly literals: ReadonlySet<string>;
   readonly sent: Pick<ReadonlySet<string>, "has">;
-  /** The values of secret variables and of `envFile`. */
-  readonly privateValues: readonly string[];
 }
 
 export class Disclosure {
   readonly #texts: HarmlessTexts;
-  readonly #private: ReadonlySet<string | number>;
+  readonly #private: PrivateValues;
   readonly #labels = new Map<string, string>();
   readonly #secretPaths = new Map<PathStep, boolean>();
 
-  constructor(texts: HarmlessTexts) {
+  constructor(texts: HarmlessTexts, privateValues: PrivateValues) {
     this.#texts = texts;
-    const parts = texts.privateValues.flatMap((value) => [value, ...value.split(/[\s,;]+/)]);
-    this.#private = new Set(parts.flatMap((part) => [part, Number.parseFloat(part), Number(part)]));
+    this.#private = privateValues;
   }
 
   showPath(path: PathStep): string {
@@ -55,15 +50,13 @@ export class Disclosure {
     if (path.type === "size") return value;
     if (this.#isSecret(path)) return this.#label(String(value));
     if (typeof value === "string") return this.#isHarmless(value) ? value : this.#label(value);
-    // A counter may pass through any number.
-    const isComputed = value === 0 || (typeof before === "number" && Math.abs(value - before) === 1);
-    if (this.#private.has(value) && !isComputed && !Number.isNaN(value)) return this.#label(String(value));
+    if (this.#private.has(value, [before])) return this.#label(String(value));
     return Number.isFinite(value) ? value : String(value);
   }
 
   #isHarmless(text: string): boolean {
-    const { nodes, literals, sent } = this.#texts;
-    if (nodes.has(ADDRESS.exec(text)?.[1] ?? "")) return true;
+    const { literals, sent } = this.#texts;
+    if (this.#private.isAddress(text)) return true;
     if (text.length > TEXT_MAX) return false;
     return (literals.has(text) && !looksLikeKey(text)) || (sent.has(text) && !this.#private.has(text));
   }

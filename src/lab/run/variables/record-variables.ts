@@ -13,7 +13,7 @@ import { maskSource } from "../../../text/secrets/masks.ts";
 import type { Micros, RecordId, SentRecord, StateRecord } from "../../../trace/record.ts";
 import { isSizePath, type VariableChange, type VariableLine, type VariableLog } from "../../../trace/variables.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
-import { listPrivateValues } from "../../secrets/scenario-secrets.ts";
+import { PrivateValues } from "../../secrets/private-values.ts";
 import type { RunHooks } from "../extension.ts";
 import { Disclosure } from "./disclosure.ts";
 
@@ -113,12 +113,13 @@ export class VariableRecorder {
 
   /** Call it after the run. @returns `undefined` if no variable has changed. */
   finish(): VariableLog | undefined {
-    const disclosure = new Disclosure({
-      nodes: new Set(this.#loaded.scenario.nodeList.memberIds),
-      literals: new Set([...new Set(this.#sources.flat())].flatMap((literals) => [...literals])),
-      sent: this.#sent,
-      privateValues: listPrivateValues(this.#loaded.input),
-    });
+    const disclosure = new Disclosure(
+      {
+        literals: new Set([...new Set(this.#sources.flat())].flatMap((literals) => [...literals])),
+        sent: this.#sent,
+      },
+      new PrivateValues(this.#loaded.input, this.#members),
+    );
     const names = new Map<PathStep, string>();
     const lasting = this.#samples.filter(({ time, life, path }) => time <= life.endedAt && !isTransient(path));
     const byPath = groupBy(lasting, ({ path }) => getOrAdd(names, path, () => disclosure.showPath(path)));

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { maskRecords } from "../../../../../src/catalog/find-secrets.ts";
 import { loadFile } from "../../../../../src/cli/scenario-files.ts";
 import { writeRun } from "../../../../../src/report/write-run.ts";
 import { buildPageContent } from "../../../../../src/report/model/page-content.ts";
@@ -100,6 +101,45 @@ setInterval(() => {
     expect(run.log!.paths["phase"]!.at(1)!.value).toBe("busy");
     expect(run.log!.paths["word"]!.at(-1)!.value).toMatch(/^‹\d+›$/);
     expect(buildPageContent(run.result, run.trace, { isBare: true }).model.variables).toBeUndefined();
+  });
+
+  it("hide the private values of named variables, although rules see them", async () => {
+    const program = `let code = 0, limit = 0, beats = 118, settings = {};
+const words = new Map();
+setInterval(() => {
+  code = Number(process.env.DOOR_PIN);
+  limit = Number(process.env.LIMIT) + Number(process.env.ID === "n2");
+  settings = { colour: process.env.COLOUR, account: Number(process.env.ACCOUNT) };
+  words.set(process.env.TREE, true);
+  beats++;
+}, 200);`;
+    const yaml = `nodes:
+  - name: n
+    count: 2
+    run: a.js
+    env: { DOOR_PIN: "4711", ID: "{id}" }
+    envFile: a.env
+    observe:
+      code: { variable: code }
+      limit: { expression: limit + 0 }
+      beats: { variable: beats }
+      settings: { variable: settings }
+      "word>{name}": { variable: words }
+checks: [{ nodes-converge: { state: limit, within: 300ms } }]
+duration: 1s`;
+    const env = "LIMIT=90417\nCOLOUR=mauve\nACCOUNT=55500012\nTREE=larch\nPAGE_SIZE=120";
+    const run = await runForPage(yaml, { "a.js": program, "a.env": env });
+    expect(run.result.outcome).toBe("violated");
+    expect(listStates(run, "code").at(-1)!.value).toBe("4711");
+    const { directory } = await writeRun(run.folder, run.result, run.trace);
+    const shown = [
+      ...["result.json", "origins.json", "overview.svg"].map((file) => readFileSync(join(directory, file), "utf8")),
+      JSON.stringify([...maskRecords(run)]),
+      JSON.stringify(buildPageContent(run.result, run.trace, { isBare: false }).model),
+    ];
+    for (const text of shown) expect(text).not.toMatch(/(?<![\w.])(4711|90417|55500012)\b|mauve|larch/);
+    expect(shown[0]).toContain("90418");
+    expect(listStates({ ...run, trace: maskRecords(run) }, "beats").map(({ value }) => value)).toContain("120");
   });
 });
 
