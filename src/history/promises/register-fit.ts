@@ -66,19 +66,37 @@ function fit(step: number, runs: readonly Evidence[], { origins, listEffects }: 
       effects: steps.map((_, i) => (origins.includes(i) ? "sets" : "none")),
     };
     let errors = rate(model);
-    // The effects of two steps may fit only together, so each step gets a second turn.
-    for (const index of [...steps.keys(), ...steps.keys()].filter((i) => steps[i]?.isWrite))
-      for (const effect of listEffects(index)) {
-        if (errors === 0 || effect === model.effects[index]) continue;
-        const other = { ...model, effects: model.effects.with(index, effect) };
-        const otherErrors = other.effects.includes("sets") ? rate(other) : Infinity;
+    for (let before = Infinity; errors > 0 && errors < before;) {
+      before = errors;
+      for (const effects of listNeighbours(model.effects, (i) => (steps[i]?.isWrite ? listEffects(i) : []))) {
+        const otherErrors = rate({ ...model, effects });
         if (otherErrors >= errors) continue;
-        model = other;
+        model = { ...model, effects };
         errors = otherErrors;
       }
+    }
     return { model, losses: Math.floor(errors / FINAL_WEIGHT) };
   });
   return chooseFit(fits);
+}
+
+/**
+ * One step gets another effect, or takes over that of a second step. A step that always comes just before a DELETE explains most
+ * missing values too, and no single change would then lead away from it.
+ */
+function listNeighbours(effects: readonly Effect[], listEffects: Candidates["listEffects"]): (readonly Effect[])[] {
+  const changes = effects.flatMap((own, step) =>
+    listEffects(step).flatMap((effect) => (effect === own ? [] : { step, effect })),
+  );
+  const releases = changes.filter(({ effect }) => effect === "none");
+  const moves = changes.flatMap(({ step, effect }) =>
+    releases.flatMap((from) =>
+      effects[from.step] === effect ? [effects.with(step, effect).with(from.step, "none")] : [],
+    ),
+  );
+  return [...changes.map(({ step, effect }) => effects.with(step, effect)), ...moves].filter((own) =>
+    own.includes("sets"),
+  );
 }
 
 /** A coarser cell excuses stale reads that a finer one shows, so only the final reads may prefer it. */

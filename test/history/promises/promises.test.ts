@@ -70,6 +70,20 @@ describe("the controls", () => {
     const { promises } = learn({ ...CONTROLS, ...controls });
     expect(PROMISES.filter((name) => !promises.includes(name)).join(" ")).toBe(lacking);
   });
+
+  it("tell a DELETE from the write that always comes before it", () => {
+    const more = ["POST /log/{key}", "DELETE /kv/{key}"].map((name) => ({ ...steps[0], name }));
+    const playRound = (key: string, mark: string, length: number) => [
+      put(key, mark),
+      ...[2, 3].slice(0, length).map((step) => put(key, mark, { step, marks: [key] })),
+      ...ends(key, length === 2 ? undefined : mark),
+    ];
+    const rounds = [playRound("a", "1", 2), playRound("b", "2", 2), playRound("c", "3", 1), playRound("d", "4", 0)];
+    const run = { ...audit(rounds.flat()), steps: [...steps, ...more] };
+    const lesson = learn({ calm: run, slow: run, stalled: run, restart: run });
+    expect(lesson.registers.map(({ effects }) => effects)).toEqual([["sets", "none", "none", "clears"]]);
+    expect(lesson.promises).toContain("kept");
+  });
 });
 
 describe("an audit", () => {
