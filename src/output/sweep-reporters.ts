@@ -57,7 +57,7 @@ export function sweepJsonl(told: ReportedSweep): string {
   for (const failure of failures) {
     const { place: _, ...rest } = failure;
     const scenario = plan.scenarios[scenarioAt(result, failure)]?.name;
-    lines.push({ type: "failure", scenario, ...rest, replay: replayOf(told, failure) });
+    lines.push({ type: "failure", scenario, ...rest, replay: replayOf(told, failure, "folder") });
   }
   for (const run of result.undecided ?? []) {
     const scenario = plan.scenarios[scenarioAt(result, run)]?.name;
