@@ -9,6 +9,7 @@ import { list } from "../../sim/faults/words.ts";
 import { pc } from "./output.ts";
 
 const NODES_SHOWN = 7;
+const NO_LEADER = "No node seems to lead.";
 
 const LEADERS: Readonly<Record<LeaderEvidence, string>> = {
   role: "The leader is the node with that role.",
@@ -24,7 +25,10 @@ export function describeCluster({ survey }: SweptScenario): string[] {
     failover === undefined
       ? "No other node replaced it while it was cut off."
       : `Replacing it took ${shortSeconds(failover)}.`;
-  const leader = evidence === undefined ? "No node seems to lead." : `${LEADERS[evidence]} ${replaced}`;
+  let leader = evidence === undefined ? NO_LEADER : `${LEADERS[evidence]} ${replaced}`;
+  // The middle of a chain has the most messages too.
+  if (evidence === "messages" && failover === undefined)
+    leader = `${NO_LEADER} Tactics for a leader aim at the node with the most messages.`;
   // Services that call each other get a share of the same tactics, but are no cluster.
   const subject =
     standing === "part"

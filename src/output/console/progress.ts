@@ -189,12 +189,13 @@ export class Progress {
     const leftMs = Math.min((limitMs ?? Infinity) - elapsedMs, runMs * (this.#total - this.#done));
     const runs =
       limitMs === undefined ? `${formatCount(this.#done)}/${formatCount(this.#total)}` : formatCount(this.#done);
-    const hit = `${this.#sites.size}/${Math.max(sites, this.#sites.size)} injection points`;
+    const { size } = this.#sites;
+    const hit = size === 0 ? "" : `  ${size}/${Math.max(sites, size)} injection points`;
     const hasEstimate = limitMs !== undefined || this.#done >= ESTIMATE_RUNS_MIN;
     let left = hasEstimate ? `  ${Math.max(0, Math.ceil(leftMs / 1_000))} s left` : "";
     // Nobody knows how long shrinking takes.
     if (this.#others.size > 0 && leftMs <= 0) left = "  only shrinking is left (--shrink-for limits it)";
-    return `${runs} runs  ${hit}  ${plural(this.#findings.size, "finding")}${left}`;
+    return `${runs} runs${hit}  ${plural(this.#findings.size, "finding")}${left}`;
   }
 
   /** A line of its own among the updates. */
