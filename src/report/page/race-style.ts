@@ -32,8 +32,8 @@ export const RACE_STYLE = `
 .race .key>td{padding-top:3px;padding-bottom:3px}
 .q .step{color:var(--ink3);font-size:12px}
 .q .step.end{color:var(--ink2);font-size:13px}
-.key .step code{white-space:normal;overflow-wrap:anywhere;display:-webkit-box;-webkit-box-orient:vertical;-webkit-line-clamp:2}
-.key .step p:last-child{flex-wrap:wrap;row-gap:0}
+.step code{white-space:normal;overflow-wrap:anywhere;display:-webkit-box;-webkit-box-orient:vertical;-webkit-line-clamp:2}
+.step p:last-child{flex-wrap:wrap;row-gap:0}
 .step.note p>:first-child:not(.at){white-space:normal}
 .step .ans{flex-shrink:2;max-width:75%}
 .q .step .ans{flex-shrink:0;max-width:40%}
