@@ -5,7 +5,7 @@ import { plural } from "../../text/words.ts";
 import { keepUnits } from "../model/keep-units.ts";
 import type { ShownCost, ShownRegression } from "../model/shown-regression.ts";
 import { formatTime } from "../model/sketch.ts";
-import { escapeHtml } from "./escape.ts";
+import { commandWordsHtml, escapeHtml } from "./escape.ts";
 import { titleHtml } from "./html-parts.ts";
 import { HUNKS_STYLE, hunksHtml } from "./hunks-html.ts";
 import { CHART_STYLE, regressionChartHtml } from "./regression-chart.ts";
@@ -31,7 +31,7 @@ ${hasChart ? regressionChartHtml(regression, sketch) : ""}
 }
 
 function causeHtml({ blame, updateCommand }: Regression): string {
-  const update = `<p class="note">If the change is intended: <code>${escapeHtml(updateCommand)}</code></p>`;
+  const update = `<p class="note">If the change is intended: <code>${commandWordsHtml(updateCommand)}</code></p>`;
   if (blame === undefined)
     return `<h2>Next steps</h2><p class="note">To find the changed line that caused this, run the suite with <code>--base main</code>.</p>${update}`;
   const { hunks, hunkCount, status } = blame;
