@@ -58,7 +58,11 @@ async function follow(snippets: readonly Snippet[], context: TestContext): Promi
           env = { ...ENV, ...(await startDatabase(project, context)) };
           continue;
         }
-        const ended = run(project, ["sh", "-c", command.replace("git+URL", tarball)], env);
+        const ended = run(
+          project,
+          ["sh", "-c", command.replace("git+URL", process.env["INSTALL_FROM"] ?? tarball)],
+          env,
+        );
         context.skip(command.startsWith("npm install") && isUnreachable(ended), ended.text);
         expect(ended.code, `${command}\n${ended.text}`).toBe(Number(/# exit (\d+)/.exec(command)?.[1] ?? exit));
         output += ended.text;
