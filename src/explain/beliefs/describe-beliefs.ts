@@ -60,9 +60,13 @@ export function describeBeliefs(run: FailedRun): Contribution | undefined {
     })),
     changes: told.map((one) => describeChange(one, clues)).sort((a, b) => a.time - b.time || a.record - b.record),
   };
-  const code = told.flatMap(({ row, line }): CodeLine[] =>
-    line === undefined ? [] : [{ file: line.file, line: line.line, role: `sets ${row.path}`, code: line.code }],
-  );
+  // The line that set a value which is still there says more than one whose value was replaced.
+  const isReplaced = ({ row, change }: Told): number => Number(row.now.get(change.node) !== change);
+  const code = told
+    .toSorted((a, b) => isReplaced(a) - isReplaced(b))
+    .flatMap(({ row, line }): CodeLine[] =>
+      line === undefined ? [] : [{ file: line.file, line: line.line, role: `sets ${row.path}`, code: line.code }],
+    );
   const isFirst = ({ file, line }: CodeLine, i: number): boolean =>
     code.findIndex((one) => one.file === file && one.line === line) === i;
   return { steps: [], beliefs, code: code.filter(isFirst).slice(0, CODE_LINES_MAX) };
