@@ -30,7 +30,8 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
     new Notes(scenario),
     new StandIns(),
     watchHeavyReads(),
-    watchAdvice(),
+    // The advice leads to rules about data, which promises already give.
+    ...(scenario.promises === undefined ? [watchAdvice()] : []),
     new SeparateClusters(scenario),
     writeBackAfterSetUp(scenario),
     watchEndlessWork(scenario),
