@@ -13,6 +13,7 @@ import { matchNames } from "../suite/match-names.ts";
 import { withStrict } from "../runner/files/load-file.ts";
 import type { PlannedTest } from "../suite/tests.ts";
 import { commandLine } from "../results/replay-line.ts";
+import { isTableSeed } from "./timing-seed.ts";
 
 type Flags = FlagsOf<typeof RUN>;
 
@@ -65,7 +66,7 @@ function asCase(loaded: LoadedScenario, flags: Flags): PlannedTest | undefined {
 function isSuite(loaded: LoadedScenario, flags: Flags): boolean {
   const { incidents, found, name } = loaded.input;
   const single = (["seed", "live", "logs", "variant"] as const).find((flag) => flags[flag]);
-  if (single !== undefined && incidents !== undefined && flags.seed?.startsWith("incident.") !== true)
+  if (single !== undefined && incidents !== undefined && !isTableSeed(flags.seed ?? ""))
     stderr.write(
       pc.dim(
         `With --${single}, ${name} runs once, without its incidents. For one of those, pass the seed of its row.\n`,

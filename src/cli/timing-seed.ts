@@ -1,13 +1,19 @@
 import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { parseControlSeed } from "../service/runs/control-seeds.ts";
 import type { ResolvedTiming } from "../suite/suite-jobs.ts";
 
-/** The scenario that a seed runs. One such as `incident.redis-is-down.3` stands for a timing of an incident, unless a finding has written that out. */
+/** True for a seed such as `incident.redis-is-down.3` or `control.restart`, which stands for one run of a table. */
+export function isTableSeed(seed: string): boolean {
+  return /^incident\..+\.\d+$/.test(seed) || parseControlSeed(seed) !== undefined;
+}
+
+/** The scenario that a seed runs. A finding has already written out the run of a table. */
 export async function resolveTimingSeed(
   loaded: LoadedScenario,
   seed: string,
   options = { isJudged: false },
 ): Promise<ResolvedTiming> {
-  if (!/^incident\..+\.\d+$/.test(seed) || loaded.input.found !== undefined) return { loaded };
+  if (!isTableSeed(seed) || loaded.input.found !== undefined) return { loaded };
   await import("../catalog/all-packs.ts");
   return (await import("../suite/suite-jobs.ts")).writeOutTiming(loaded, seed, options);
 }

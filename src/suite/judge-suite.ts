@@ -60,9 +60,13 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
   const checked = [...new Set(parts.rows.flatMap((row) => row.checked))];
   const mayPass = rows.every((row) => row.exitCode === 0 && !isUnfinished(row));
   // A row that fails has better evidence than a control run.
-  const broken = mayPass ? listBrokenPromises(parts.facts) : [];
+  const broken = mayPass ? listBrokenPromises(parts.facts, ["any", update === undefined ? "check" : "update"]) : [];
   const doubts = mayPass && broken.length === 0 ? listDoubts(parts, coverage) : [];
-  const notices = [...listUnaccepted(parts), ...rows.flatMap((row) => row.notices ?? [])];
+  const notices = [
+    ...listBrokenPromises(parts.facts, ["update"]),
+    ...listUnaccepted(parts),
+    ...rows.flatMap((row) => row.notices ?? []),
+  ];
   return {
     schema: SUITE_VERSION,
     kind: "suite",
@@ -89,8 +93,8 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
   };
 }
 
-function listBrokenPromises({ brokenPromises = [], update }: SuiteFacts): string[] {
-  return brokenPromises.flatMap(({ text, isDeclared }) => (isDeclared || update === undefined ? text : []));
+function listBrokenPromises({ brokenPromises = [] }: SuiteFacts, kinds: readonly BrokenPromise["failsOn"][]): string[] {
+  return brokenPromises.flatMap(({ text, failsOn }) => (kinds.includes(failsOn) ? text : []));
 }
 
 function listCauses(rows: readonly JudgedRow[]): Cause[] {

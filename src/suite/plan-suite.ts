@@ -27,6 +27,7 @@ import {
 } from "./incidents/incident-base.ts";
 import { formatLength, type Incident } from "./incidents/incident.ts";
 import { applyRenames, findRenames } from "./renames.ts";
+import { precedesPromises } from "./revisions.ts";
 import type { Accepted, Margins, PlannedRow } from "./suite.ts";
 import { describeWrittenFaults } from "./written-title.ts";
 import { describeLease } from "./incidents/list/lengths.ts";
@@ -106,7 +107,8 @@ async function planIncidents(
   const acceptedPromises = listAcceptedPromises(accepted);
   const hasRuns = !skipsPromises && incidents.length > 0 && hasPassed(faultless);
   const taught = hasRuns ? await runExclusively(() => learnPromises(base, { seed: SURVEY_SEED })) : undefined;
-  const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught) : undefined;
+  const isUpgrade = accepted.size > 0 && precedesPromises(accepted);
+  const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught, { isUpgrade }) : undefined;
   return {
     rows: chooseIncidents(base, accepted).map((incident) => {
       const row = { ...planRow(incident, base, accepted), ...(data?.promises && { promises: data.promises }) };

@@ -15,7 +15,14 @@ import type { RunResult } from "../results/result.ts";
 import type { WorkCount } from "../results/work-counts.ts";
 import { chooseIncidents } from "./incidents/choose-incidents.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
-import { learnPromises, playTiming, playWritten, readUsual, type IncidentRun } from "./incidents/incident-run.ts";
+import {
+  learnPromises,
+  playTiming,
+  playWritten,
+  readUsual,
+  writeOutControl,
+  type IncidentRun,
+} from "./incidents/incident-run.ts";
 import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
 import { VERDICT_WORDS } from "./incidents/row-words.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
@@ -253,6 +260,8 @@ export async function writeOutTiming(
 ): Promise<ResolvedTiming> {
   const { rows, survey, acceptedPromises } = await planSuite(loaded, { hasIncidents: true, skipsPromises: !isJudged });
   const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
+  const control = writeOutControl(base, seed);
+  if (control !== undefined) return { loaded: control };
   const incidents = chooseIncidents(base, new Map(rows.map((row) => [row.name, row])));
   const incident = findBySeed(incidents, seed);
   const timing = parseTimingSeed(seed) ?? 1;

@@ -14,7 +14,7 @@ import {
 } from "./audit.ts";
 import { fitCounters, isTooHigh, isTooLow, listMiscounts, listStaleCounts } from "./counters.ts";
 import { fitRegisters } from "./register-fit.ts";
-import { countLosses, listStaleReads, type Evidence } from "./registers.ts";
+import { countLosses, listStaleReads, losesOnlyEarlier, type Evidence } from "./registers.ts";
 
 export interface Controls {
   /** No fault. Its auditor reads everything again some minutes later. */
@@ -44,12 +44,14 @@ export interface Reading extends Meanings {
 /** Plain data. */
 export interface Lesson extends Reading {
   readonly steps: Audit["steps"];
-  /** Those that held in the controls. */
+  /** Those that held in the controls, and `durable` also if the restart has left a hole in the data. */
   readonly promises: readonly PromiseName[];
   /** Those for which the steps give evidence, whether or not they held. */
   readonly judgeable: readonly PromiseName[];
-  /** For a promise that a control has broken: what happened there, in sentences. */
-  readonly refutations?: Readonly<Partial<Record<PromiseName, string>>>;
+  /** For a promise that a control has broken: its name, and what happened there, in sentences. */
+  readonly refutations?: Readonly<
+    Partial<Record<PromiseName, { readonly control: string; readonly evidence: string }>>
+  >;
 }
 
 export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
@@ -75,7 +77,10 @@ export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
     (kind === "field" && holdsMarks(audits, (answers[0] as Exchange).step, path));
   const isKept = !runs.some((run) => losesData(run));
   const expires = isKept && losesData(toEvidence(calm), "later");
-  const isDurable = isKept && !expires && !losesData(toEvidence(restart));
+  const restarted = toEvidence(restart);
+  // A store in memory loses everything, and one that saves now and then its latest writes. No design leaves a hole.
+  const hasHole = registers.some((model) => losesOnlyEarlier(model, restarted));
+  const isDurable = isKept && !expires && (hasHole || !losesData(restarted));
   const volatile = [
     ...differences.flatMap((own) => (isData(own) ? [] : namePart((own.answers[0] as Exchange).step, own.path ?? ""))),
     ...listChangedParts(calm),

@@ -115,9 +115,25 @@ export function chooseOrder({ members }: Audit, isFresh: boolean): WriteOrder {
   return members.length > 1 ? "per-member" : "none";
 }
 
-export function countLosses(model: RegisterModel, { audit, writes }: Evidence, phase?: "later"): number {
+function listLosses(model: RegisterModel, { audit, writes }: Evidence, phase?: "later"): Miss[] {
   const registers = new Registers([model], writes, chooseOrder(audit, false));
-  return listLastAnswers(audit, model.step, phase).flatMap((answers) => registers.listLosses(answers)).length;
+  return listLastAnswers(audit, model.step, phase).flatMap((answers) => registers.listLosses(answers));
+}
+
+export function countLosses(model: RegisterModel, run: Evidence, phase?: "later"): number {
+  return listLosses(model, run, phase).length;
+}
+
+/** True if a write is lost, although the final reads show a value that the same member was sent after it. */
+export function losesOnlyEarlier(model: RegisterModel, run: Evidence): boolean {
+  const shown = new Set(listLastAnswers(run.audit, model.step).flatMap((reads) => reads.flatMap(({ marks }) => marks)));
+  const kept = run.writes.filter(
+    ({ step, phase, key, marks }) =>
+      phase === "load" && model.effects[step] === "sets" && marks.some((mark) => mark !== key && shown.has(mark)),
+  );
+  return listLosses(model, run).some(({ write }) =>
+    kept.some(({ node, begunAt }) => node === write.node && begunAt > write.time),
+  );
 }
 
 export function listStaleReads(model: RegisterModel, { audit, writes }: Evidence): Miss[] {

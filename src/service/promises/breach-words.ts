@@ -73,14 +73,15 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
   };
 }
 
-/** Words the first certain breach of each promise that the controls have not taught. */
+/** Words the first certain breach of each promise that a control may have broken. */
 export function describeRefutations(lesson: Lesson, controls: Controls): NonNullable<Lesson["refutations"]> {
-  const lacking = lesson.judgeable.filter((name) => !lesson.promises.includes(name));
-  const entries = lacking.flatMap((name) => {
-    for (const audit of Object.values<Audit>({ ...controls })) {
+  const doubted = lesson.judgeable.filter((name) => name === "durable" || !lesson.promises.includes(name));
+  const entries = doubted.flatMap((name) => {
+    for (const [control, audit] of Object.entries<Audit>({ ...controls })) {
       const breaches = listBreaches(audit, lesson, [...lesson.promises, name]);
       const breach = breaches.find((one) => one.promise === name && isCertain(one));
-      if (breach !== undefined) return [[name, maskSecrets(describeBreach(breach, audit).message)] as const];
+      if (breach !== undefined)
+        return [[name, { control, evidence: maskSecrets(describeBreach(breach, audit).message) }] as const];
     }
     return [];
   });

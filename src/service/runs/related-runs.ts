@@ -16,6 +16,7 @@ import type { Audit } from "../../history/promises/audit.ts";
 import { learn, type Controls, type Lesson } from "../../history/promises/learn.ts";
 import { auditLog, type AuditLog } from "../../lab/checkers/history/audit-log.ts";
 import { describeRefutations } from "../promises/breach-words.ts";
+import { nameControlSeed } from "./control-seeds.ts";
 import { createControlInputs } from "./promise-controls.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -90,7 +91,7 @@ export class RelatedRuns implements OtherRuns {
     return this.#cache.get(LESSONS, JSON.stringify(inputs.calm), async () => {
       const controls: Partial<Record<keyof Controls, Audit>> = {};
       for (const [name, input] of Object.entries(inputs)) {
-        const audit = await this.#audit(input);
+        const audit = await this.#audit(input, nameControlSeed(name));
         if (audit === undefined) return { problem: "a control run did not get to the end of its final reads" };
         controls[name as keyof Controls] = audit;
       }
@@ -99,7 +100,7 @@ export class RelatedRuns implements OtherRuns {
     });
   }
 
-  async #audit(input: ScenarioInput): Promise<Audit | undefined> {
+  async #audit(input: ScenarioInput, seed: string): Promise<Audit | undefined> {
     const { loaded, signal } = this.#run;
     const control = loadBaseline(loaded, input);
     if (control === undefined) return undefined;
@@ -111,7 +112,7 @@ export class RelatedRuns implements OtherRuns {
     };
     await runReliably(control, {
       purpose: "control",
-      seed: BASELINE_SEED,
+      seed,
       analysis: analyseService({ isBaseline: true }),
       strict: false,
       extensions: [() => hooks],

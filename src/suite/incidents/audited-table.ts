@@ -6,8 +6,10 @@ import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { declarePromises, listHeldPromises } from "../../lab/scenario/promises-schema.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
+import { runLine } from "../../results/replay-line.ts";
 import type { SearchedScenario } from "../../runner/faults/variations.ts";
 import { recheck } from "../../runner/plans/generate-plan.ts";
+import { nameControlSeed } from "../../service/runs/control-seeds.ts";
 import { listWords } from "../../text/words.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import { OPEN_SPAN } from "./watcher-span.ts";
@@ -37,8 +39,8 @@ export function withAudit(open: LoadedScenario, base: IncidentBase): LoadedScena
 export interface BrokenPromise {
   /** In sentences, with the evidence and the next step. */
   readonly text: string;
-  /** False for an accepted promise, which an update gives up. */
-  readonly isDeclared: boolean;
+  /** An update gives up a promise that is only accepted. One that is new beside older accepted results only warns until an update. */
+  readonly failsOn: "any" | "check" | "update";
 }
 
 /** What a table says about its data. Plain data. */
@@ -46,13 +48,20 @@ export interface DataReport {
   /** Those that an update stores; absent if the table has no auditor. */
   readonly promises?: readonly PromiseName[];
   readonly isUnjudged: boolean;
-  /** The declared and accepted promises that a control run has broken. */
+  /** The promises that count, although a control run has broken them. */
   readonly broken?: readonly BrokenPromise[];
   readonly notes: readonly string[];
 }
 
-/** @param taught  Absent if the table has no auditor. */
-export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | undefined): DataReport {
+/**
+ * @param taught  Absent if the table has no auditor.
+ * @param isUpgrade  True if the accepted results are older than promises.
+ */
+export function describeData(
+  base: IncidentBase,
+  taught: ProbeResult<Lesson> | undefined,
+  { isUpgrade }: { readonly isUpgrade: boolean },
+): DataReport {
   const { scenario } = base.template;
   const choice = chooseAuditedLoad(scenario);
   // A history has rules of its own, and the user's own checks may judge data too.
@@ -82,7 +91,7 @@ export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | u
   if (hasData)
     return {
       promises,
-      broken: held.flatMap((name) => describeBroken(name, lesson, stated[name] === true) ?? []),
+      broken: held.flatMap((name) => describeBroken(name, lesson, { loaded: base.loaded, isUpgrade }) ?? []),
       isUnjudged: false,
       notes: [lines.join(" "), ...(advice === undefined ? [] : [`Not judged: ${advice}`])],
     };
@@ -92,14 +101,23 @@ export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | u
   return { promises, isUnjudged, notes: [lines.join(" "), ...notes] };
 }
 
-function describeBroken(name: PromiseName, lesson: Lesson, isDeclared: boolean): BrokenPromise | undefined {
-  const evidence = lesson.refutations?.[name];
-  if (evidence === undefined) return undefined;
+function describeBroken(
+  name: PromiseName,
+  { refutations, promises: learned }: Lesson,
+  { loaded: { scenario, source }, isUpgrade }: { readonly loaded: LoadedScenario; readonly isUpgrade: boolean },
+): BrokenPromise | undefined {
+  const { control, evidence } = refutations?.[name] ?? {};
+  if (control === undefined) return undefined;
+  let failsOn: BrokenPromise["failsOn"] = "any";
+  if (scenario.promises?.[name] !== true) {
+    if (!learned.includes(name)) failsOn = "check";
+    else if (isUpgrade) failsOn = "update";
+  }
   const { claim, refutation } = PROMISE_WORDS[name];
-  const acceptance = isDeclared ? `write promises: { ${name}: false }` : "run --update";
-  const next = `faultline explore with promises: { ${name}: true } searches for such a run, and shows its variables. If that is intended, ${acceptance}.`;
-  const text = `A control run breaks the promise "${claim}": ${refutation}. ${evidence} ${next}`;
-  return { text, isDeclared };
+  const acceptance = failsOn === "check" ? "run --update" : `write promises: { ${name}: false }`;
+  const command = runLine({ ...source, path: source?.path ?? scenario.name, seed: nameControlSeed(control) });
+  const next = `If that is intended, ${acceptance}. To see its steps and variables: ${command}`;
+  return { text: `A control run breaks the promise "${claim}": ${refutation}. ${evidence} ${next}`, failsOn };
 }
 
 function adviseOnUnreadSteps({ steps, registers, counters, acknowledgements }: Lesson): string | undefined {

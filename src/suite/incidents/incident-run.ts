@@ -33,6 +33,8 @@ import { isAudited, withAudit } from "./audited-table.ts";
 import type { Lesson } from "../../history/promises/learn.ts";
 import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
+import { parseControlSeed } from "../../service/runs/control-seeds.ts";
+import { createControlInputs } from "../../service/runs/promise-controls.ts";
 import { createFollower } from "../../service/runs/following.ts";
 import { failsOver } from "../../service/serving/fails-over.ts";
 
@@ -276,6 +278,15 @@ export async function learnPromises(
 ): Promise<ProbeResult<Lesson> | undefined> {
   if (base.obstacle !== undefined || !isAudited(base)) return undefined;
   return openSharedRuns(prepare(base, []), base, options).learnPromises();
+}
+
+/** The control run of this seed as an ordinary scenario, which is judged by the table's promises. `undefined` if the table has none such. */
+export function writeOutControl(base: IncidentBase, seed: string): LoadedScenario | undefined {
+  const name = parseControlSeed(seed);
+  if (name === undefined || base.obstacle !== undefined || !isAudited(base)) return undefined;
+  const loaded = prepare(base, []);
+  const input = Object.entries(createControlInputs(loaded) ?? {}).find(([own]) => own === name)?.[1];
+  return input && recheck(loaded, { ...input, name: loaded.scenario.name, promises: loaded.input.promises });
 }
 
 /** The work that the rules would wait for. */

@@ -135,6 +135,18 @@ describe("a promise", () => {
     folder.run(forgetful, 0);
   });
 
+  it("of durable data is broken by a restart that leaves holes, in a run that its seed repeats", () => {
+    const folder = open();
+    const options = { steps: KEYS.slice(0, 2), only: ["a member of n is paused"], env: { BUG: "loads-with-holes" } };
+    const [, evidence, command] = /loses data\. (.*?\.) In the end.*faultline (run .*)/.exec(folder.run(options, 1))!;
+    expect(command).toBe("run s.yaml --seed control.restart");
+    const repeated = folder.run(options, 1, command);
+    expect(repeated).toContain("data-survives-restart failed");
+    expect(repeated).not.toContain("To check more");
+    expect(repeated).toContain(/acknowledged (PUT \S+ with \d+)/.exec(evidence!)![1]);
+    expect(folder.run({ ...options, env: { BUG: "loads-only-old" } }, 0)).toContain("Not promised: data survives");
+  });
+
   it("only warns beside the accepted results of 0.12.0, like a new row", () => {
     const folder = open();
     const add = [{ name: "cut", faults: [{ kind: "partition", shape: "isolate", node: "n1", for: "5.3s" }] }];
@@ -150,6 +162,7 @@ describe("a promise", () => {
         .replace(rows, ""),
     );
     expect(folder.run({ more, env: { BUG: "no-repair" } }, 0)).toContain("so this only warns");
+    expect(folder.run({ more, env: { BUG: "loads-with-holes" } }, 0)).toContain("A control run breaks the promise");
   });
 
   it("is judged by explore too", () => {

@@ -16,8 +16,13 @@ function parseLine(line) {
     return [];
   }
 }
-if (existsSync("log") && BUG !== "never-loads")
-  for (const event of readFileSync("log", "utf8").split("\n").flatMap(parseLine)) events.set(event.id, event);
+function isLoaded({ at }) {
+  if (BUG === "loads-with-holes") return at % 3 !== 0;
+  return BUG === "loads-only-old" ? at < 25 : BUG !== "never-loads";
+}
+if (existsSync("log"))
+  for (const event of readFileSync("log", "utf8").split("\n").flatMap(parseLine).filter(isLoaded))
+    events.set(event.id, event);
 appendFileSync("log", "", { flush: true });
 const folder = openSync(".", "r");
 fsyncSync(folder);
