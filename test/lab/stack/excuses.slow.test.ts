@@ -97,16 +97,20 @@ describe("a script that throws", () => {
 });
 
 describe("the time that TCP waits before it tries again", () => {
-  const runCut = (file: string, { env = "", step = "expect: [200, 503]", until = "3s", checks = "[requests-end]" }) =>
+  const runCut = (
+    file: string,
+    { env = "", step = "expect: [200, 503]", until = "3s", checks = "[requests-end]", length = "32s" },
+  ) =>
     run(`
       nodes: [{ name: store, run: ./notes.mjs, count: 2 }, { name: api, run: ./${file}, after: store, env: { ${env} } }]
       workload: [{ kind: http, target: "http://api", after: api, clients: 1, rate: 1/s, until: ${until}, steps: [{ request: GET /, ${step} }] }]
-      faults: [{ kind: partition, shape: isolate, node: store1, at: 1500ms, for: 32s }]
+      faults: [{ kind: partition, shape: isolate, node: store1, at: 1500ms, for: ${length} }]
       checks: ${checks}
       duration: 130s`);
 
   it("does not count against a handler", async () => {
-    expect((await runCut("proxy.mjs", {})).result.exitCode).toBe(0);
+    // The SYN at 2 s + 35 s is still lost, and the next one comes over 30 s after the partition.
+    expect((await runCut("proxy.mjs", { length: "36s" })).result.exitCode).toBe(0);
   });
 
   it("is followed by the usual bound, and a late answer is called late", async () => {
