@@ -79,9 +79,11 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   // Work that has stopped for good has no downtime to measure, and its timing may not count its units.
   const isWhole = now.fails.every(isDamage);
   const lacking = !isWhole ? [] : pairs.filter(({ after }) => after === undefined);
+  const removed = (isWhole ? work.removed : []).map((name) => `${name} is no longer measured`);
   const missing = [
     ...new Set(lacking.filter(isDemanded).map(({ metric }) => `${metric} is no longer measured`)),
-    ...(isWhole ? work.removed : []).map((name) => `${name} is no longer measured`),
+    // A release that runs a row in another way may also measure other work.
+    ...(redefinition.isRowChanged ? [] : removed),
   ];
 
   const hasGrown = regressions.length + spread.length > 0;
@@ -112,6 +114,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
     ),
     ...describeUnaccepted(accepted, now),
     ...work.notices,
+    ...(redefinition.isRowChanged ? removed.map((text) => `${text}.`) : []),
     ...work.rhythms,
     ...lacking.filter((pair) => !isDemanded(pair)).map(({ metric }) => `No longer measured: ${metric}.`),
   ];

@@ -120,6 +120,14 @@ describe("kinds of work", () => {
     expect(judge(eight(timing({})), accepted)).toMatchObject({ change: "incomparable", exitCode: 3 });
   });
 
+  it("only names work that is gone if a later release runs the row in another way", () => {
+    const older = new Map([...accepted].map(([name, row]) => [name, { ...row, revision: 2 }]));
+    expect(judge(eight(usage(3)), older)).toMatchObject({
+      exitCode: 0,
+      notices: expect.arrayContaining(["GET /plans to billing is no longer measured."]),
+    });
+  });
+
   it("still compares a row whose workload has another step", () => {
     const before = accept(eight(usage(3)), { load: "http 2/s, 1 client, POST, retries 2" });
     expect(judge(eight(usage(9)), before, { row: { load: "http 2/s, 1 client, GET POST×2, retries 2" } }).change).toBe(
