@@ -46,6 +46,10 @@ export class Setting {
     return { ...keys, run: this.#changes.programNames ? this.api.renameFile(file) : file };
   }
 
+  get isCommand() {
+    return this.#changes.command === true;
+  }
+
   /** False if the client must lack its optional functions. */
   get hasOptionalFunctions() {
     return !this.#changes.fewerFunctions;

@@ -38,6 +38,8 @@ function shop(bug, kind) {
         },
         {
           name: s.node("shop"),
+          // A command is a service only if its scenario says so.
+          ...(s.isCommand && { service: true }),
           ...s.file(`${PROGRAMS}/charges.mjs`, { PAY: s.node("pay"), BUG: s.isBroken ? bug : "" }),
         },
       ],
