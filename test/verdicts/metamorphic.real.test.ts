@@ -39,6 +39,14 @@ it("does not take the connections of a standby that has taken over for a leak", 
   expect(runScript("no-stale-token/resource", "--seed=5964", `--changes=${changes}`)).toContain("2 verdicts, 0 wrong");
 });
 
+it.each([
+  ["a program of a pack", { unrelatedFault: { kind: "disk-torn-write" } }, "2 verdicts, 0 wrong"],
+  ["a program given as code, which forbids a further run", { unrelatedNode: "ports" }, "got inconclusive"],
+])("never passes errors that outlast an earlier fault, beside %s", OPTIONS, (_, others, expected) => {
+  const changes = JSON.stringify({ earlierFault: { kind: "idle-drop", victim: 4, lastsMs: 700 }, ...others });
+  expect(runScript("clients-succeed", "--seed=5170", `--changes=${changes}`)).toContain(expected);
+});
+
 it("keeps those of the other pairs", { ...OPTIONS, tags: "release" }, () => {
   expectRightVerdicts("--shard=2/2");
 });

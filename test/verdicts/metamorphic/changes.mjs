@@ -101,7 +101,7 @@ export function createScenario(pair, { changes, isBroken, api }) {
   if (changes.job) nodes.push(createJob(changes.job, setting));
   if (changes.unrelatedFault) {
     const { kind, isEndless } = changes.unrelatedFault;
-    nodes.push({ name: "other", ...describeUnrelatedNode(FAULTS[kind].program ?? "ports", api), count: 2 });
+    nodes.push({ name: "other", ...describeUnrelatedNode(FAULTS[kind].program ?? "packed-bystander", api), count: 2 });
     const times = { at: setting.at(100), lasts: isEndless ? undefined : setting.ms(1_500) };
     faults.push(createFault(kind, { id: "unrelated", node: "other1", second: "other2", ...times }));
   }

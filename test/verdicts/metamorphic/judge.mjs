@@ -24,9 +24,12 @@ export async function loadApi() {
     if (WITH_COMPONENTS.includes(definition.name)) builtIn.set(definition.name, { ...definition, ...(await load()) });
   const folder = mkdtempSync(join(tmpdir(), "faultline-pairs-"));
   process.once("exit", () => rmSync(folder, { recursive: true }));
+  const programs = definePrograms(api);
+  // A program that a scenario gives as code forbids further runs of all its nodes. One of a pack does not.
+  api.definePack({ name: "bystander", programs: [{ ...programs.bystander, name: "packed-bystander" }] });
   return {
     ...api,
-    programs: definePrograms(api),
+    programs,
     renameProgram: cached((program) => {
       const definition = builtIn.get(program) ?? program;
       return { ...definition, name: mirror(definition.name) };
