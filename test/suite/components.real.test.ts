@@ -31,7 +31,14 @@ it.each([
     "ofd.is.down",
     "time that a breaker stayed open",
   ],
-  ["clock", "pos-adapter", "lockTtl: 5s", "lockTtl: 5s, maxOffset: 2s", "runs.ahead", "rejected stamps"],
+  [
+    "clock",
+    "pos-adapter",
+    "lockTtl: 5s",
+    "lockTtl: 5s, maxOffset: 48h",
+    "jumps.and.is.corrected",
+    "largest lead of a stamp over the wall clock",
+  ],
 ])(
   "a harmful setting of the %s is worse, by its own metric",
   { tags: "release" },
