@@ -24,6 +24,8 @@ import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 const CONTRAST_RECORDS_MAX = 100_000;
 /** Runs that each leave one fault out, to see whether it is a cause. */
 const TRIALS_MAX = 4;
+/** The records of all those runs together, if each is as large as the failed run. */
+const TRIAL_RECORDS_MAX = TRIALS_MAX * CONTRAST_RECORDS_MAX;
 
 /** The same limit for programs on ports, whose runs are otherwise so quick that stacks cost most of the time. */
 const PORT_RECORDS_MAX = 200_000;
@@ -130,8 +132,13 @@ async function explainAsCluster(
   const { isStall } = await import("../explain/service/stall.ts");
   const verdict = readAccount(result)?.main;
   const { checker: rule, violation } = verdict ?? {};
-  const canRepeat = result.live === undefined && result.error === undefined && trace.count <= CONTRAST_RECORDS_MAX;
-  const needsControl = canRepeat && result.files !== undefined && verdict !== undefined && isStall(verdict);
+  const canRepeat = result.live === undefined && result.error === undefined;
+  const needsControl =
+    canRepeat &&
+    trace.count <= CONTRAST_RECORDS_MAX &&
+    result.files !== undefined &&
+    verdict !== undefined &&
+    isStall(verdict);
   const run = { result, trace, control: needsControl ? await findControl(findRelated()) : undefined };
   const first = explainCluster(run, result.explanation);
   if (first?.context?.[0] === undefined || violation === undefined) return first;
@@ -145,6 +152,7 @@ async function explainAsCluster(
   // The latest faults that no record links to the violation are tried in any case.
   const ranked = acted.filter(({ id }) => !known.includes(id)).sort((a, b) => isContext(a) - isContext(b));
   const suspects = ranked.slice(-TRIALS_MAX).map(({ id }) => id);
+  if (suspects.length * trace.count > TRIAL_RECORDS_MAX) return first;
   const trials = await tryWithout(suspects, related, verdict);
   return trials === undefined ? first : explainCluster(run, result.explanation, trials);
 }
