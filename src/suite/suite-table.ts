@@ -65,8 +65,9 @@ export function buildSuiteTable(
   const isPartial = suite.rows.some(({ isSample }) => isSample);
   const words = search === undefined ? listSummaryWords(suite) : suite.rows.map(describeOnlyTiming).sort();
   const measured = [...listMeasuredWork(counted), ...describeBreaks(suite.rows)];
+  // Beside the promise that writes stay, "lost work: not counted" would read as a contradiction.
+  const advice = suite.rows.some(({ promises }) => promises?.includes("kept")) ? [] : adviseOnIds(counted);
   // A reader with accepted results has seen this advice before, and one with a failure has more urgent work.
-  const advice = adviseOnIds(counted);
   const isAdviceDue = hasPassed && suite.rows.every(({ change }) => change === undefined);
   return {
     rows,

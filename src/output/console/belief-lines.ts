@@ -1,6 +1,7 @@
 // The variables of the nodes at a failure, as a table with a column for each node, and the changes that led there.
 import type { RunAccount } from "../../results/run-account.ts";
 import { formatSeconds } from "../../text/units.ts";
+import { isLabel } from "../../trace/variables.ts";
 import { keepFirst, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
 
@@ -18,7 +19,8 @@ export function listBeliefs({ beliefs }: Pick<RunAccount, "beliefs">): Part {
   const [head = "", ...table] = cells.map(
     (row) => `  ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join("   ")}`,
   );
-  const legend = rows.some(({ odd }) => odd.length > 0) ? "   * stands out" : "";
+  const hasLabel = cells.flat().some((cell) => cell.split(/[.>]/).some(isLabel));
+  const legend = `${rows.some(({ odd }) => odd.length > 0) ? "   * stands out" : ""}${hasLabel ? "   ‹…› is masked" : ""}`;
   const width = Math.max(0, ...changes.map((change) => formatSeconds(change.time).length));
   const sentences = changes.map(({ time: at, text, place }) => {
     const line = place === undefined ? "" : `  ${place.file}:${place.line}`;

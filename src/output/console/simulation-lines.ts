@@ -11,7 +11,7 @@ const LISTED_MAX = 40;
 /** What a simulation is for, where its name does not say so. */
 const AIMS: Readonly<Partial<Record<Purpose, string>>> = {
   discovery: "to see which faults fit",
-  "failover probe": "to time a failover",
+  "failover probe": "to see whether a leader is replaced, and how soon",
   baseline: "to learn the usual work",
   "shared control": "to confirm the usual work",
   control: "to compare with a run without faults",

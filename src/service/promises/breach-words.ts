@@ -116,8 +116,8 @@ function describeMiss({ read, write, shown }: Miss, { exchanges, steps }: Audit)
     steps[step]?.isWrite === true &&
     (round === write.round || (key === write.key && (shown !== undefined || read.key !== "")));
   const known = new Set(exchanges.filter(isSameCell).flatMap(({ marks }) => marks));
-  const show = ({ marks }: Exchange): string => showMarks(marks.filter((mark) => known.has(mark)));
-  const what = shown === undefined ? "nothing" : `the older value ${show(read)}`;
+  const show = (own: Exchange): string => showAmong(own, known);
+  const what = shown === undefined ? describeAbsence(read) : `the older value ${show(read)}`;
   const when = read.phase === "load" ? ` at ${formatSeconds(read.time)}` : "";
   return {
     read,
@@ -148,7 +148,7 @@ function describeCount(count: Count): Finding {
 function describeDifference({ answers, path, writes }: Difference): Finding {
   const marks = new Set(writes.flatMap((write) => write.marks));
   const show = (read: Exchange): string => {
-    if (path === undefined) return showMarks(read.marks.filter((mark) => marks.has(mark)));
+    if (path === undefined) return showAmong(read, marks);
     const value = readParts(read)[path];
     return value === undefined ? showMarks(read.marks) : shorten(String(value), VALUE_MAX);
   };
@@ -175,6 +175,17 @@ function describeWrite({ request, marks }: Write): string {
 
 function describeFailure({ status }: Exchange): string {
   return status === 0 ? "no answer" : `the error ${status}`;
+}
+
+/** What an answer shows of these marks. */
+function showAmong(read: Exchange, wanted: ReadonlySet<string>): string {
+  const marks = read.marks.filter((mark) => wanted.has(mark));
+  return marks.length === 0 ? describeAbsence(read) : showMarks(marks);
+}
+
+/** A list that lacks one entry is not empty. */
+function describeAbsence({ marks }: Exchange): string {
+  return marks.length === 0 ? "nothing" : "only other entries";
 }
 
 function showMarks(marks: readonly string[]): string {

@@ -49,7 +49,7 @@ describe("the table of a cluster without a leader", () => {
     expect(text).toContain(
       "Promises: members agree in the end; acknowledged writes stay; additions count once; data survives a restart. Not promised: reads are fresh",
     );
-    expect(text).not.toMatch(/leader|failover|Checked only/);
+    expect(text).not.toMatch(/leader|failover|Checked only|not counted/);
   });
 
   it.each([
@@ -60,6 +60,23 @@ describe("the table of a cluster without a leader", () => {
   ])("finds %s in the row %s", (BUG, row, steps, rule) => {
     expect(open().run({ env: { BUG }, only: [row], steps }, 1)).toMatch(rule);
   });
+
+  it(
+    "says that a list lacks an entry, and shows the cut as its cause, although the members talk for five minutes",
+    { tags: "release" },
+    () => {
+      const steps = [NOTES[0], NOTES[2]];
+      const text = open().run(
+        { steps, env: { BUG: "no-repair", CHAT_MS: 180 } },
+        1,
+        "run s.yaml --seed incident.a-member-of-n-is-isolated.1 --reporter verbose",
+      );
+      expect(text).toMatch(/n\d shows only other entries for GET \/notes, although/);
+      expect(text).toMatch(/^ {2}\d{3},\d{3} records/m);
+      expect(text).toMatch(/is needed: the failure vanished in a run without it/);
+      expect(text).toContain("‹…› is masked");
+    },
+  );
 
   it("names the write, its member and the last answers, with ids that the server chooses and a header", () => {
     const steps = NOTES.map((step) => ({ ...step, headers: { authorization: "letmein" } }));

@@ -5,7 +5,7 @@ import { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSyn
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 
-const { ID, PEERS, BUG, MODE, TOKEN } = process.env;
+const { ID, PEERS, BUG, MODE, TOKEN, CHAT_MS } = process.env;
 const peers = PEERS.split(",");
 const events = new Map();
 
@@ -80,6 +80,10 @@ createServer(async (request, response) => {
     : [401, {}];
   response.writeHead(status).end(JSON.stringify(answer));
 }).listen(8000);
+
+// Messages that repair nothing.
+if (CHAT_MS !== undefined)
+  for (const peer of peers) setInterval(() => call(peer, "pull", [...events.keys()]).catch(() => {}), CHAT_MS);
 
 let turn = 0;
 if (BUG !== "no-repair")
