@@ -65,7 +65,7 @@ describe("the table of a cluster without a leader", () => {
     "says that a list lacks an entry, and shows the cut as its cause, although the members talk for five minutes",
     { tags: "release" },
     () => {
-      const steps = [NOTES[0], NOTES[2]];
+      const steps = NOTES.filter(({ request }) => !request.includes("{id}"));
       const text = open().run(
         { steps, env: { BUG: "no-repair", CHAT_MS: 180 } },
         1,
