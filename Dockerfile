@@ -1,5 +1,5 @@
 # The command line as an image: docker build -t faultline . && docker run --rm -v "$PWD:/project" faultline run scenarios
-FROM node:22-slim AS build
+FROM node:26-slim AS build
 WORKDIR /build
 ENV npm_config_ignore_scripts=true npm_config_audit=false npm_config_fund=false
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev
@@ -8,7 +8,7 @@ COPY . ./
 RUN if [ -d src ]; then npm ci && npm run build && npm prune --omit=dev; else npm install --omit=dev; fi
 RUN npm run native && ls dist/native/*.so
 
-FROM node:22-slim
+FROM node:26-slim
 RUN apt-get update && apt-get install -y --no-install-recommends postgresql && rm -rf /var/lib/apt/lists/* /var/lib/postgresql/*
 ENV NODE_ENV=production
 WORKDIR /opt/faultline

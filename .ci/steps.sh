@@ -2,7 +2,7 @@
 #
 # These files of reports/ci outlive a run:
 #   steps.tsv, files.tsv  the seconds of each step and of each test file
-#   failed                a line for each failed step: its phases, its version of Node.js, and the call that repeats it
+#   failed                a line for each failed step: its phases, and the call that repeats it
 #   flaky                 the tests that passed only at a retry in an earlier run
 #   passed-commit         the commit of the last whole gate that passed
 kept=reports/ci
@@ -46,16 +46,15 @@ missed() {
 
 # `repeat_line PHASES CALL...` prints a line for reports/ci/failed.
 repeat_line() {
-  printf '%s\t%s\t' "$1" "$major"
+  printf '%s\t' "$1"
   printf '%q ' "${@:2}"
 }
 
 repeat_failed() {
-  local lines line version call
+  local lines line call
   mapfile -t lines <"$kept/failed"
   for line in "${lines[@]}"; do
-    IFS=$'\t' read -r _ version call <<<"$line"
-    use_node "$version"
+    IFS=$'\t' read -r _ call <<<"$line"
     eval "$call"
     finish
   done
@@ -65,7 +64,7 @@ repeat_failed() {
 # prints their output in order.
 begun=()
 begin() {
-  local place="$work/step-${#begun[@]}" title="$1, Node.js $(node --version)"
+  local place="$work/step-${#begun[@]}" title="$1"
   begun+=("$title")
   repeat_line "$2" begin "$@" >"$place.repeat"
   {
@@ -94,7 +93,7 @@ finish() {
 # `tests NAME PHASES COMMAND... -- SELECTION...` runs a step whose tests are counted one by one from Vitest's JSON report. A run that
 # leaves no report, or fails outside its tests, counts as one failure. When the step is repeated, the files that failed replace SELECTION.
 tests() {
-  local name="$1" phases="$2" title="$1, Node.js $(node --version)" report="$work/report.json" log="$work/tests.log"
+  local name="$1" phases="$2" title="$1" report="$work/report.json" log="$work/tests.log"
   local words=("${@:3}") end=$(($# - 3))
   until [ "${words[end]}" = -- ]; do end=$((end - 1)); done
   local command=("${words[@]:0:end}") selection=("${words[@]:end+1}") code=0 counts

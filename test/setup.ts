@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The seed of a normal run: a test that passes today passes tomorrow. `FC_SEED=$RANDOM npm test` looks elsewhere. */
 const FIXED_SEED = 20261121;

@@ -15,14 +15,14 @@ jobs:
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's servers, which needs root.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         part:
-          - lint unit nodes wine
+          - lint unit
           - slow regress sanitizer
           - real --shard=1/3
           - real --shard=2/3
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm test

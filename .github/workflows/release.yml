@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's servers, which needs root.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     timeout-minutes: 300
     steps:
@@ -38,7 +38,7 @@ jobs:
   planted-bugs:
     runs-on: ubuntu-24.04
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     timeout-minutes: 180
     steps:

@@ -1,6 +1,6 @@
 # Three nodes of app.js, at http://localhost:8081, 8082 and 8083: npm install && PEER_SECRET=$(openssl rand -hex 32) docker compose up
 x-node: &node
-  image: node:22-slim
+  image: node:26-slim
   user: node
   working_dir: /app
   command: node app.js

@@ -4,7 +4,7 @@ services:
     image: redis:7
     command: redis-server --appendonly yes --appendfsync always
   worker:
-    image: node:24
+    image: node:26
     volumes: [".:/app"]
     working_dir: /app
     command: node worker.js

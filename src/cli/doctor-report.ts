@@ -21,15 +21,15 @@ export interface Environment {
 const FRAMES_SHOWN = 6;
 
 /** Where this runs, and with what it will be compared. */
-export function environmentLines(environment: Environment, { found, missing, absent }: Runtimes): string {
+export function environmentLines(environment: Environment, { found, missing }: Runtimes): string {
   const { node, platform, timeZone, locale, live } = environment;
   const lines = [
     `Node ${node}, ${platform}, time zone ${timeZone}, locale ${locale}`,
     ...found.map(({ version, path }) => `also Node ${version}  ${pc.dim(path)}`),
-    ...missing.map((path) => `${pc.yellow("!")} no Node binary at ${path}, which is listed in FAULTLINE_NODES`),
+    ...missing.map(
+      (path) => `${pc.yellow("!")} no supported Node binary at ${path}, which is listed in FAULTLINE_NODES`,
+    ),
   ];
-  if (absent.length > 0)
-    lines.push(pc.dim(`not found: Node ${absent.join(", ")} (add one with --node <path> or FAULTLINE_NODES)`));
   return `${[...lines, describeLiveSupport(live)].join("\n")}\n`;
 }
 

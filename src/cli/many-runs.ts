@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import type { Executor } from "../search/sweep/executor.ts";
-import { withTimeLimit } from "../runner/time-limit.ts";
 import { countRuns } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
 import { sweep, SweepCutError, type SweepOptions, type SweepWork } from "../search/sweep/sweep.ts";
@@ -186,7 +185,10 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   const progress = new Progress();
   const interruption = onSignals();
   const isInterrupted = (): boolean => interruption.signal.aborted;
-  const signal = limitMs === undefined ? interruption.signal : withTimeLimit(limitMs, interruption.signal);
+  const signal =
+    limitMs === undefined
+      ? interruption.signal
+      : AbortSignal.any([AbortSignal.timeout(Math.ceil(limitMs)), interruption.signal]);
   const journal = report ? journalIn(directory) : undefined;
   let pool: WorkerPool | undefined;
   let findings: Findings | undefined;

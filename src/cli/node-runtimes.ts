@@ -3,10 +3,9 @@ import { readdirSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import type { Runtime } from "../lab/run/elsewhere.ts";
+import { NODE_MAJOR_MIN } from "../ports/node-version.ts";
 import { UsageError } from "./usage.ts";
 
-/** Majors that Faultline is made for. */
-const MAJORS = [20, 22, 24, 26];
 /** Time limit for a Node binary to print its version, real ms. */
 const ANSWER_MS = 15_000;
 
@@ -15,8 +14,6 @@ export interface Runtimes {
   readonly found: readonly Runtime[];
   /** Places in FAULTLINE_NODES at which there is no Node. */
   readonly missing: readonly string[];
-  /** Majors of which there is none. */
-  readonly absent: readonly number[];
 }
 
 interface WhereToLook {
@@ -38,23 +35,26 @@ export function findRuntimes({ named, environment, folders = managersFolders(env
   const seen = new Set([realpathSync(process.execPath)]);
   const add = (path: string): boolean => {
     const runtime = runtimeAt(path);
-    if (runtime === undefined) return false;
+    if (runtime === undefined || majorOf(runtime.version) < NODE_MAJOR_MIN) return false;
     const real = realpathSync(runtime.path);
     if (!seen.has(real)) found.push(runtime);
     seen.add(real);
     return true;
   };
   for (const path of named)
-    if (!add(path)) throw new UsageError(`Invalid --node "${path}"; expected the path of a Node.js binary.`);
+    if (!add(path))
+      throw new UsageError(
+        `Invalid --node "${path}"; expected the path of a Node.js binary of version ${NODE_MAJOR_MIN} or later.`,
+      );
   for (const path of (environment["FAULTLINE_NODES"] ?? "").split(delimiter))
     if (path !== "" && !add(path)) missing.push(path);
   const has = (major: number): boolean =>
     [process.version, ...found.map(({ version }) => version)].some((version) => majorOf(version) === major);
   for (const path of folders.flatMap(binariesBelow)) {
     const major = majorOf(/v?(\d+\.\d+\.\d+)/.exec(path)?.[1] ?? "");
-    if (MAJORS.includes(major) && !has(major)) add(path);
+    if (major >= NODE_MAJOR_MIN && !has(major)) add(path);
   }
-  return { found, missing, absent: MAJORS.filter((major) => !has(major)) };
+  return { found, missing };
 }
 
 /** The Node at a path, or in a folder that has one; `undefined` when nothing there answers as one. */

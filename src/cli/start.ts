@@ -2,13 +2,13 @@
 import Module from "node:module";
 import { nodeProblem } from "../ports/node-version.ts";
 
-// Node 22 and later keep compiled modules for the next start. NODE_DISABLE_COMPILE_CACHE=1 turns that off.
-(Module as { enableCompileCache?: () => unknown }).enableCompileCache?.();
-
 // Imported only then: an older Node cannot even read some of the modules behind it.
 const problem = nodeProblem();
-if (problem === undefined) await import("./main.ts");
-else {
+if (problem === undefined) {
+  // Keeps compiled modules for the next start. NODE_DISABLE_COMPILE_CACHE=1 turns that off.
+  Module.enableCompileCache();
+  await import("./main.ts");
+} else {
   process.stderr.write(`${problem}\n`);
   process.exitCode = 2;
 }

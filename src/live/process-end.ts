@@ -76,7 +76,11 @@ function mapOf(path: string): SourceMap | undefined {
   const payload = JSON.parse(text) as Omit<SourceMapPayload, "sourceRoot"> & { readonly sourceRoot?: string };
   const { sourceRoot = "" } = payload;
   const sources = payload.sources.map((source) =>
-    source.startsWith("file:") ? fileURLToPath(source) : resolve(dirname(file), sourceRoot, source),
+    source === null
+      ? source
+      : source.startsWith("file:")
+        ? fileURLToPath(source)
+        : resolve(dirname(file), sourceRoot, source),
   );
   return new SourceMap({ ...payload, sourceRoot: "", sources });
 }

@@ -1,13 +1,10 @@
-import * as zlib from "node:zlib";
-
-/** Versions of Node that everything here works on; `engines` in package.json says the same. */
-export const NODE_VERSIONS = "^20.19.0 || ^22.12.0 || >=23.0.0";
+/** The oldest major version of Node.js that Faultline runs on; `engines` in package.json says the same. */
+export const NODE_MAJOR_MIN = 26;
 
 /** @returns Why this Node cannot run the package; `undefined` when it can. */
 export function nodeProblem(): string | undefined {
-  // The newest thing that is needed: Node 18, 21, 22.0 and 22.1 lack it.
-  if ("crc32" in zlib) return undefined;
-  return `Faultline needs Node ${NODE_VERSIONS}; this is ${process.versions.node} (${process.execPath}). Install one of those, such as the newest LTS.`;
+  if (Number.parseInt(process.versions.node, 10) >= NODE_MAJOR_MIN) return undefined;
+  return `Faultline needs Node.js ${NODE_MAJOR_MIN} or later; this is ${process.versions.node} (${process.execPath}). Install it from nodejs.org, or with your version manager.`;
 }
 
 /** The name of a runtime that only imitates Node.js; `undefined` on Node.js itself. */

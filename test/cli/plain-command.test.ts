@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { parseWithYargs } from "../../src/cli/parser.ts";
 import { parsePlainCommand } from "../../src/cli/plain-command.ts";
@@ -39,7 +39,7 @@ const commands = fc.constantFrom(...VERBS).chain(([usage, , flags]) => {
 it("reads every command that it accepts as yargs does", async () => {
   vi.spyOn(console, "log").mockImplementation(() => undefined);
   let compared = 0;
-  for (const args of fc.sample(commands, 2_000)) {
+  for (const args of await fc.sample(commands, { numRuns: 2_000 })) {
     const plain = await Promise.resolve()
       .then(() => parsePlainCommand(args))
       .catch((error: unknown) => error as Error);

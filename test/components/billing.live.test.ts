@@ -24,7 +24,6 @@ function deploy(): string {
   const project = mkdtempSync(join(tmpdir(), "billing-project-"));
   onTestFinished(() => rmSync(project, { recursive: true }));
   cpSync("examples/billing", project, { recursive: true });
-  // Node.js 20 runs no TypeScript.
   for (const file of readdirSync(project).filter((name) => name.endsWith(".ts"))) {
     const options = { typescript: { rewriteImportExtensions: "rewrite" } } as const;
     const { code } = transformSync(file, readFileSync(join(project, file), "utf8"), options);

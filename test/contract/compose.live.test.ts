@@ -95,7 +95,7 @@ async function processesOf(): Promise<OrderNode[]> {
 it("the Compose file starts three nodes as user 1000 on new volumes, and one may die", async () => {
   expect(Object.entries(services).map(([name, { hostname }]) => name === hostname)).toEqual([true, true, true]);
   for (const { image, user, ports } of Object.values(services))
-    expect([image, user, ports[0]?.split(":")[1]]).toEqual(["node:22-slim", "node", "8080"]);
+    expect([image, user, ports[0]?.split(":")[1]]).toEqual(["node:26-slim", "node", "8080"]);
   cluster = new OrderCluster(await processesOf());
   const { nodes } = cluster;
   const primary = await cluster.primary();

@@ -12,7 +12,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { followLinks } from "../../src/live/sqlite-files.ts";
 import {
@@ -289,7 +289,7 @@ class Operator {
 describe("after an operator's actions the copies are equal, and have every write that no restore removed", () => {
   const seeds = Array.from({ length: LAST - FIRST + 1 }, (_, i) => FIRST + i);
   it.each(seeds)("seed %d", async (seed) => {
-    const sequence = fc.sample(sequences, { seed, numRuns: 1, unbiased: true })[0]!;
+    const sequence = (await fc.sample(fc.noBias(sequences), { seed, numRuns: 1 }))[0]!;
     const host = new VirtualHost();
     const cluster = await DatabaseCluster.create(
       {

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import seedrandom from "seedrandom";
 import { it, type TestContext } from "vitest";
 import type { NodeEnv } from "../../src/ports/node.ts";
@@ -167,7 +167,7 @@ async function expectRightRows(t: TestContext, seed: number, sequence: readonly 
 }
 
 it.for(SEEDS)("ends with the right rows, and only a damaged node reports a difference: seed %d", async (seed, t) => {
-  await expectRightRows(t, seed, fc.sample(troubles, { seed, numRuns: 4, unbiased: true }));
+  await expectRightRows(t, seed, await fc.sample(fc.noBias(troubles), { seed, numRuns: 4 }));
 });
 
 it("notices a flipped bit on the primary that a write has given a valid checksum", async (t) => {

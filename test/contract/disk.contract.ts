@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Disk } from "../../src/ports/disk.ts";
 import { DiskError } from "../../src/ports/errors.ts";
@@ -352,7 +352,7 @@ export function describeDisk(name: string, make: MakeWorld, options: { readonly 
 
     it("does what a map of texts does, for any calls at once on a few files", async () => {
       await fc.assert(
-        fc.asyncProperty(fc.array(anyCall, { minLength: 1, maxLength: 25 }), async (calls) => {
+        fc.property(fc.array(anyCall, { minLength: 1, maxLength: 25 }), async (calls) => {
           const seen = await onDisk((disk) => Promise.all(calls.map((call) => outcomeOf(disk, call))));
           const model = new Map<string, string>();
           expect(seen).toEqual(calls.map((call) => expectedOf(model, call)));

@@ -102,14 +102,14 @@ export class FaultyLink {
     const pair = { client, server };
     this.#pairs.add(pair);
     let isAnswered = true;
-    client.on("data", (bytes) => {
+    client.on("data", (bytes: Buffer) => {
       if (isAnswered) this.roundTrips++;
       isAnswered = false;
       const armed = this.#request.test(bytes.toString("latin1")) ? this.#armed : undefined;
       if (armed?.at === "answer") armed.isAsked = true;
       void this.#carryAfter(armed?.at === "request" ? armed.strike : undefined, bytes, pair, "server");
     });
-    server.on("data", (bytes) => {
+    server.on("data", (bytes: Buffer) => {
       isAnswered = true;
       void this.#carryAfter(this.#armed?.isAsked === true ? this.#armed.strike : undefined, bytes, pair, "client");
     });

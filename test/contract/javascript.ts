@@ -1,7 +1,7 @@
 import { transformSync } from "rolldown/utils";
 
 /**
- * A TypeScript module as Node 20 reads it, imports of `.ts` files rewritten. By the bundler's compiler: the language's own takes thirty
+ * A TypeScript module as JavaScript, imports of `.ts` files rewritten. By the bundler's compiler: the language's own takes thirty
  * times as long.
  *
  * @param file  What to call it in errors.
@@ -11,7 +11,7 @@ import { transformSync } from "rolldown/utils";
 export function javascriptOf(file: string, text: string, options: { readonly sourcemap?: boolean } = {}): string {
   const { code, map, errors } = transformSync(file, text, {
     lang: "ts",
-    target: "es2023",
+    target: "es2025",
     typescript: { rewriteImportExtensions: "rewrite" },
     ...options,
   });

@@ -8,8 +8,8 @@ import { javascriptOf } from "./javascript.ts";
 const ROOT = join(import.meta.dirname, "..", "..");
 
 /**
- * Compiles the production wing, and these test files, into a directory: real processes run on Node 20, which reads no
- * TypeScript, and must run the sources of now, not the build of yesterday.
+ * Compiles the production wing, and these test files, into a directory: real processes must
+ * run the sources of now, not the build of yesterday.
  *
  * @returns The path of the compiled file of a source.
  */

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EpochBook, FencingGuard, RedisLock, silentObserver } from "../../src/components/lock/index.ts";
@@ -219,7 +219,7 @@ class World {
 
 async function checkSequences(numRuns: number) {
   const seen = { grants: 0, refusals: 0, recoveries: 0 };
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(operation, { minLength: 10, maxLength: 50, size: "max" }),
     async (operations) => {
       await emptyServers();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { SqliteReceiptBuffer } from "../../src/components/receipts/sqlite-receipt-buffer.ts";
@@ -12,7 +12,7 @@ describe("buffers in SQLite and the model", () => {
     await inFolder(async (folder) => {
       let file = 0;
       await fc.assert(
-        fc.asyncProperty(fc.array(anyCall, { minLength: 10, maxLength: 40 }), fc.nat(40), async (program, reopenAt) => {
+        fc.property(fc.array(anyCall, { minLength: 10, maxLength: 40 }), fc.nat(40), async (program, reopenAt) => {
           const path = join(folder, `${String(++file)}.db`);
           let engine = await open(path);
           try {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Settlement } from "../../src/components/receipts/receipt-buffer.ts";
 import type { Receipt } from "../../src/components/receipts/receipt.ts";
 import { receiptOf, type TestedBuffer } from "./receipt-buffer.contract.ts";

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CATEGORIES, isCommandName } from "../../src/programs/redis/access/categories.ts";
 import { RedisServer } from "./redis-server.ts";
@@ -30,7 +30,7 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("the oper
   it("has the keyspace events of redis-server for commands in any order", async () => {
     const listen = ["CONFIG SET notify-keyspace-events KAn", "HELLO 3", "PSUBSCRIBE *"].map((line) => line.split(" "));
     await fc.assert(
-      fc.asyncProperty(randomCommands, async (all) => {
+      fc.property(randomCommands, async (all) => {
         const commands = [...listen, ...all];
         // A message to the sender of a command may arrive inside of its reply.
         const events = async (ask: Ask): Promise<string[]> =>

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { COMMANDS } from "../../src/programs/redis/commands/all.ts";
 import { splitLine } from "../../src/programs/redis/resp/command-parser.ts";
@@ -52,7 +52,7 @@ describe.skipIf(!isThere)("answers to clients of Redis", () => {
 
   it("are those of redis-server for commands in any order", async () => {
     await fc.assert(
-      fc.asyncProperty(randomCommands, async (commands) => {
+      fc.property(randomCommands, async (commands) => {
         await askServer(server.port, [["FLUSHALL"]]);
         const expected = transcript(commands, await askServer(server.port, commands));
         expect(transcript(commands, await askSimulated(commands))).toEqual(expected);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { sqlChanges, SqliteStateMachine } from "../../src/components/replication/index.ts";
 import { START } from "../../src/components/replication/position.ts";

@@ -181,7 +181,7 @@ describe("a TCP connection", () => {
       cleanups.push(() => socket.destroy());
       const reader = new FrameReader();
       const got: unknown[] = [];
-      socket.on("data", (bytes) => got.push(...reader.push(bytes)));
+      socket.on("data", (bytes: Buffer) => got.push(...reader.push(bytes)));
       socket.write(hello("c1", "n1"));
       await settled(() => expect(got).toHaveLength(1));
       return { socket, got };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { PlainHash } from "../../src/data/plain-hash.ts";
 import type { Plain } from "../../src/data/plain.ts";
@@ -11,9 +11,9 @@ function lanes(hash: PlainHash, value: Plain, options: { name?: number; isFixed?
 }
 
 describe("PlainHash", () => {
-  it("gives a value one hash, whatever was hashed before, its name and whether it may change", () => {
+  it("gives a value one hash, whatever was hashed before, its name and whether it may change", async () => {
     const used = new PlainHash();
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(plain, { minLength: 1, maxLength: 12 }),
         fc.nat(5),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { DATA_ENTRIES_MAX, decodeData, encodeData } from "../../src/data/state-data.ts";
 
@@ -13,8 +13,8 @@ const { data } = fc.letrec<{ data: unknown; container: object }>((tie) => ({
   ),
 }));
 
-it("restores objects, lists, Maps and Sets", () => {
-  fc.assert(
+it("restores objects, lists, Maps and Sets", async () => {
+  await fc.assert(
     fc.property(data, (value) => {
       expect(decodeData(encodeData([value])!)).toEqual([value]);
     }),

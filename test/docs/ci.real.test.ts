@@ -374,8 +374,8 @@ describe("the image", () => {
 
   it("is small, is not root, and is the command line", () => {
     expect(instructions.filter(([name]) => name === "FROM").map(([, image]) => image)).toEqual([
-      "node:22-slim AS build",
-      "node:22-slim",
+      "node:26-slim AS build",
+      "node:26-slim",
     ]);
     expect(last("USER")).toBe("node");
     expect(last("ENTRYPOINT")).toBe('["faultline"]');

@@ -144,8 +144,8 @@ describe("TypeScript", () => {
         return join(folder, file ?? "");
       });
     const program = ts.createProgram([...files, ...examples], {
-      target: ts.ScriptTarget.ES2023,
-      lib: ["lib.es2023.d.ts"],
+      target: ts.ScriptTarget.ES2025,
+      lib: ["lib.es2025.d.ts"],
       module: ts.ModuleKind.NodeNext,
       moduleResolution: ts.ModuleResolutionKind.NodeNext,
       types: ["node"],

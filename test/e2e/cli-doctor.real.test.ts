@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { oneProgram } from "./programs.ts";
@@ -9,7 +9,7 @@ const folder = testFolder();
 
 /** As much of `--json` as is looked at. */
 interface Told {
-  readonly nodes: { readonly found: readonly { version: string }[]; missing: string[]; absent: number[] };
+  readonly nodes: { readonly found: readonly { version: string }[]; missing: string[] };
   readonly examinations: readonly {
     readonly checks: readonly { name: string; outcome: string }[];
     readonly leaks: readonly { what: string; node: string; place: string; next: string }[];
@@ -122,22 +122,15 @@ describe("faultline doctor", () => {
   });
 
   it("compares with the Nodes that are named, and says which are not there", () => {
-    const others = [22, 24, 26]
-      .filter((major) => !process.version.startsWith(`v${major}.`))
-      .map((major) => `/tmp/faultline-node-${String(major)}/node_modules/.bin/node`);
-    const there = others.filter((path) => existsSync(path));
+    const other = join(folder.path, "other-node");
+    const absent = join(folder.path, "no-node");
+    copyFileSync(process.execPath, other);
     folder.write("clean.ts", CLEAN);
-    const { code, told, stderr } = doctor(["clean.ts", ...there.slice(0, 1).flatMap((path) => ["--node", path])], {
-      FAULTLINE_NODES: [join(folder.path, "no-node"), ...there.slice(1, 2)].join(":"),
-    });
-    expect(told.nodes.missing).toEqual([join(folder.path, "no-node")]);
-    expect(stderr).toContain(`no Node binary at ${join(folder.path, "no-node")}, which is listed in FAULTLINE_NODES`);
-    const wanted = Math.min(2, there.length);
-    expect(told.nodes.found.length).toBeGreaterThanOrEqual(wanted);
+    const { code, told, stderr } = doctor(["clean.ts", "--node", other], { FAULTLINE_NODES: absent });
+    expect(told.nodes.missing).toEqual([absent]);
+    expect(stderr).toContain(`no supported Node binary at ${absent}, which is listed in FAULTLINE_NODES`);
+    expect(told.nodes.found).toContainEqual({ version: process.version, path: other });
     expect(outcomes(told).filter((one) => one === "other Node: ok")).toHaveLength(told.nodes.found.length);
-    const known = [process.version, ...told.nodes.found.map(({ version }) => version)];
-    for (const major of told.nodes.absent)
-      expect(known.some((version) => version.startsWith(`v${String(major)}.`))).toBe(false);
     expect(code).toBe(0);
   });
 

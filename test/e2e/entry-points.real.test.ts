@@ -109,7 +109,7 @@ describe("the entry points of the components", () => {
     const used = Object.keys(ENTRIES).map((_, i) => `const wrong${String(i)}: number = X${String(i)};`);
     folder.write("types.ts", [...lines, ...used].join("\n"));
     const program = ts.createProgram([join(folder.path, "types.ts")], {
-      target: ts.ScriptTarget.ES2023,
+      target: ts.ScriptTarget.ES2025,
       module: ts.ModuleKind.NodeNext,
       moduleResolution: ts.ModuleResolutionKind.NodeNext,
       types: [],

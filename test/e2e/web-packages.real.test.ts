@@ -91,9 +91,8 @@ describe.each([
     package: `assert.equal(await (await (await import("${name}")).request("http://api/ping")).body.text(), "pong");`,
     fetch: 'assert.equal(await (await fetch("http://api/ping")).text(), "pong");',
   };
-  const isSupported = name !== "undici-8" || Number.parseInt(process.versions.node, 10) >= 22;
 
-  it.runIf(isSupported).each(Object.entries(ORDERS))("%s", { tags }, (order, runs) => {
+  it.each(Object.entries(ORDERS))("%s", { tags }, (order, runs) => {
     const cases = join(project, `${name} ${order}`);
     mkdirSync(cases, { recursive: true });
     const files = runs.map((programs, run) => {

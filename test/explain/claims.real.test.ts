@@ -1,6 +1,6 @@
 // The claims of explanations against the truth of the eight clusters, under random faults. `CLAIM_RUNS` raises the runs of each.
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { ClusterRun } from "../../src/explain/cluster/cluster-run.ts";
@@ -143,7 +143,7 @@ it.each(Object.entries(ANNOUNCEMENTS))(
   "claims only what is true of %s",
   async (name, announcement) => {
     const seen = { runs: 0, anomalies: 0, leaders: 0 };
-    const holds = fc.asyncProperty(
+    const holds = fc.property(
       fc.integer({ min: 1, max: 1_000 }),
       fc.array(extraFault, { minLength: 1, maxLength: 2 }),
       async (seed, extras) => {
@@ -157,7 +157,7 @@ it.each(Object.entries(ANNOUNCEMENTS))(
           console.log([explanation.headline, ...explanation.steps.map(({ text }) => `  ${text}`)].join("\n"));
       },
     );
-    await fc.assert(holds, { numRuns: RUNS, endOnFailure: true, seed: 1, unbiased: true });
+    await fc.assert(holds, { numRuns: RUNS, endOnFailure: true, seed: 1, plugins: [fc.unbiased()] });
     if (RUNS > 1) console.log(name, seen);
   },
   RUNS * 120_000,

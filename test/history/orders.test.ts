@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLinearizable } from "../../src/history/linearizability/check.ts";
 import { kv } from "../../src/history/linearizability/kv-model.ts";
@@ -11,13 +11,13 @@ import { distinctWrites, histories, KV_OPS, READS_AND_WRITES, REGISTER_OPS } fro
 const READS_WRITES_AND_UNKNOWN = fc.oneof(READS_AND_WRITES, fc.constant<RegisterOp>({ f: "read" }));
 
 /** Judges histories and counts those that are right: each of their orders must prove its partition, and hold nothing else. */
-function proved<Op, State>(
+async function proved<Op, State>(
   runs: number,
   history: fc.Arbitrary<readonly Operation<Op>[]>,
   model: Model<Op, State>,
-): { readonly [layer: string]: number } {
+): Promise<{ readonly [layer: string]: number }> {
   const seen: Record<string, number> = {};
-  fc.assert(
+  await fc.assert(
     fc.property(history, (operations) => {
       const { verdict, layer, orders } = checkLinearizable(operations, model, { withOrders: true });
       expect(orders !== undefined).toBe(verdict === "ok");
@@ -40,17 +40,17 @@ function proved<Op, State>(
 }
 
 describe("the order that is handed over proves a right history", () => {
-  it("of a register with distinct values, without a search", () => {
+  it("of a register with distinct values, without a search", async () => {
     const history = histories(READS_WRITES_AND_UNKNOWN, 9).map(distinctWrites);
-    expect(proved(800, history, register())["zones"]).toBeGreaterThan(80);
+    expect((await proved(800, history, register()))["zones"]).toBeGreaterThan(80);
   });
 
-  it("of a register that was searched", () => {
-    expect(proved(300, histories(REGISTER_OPS), casRegister())["search"]).toBeGreaterThan(15);
+  it("of a register that was searched", async () => {
+    expect((await proved(300, histories(REGISTER_OPS), casRegister()))["search"]).toBeGreaterThan(15);
   });
 
-  it("key by key", () => {
-    expect(proved(300, histories(KV_OPS), kv(""))["search"]).toBeGreaterThan(15);
+  it("key by key", async () => {
+    expect((await proved(300, histories(KV_OPS), kv("")))["search"]).toBeGreaterThan(15);
   });
 
   it("that was given as a witness, key by key", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkHistory } from "../../src/history/check-history.ts";
 import { checkLinearizable } from "../../src/history/linearizability/check.ts";
@@ -114,10 +114,10 @@ describe("readHistory", () => {
     expect(() => readHistory(text)).toThrow(message);
   });
 
-  it("ends a damaged text in a verdict or in one of its own errors", () => {
+  it("ends a damaged text in a verdict or in one of its own errors", async () => {
     const texts = [...Object.values(TEXTS), log(["txn", "[[:append 1 1] [:r 1 nil]]", "[[:append 1 1] [:r 1 [1]]]"])];
     const piece = fc.constantFrom("", "[", "]", "{", "}", '"', ":", "#", "\\", "nil", "[1 2]", "\n", "-1");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...texts), fc.nat(), fc.nat(8), piece, (text, place, cut, inserted) => {
         const at = place % text.length;
         try {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLinearizable } from "../../src/history/linearizability/check.ts";
 import { kv } from "../../src/history/linearizability/kv-model.ts";
@@ -25,9 +25,9 @@ import {
 import { isLinearizable } from "./brute-force.ts";
 
 /** Compares the search with the definition, and counts both answers: a fuzz that meets one of them alone shows nothing. */
-function compare<Op, State>(op: fc.Arbitrary<Op>, model: Model<Op, State>, runs = 1_500): void {
+async function compare<Op, State>(op: fc.Arbitrary<Op>, model: Model<Op, State>, runs = 1_500): Promise<void> {
   const seen = { ok: 0, violation: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(histories(op), (history) => {
       const expected = isLinearizable(history, model) ? "ok" : "violation";
       seen[expected]++;
@@ -89,9 +89,9 @@ describe("the search agrees with trying every order", () => {
 });
 
 describe("the search", () => {
-  it("finds orders that prove what it says", () => {
+  it("finds orders that prove what it says", async () => {
     let found = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(histories(REGISTER_OPS, 14), (history) => {
         const model = casRegister(0);
         const timeline = buildTimeline(history, [...history.keys()]);
@@ -106,8 +106,8 @@ describe("the search", () => {
     expect(found).toBeGreaterThan(50);
   });
 
-  it("says the same whether it is interrupted after each step or not at all, with a memory or without", () => {
-    fc.assert(
+  it("says the same whether it is interrupted after each step or not at all, with a memory or without", async () => {
+    await fc.assert(
       fc.property(histories(REGISTER_OPS, 10), (history) => {
         const timeline = buildTimeline(history, [...history.keys()]);
         const whole = new Search(casRegister(0), timeline, { ints: 1_000_000 });
@@ -125,9 +125,9 @@ describe("the search", () => {
 });
 
 describe("the test of zones", () => {
-  it("agrees with the search on the verdict, on the first operation that cannot be, and on the states before it", () => {
+  it("agrees with the search on the verdict, on the first operation that cannot be, and on the states before it", async () => {
     const seen = { ok: 0, violation: 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories(READS_AND_WRITES, 9), (some) => {
         const history = distinctWrites(some);
         const fast = checkLinearizable(history, register());

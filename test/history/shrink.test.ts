@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { checkLinearizable } from "../../src/history/linearizability/check.ts";
 import type { History, Operation } from "../../src/history/linearizability/operation.ts";
@@ -7,10 +7,10 @@ import { shrink } from "../../src/history/linearizability/shrink.ts";
 import { histories, REGISTER_OPS } from "./arbitraries.ts";
 import { isLinearizable } from "./brute-force.ts";
 
-it("removes nothing that would make a good history bad", () => {
+it("removes nothing that would make a good history bad", async () => {
   const model = casRegister(0);
   let smaller = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories(REGISTER_OPS, 7), fc.nat(6), (history, keep) => {
       fc.pre(keep < history.length && isLinearizable(history, model));
       const left = shrink({

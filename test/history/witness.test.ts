@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkHistory } from "../../src/history/check-history.ts";
 import type { ClientOperation, Datum } from "../../src/history/client-operation.ts";
@@ -96,18 +96,21 @@ const MODELS = {
   mutex: fc.tuple(fc.constantFrom("acquire", "release"), fc.constant(null)),
 } as const;
 
-it.each(Object.entries(MODELS))("every witness of a random history of a %s breaks the rule alone", (name, request) => {
-  const model = name as keyof typeof MODELS;
-  const outcome = fc.constantFrom("ok", "ok", "ok", "info", "fail");
-  const operations = fc.array(fc.tuple(request as fc.Arbitrary<[string, Datum]>, outcome, small, small), {
-    maxLength: 12,
-  });
-  const holds = fc.property(operations, (drawn) => {
-    const history = drawn.map(([[f, value], outcome, length, client], i): ClientOperation => {
-      return { process: `c${client}`, f, value, outcome, call: 100 * i, return: 100 * (i + length) + i + 1 };
+it.each(Object.entries(MODELS))(
+  "every witness of a random history of a %s breaks the rule alone",
+  async (name, request) => {
+    const model = name as keyof typeof MODELS;
+    const outcome = fc.constantFrom("ok", "ok", "ok", "info", "fail");
+    const operations = fc.array(fc.tuple(request as fc.Arbitrary<[string, Datum]>, outcome, small, small), {
+      maxLength: 12,
     });
-    for (const { operations: cited } of checkHistory(history, { model }).anomalies)
-      expect(checkHistory(cited, { model }).verdict).toBe("violated");
-  });
-  fc.assert(holds, { numRuns: 150 });
-});
+    const holds = fc.property(operations, (drawn) => {
+      const history = drawn.map(([[f, value], outcome, length, client], i): ClientOperation => {
+        return { process: `c${client}`, f, value, outcome, call: 100 * i, return: 100 * (i + length) + i + 1 };
+      });
+      for (const { operations: cited } of checkHistory(history, { model }).anomalies)
+        expect(checkHistory(cited, { model }).verdict).toBe("violated");
+    });
+    await fc.assert(holds, { numRuns: 150 });
+  },
+);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { encodeFrame, FrameError, FrameReader } from "../../src/live/frames.ts";
 
@@ -24,8 +24,8 @@ function readUntilRefused(bytes: Buffer): { values: unknown[]; isRefused: boolea
 }
 
 describe("frames", () => {
-  it("come out as they went in, wherever the stream is cut", () => {
-    fc.assert(
+  it("come out as they went in, wherever the stream is cut", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.json(), { maxLength: 5 }), fc.array(fc.nat(), { maxLength: 10 }), (texts, places) => {
         const stream = Buffer.concat(texts.map(encodeFrame));
         expect(readAll(new FrameReader(), cut(stream, places))).toEqual(
@@ -35,8 +35,8 @@ describe("frames", () => {
     );
   });
 
-  it("are never altered by a changed bit: what is read is a prefix of what was sent", () => {
-    fc.assert(
+  it("are never altered by a changed bit: what is read is a prefix of what was sent", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.json(), { minLength: 1, maxLength: 4 }), fc.nat(), (texts, place) => {
         const stream = Buffer.concat(texts.map(encodeFrame));
         const bit = place % (stream.length * 8);

@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { encodePlain } from "../../src/live/frames.ts";
 import { FaultlineError } from "../../src/ports/errors.ts";
 import type { Plain } from "../../src/ports/transport.ts";
 
 describe("encodePlain", () => {
-  it("writes what reads back equal", () => {
+  it("writes what reads back equal", async () => {
     const plain = fc.jsonValue() as fc.Arbitrary<Plain>;
-    fc.assert(
+    await fc.assert(
       fc.property(plain, (value) => {
         expect(JSON.parse(encodePlain(value))).toEqual(normal(value));
       }),

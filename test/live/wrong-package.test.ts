@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { loadPackages } from "../../src/integrations/bullmq/connect.ts";
 import { honoGuard } from "../../src/live/hono-guard.ts";
 import { IoRedisClient, type IoRedisLike } from "../../src/live/ioredis-client.ts";
 import { installedVersion } from "../../src/live/wrong-package.ts";
-import { nodeProblem, NODE_VERSIONS } from "../../src/ports/node-version.ts";
+import { nodeProblem, NODE_MAJOR_MIN } from "../../src/ports/node-version.ts";
 import { GuardWorld } from "../components/guard/guard-world.ts";
 
 describe("a package that the project brings in another version", () => {
@@ -35,7 +35,14 @@ describe("a package that the project brings in another version", () => {
 describe("the versions of Node", () => {
   it("are those of package.json, and this one is among them", () => {
     const { engines } = JSON.parse(readFileSync("package.json", "utf8")) as { engines: { node: string } };
-    expect(NODE_VERSIONS).toBe(engines.node);
+    expect(engines.node).toBe(`>=${NODE_MAJOR_MIN}.0.0`);
     expect(nodeProblem()).toBeUndefined();
+  });
+
+  it("exclude an older one, which is named", () => {
+    const versions = vi.spyOn(process, "versions", "get").mockReturnValue({ ...process.versions, node: "24.9.0" });
+    const problem = nodeProblem();
+    versions.mockRestore();
+    expect(problem).toContain("needs Node.js 26 or later; this is 24.9.0");
   });
 });

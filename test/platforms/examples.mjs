@@ -1,8 +1,8 @@
-// Every example with only Node.js programs must have one digest in two checkouts, and on each Node.js in FAULTLINE_TEST_NODES.
+// Every example with only Node.js programs must have one digest in two checkouts.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { globSync } from "tinyglobby";
 
@@ -23,9 +23,9 @@ const files = globSync("examples/**/*.{yaml,ts}", { cwd: root, ignore: ["**/node
   .sort();
 
 /** @returns the digests by file and scenario. */
-function runAll(node, cwd) {
+function runAll(cwd) {
   const args = ["dist/cli/start.js", "run", ...files, "--seed", "1", "--json", "--no-report"];
-  const { stdout, stderr } = spawnSync(node, args, { cwd, encoding: "utf8", maxBuffer: 1 << 30 });
+  const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: "utf8", maxBuffer: 1 << 30 });
   const results = stdout.split("\n").flatMap((line) => (line.startsWith("{") ? JSON.parse(line) : []));
   if (results.length < files.length) throw new Error(`${results.length} results of ${files.length} files:\n${stderr}`);
   return new Map(results.map(({ source, scenarioName, digest }) => [`${source.path} ${scenarioName}`, digest]));
@@ -36,15 +36,15 @@ const copy = join(top, "another place", "checkout");
 for (const part of ["package.json", "dist", "vendor", "examples", "node_modules"])
   cpSync(join(root, part), join(copy, part), { recursive: true, verbatimSymlinks: true });
 
-const nodes = (process.env.FAULTLINE_TEST_NODES ?? "").split(delimiter).filter((node) => node !== "");
-const own = runAll(process.execPath, root);
-const others = (nodes.length === 0 ? [process.execPath] : nodes).map((node) => ({ node, digests: runAll(node, copy) }));
+const own = runAll(root);
+const other = runAll(copy);
 rmSync(top, { recursive: true });
 
 for (const [name, digest] of own) {
-  const differing = others.filter(({ digests }) => digests.get(name) !== digest);
-  console.log(`${differing.length === 0 ? "✓" : "✗"} ${digest} ${name}`);
-  for (const { node, digests } of differing) console.log(`  ${digests.get(name)} with ${node}`);
-  if (differing.length > 0) process.exitCode = 1;
+  const isEqual = other.get(name) === digest;
+  console.log(`${isEqual ? "✓" : "✗"} ${digest} ${name}`);
+  if (isEqual) continue;
+  console.log(`  ${other.get(name)} in the other checkout`);
+  process.exitCode = 1;
 }
-console.log(`${own.size} examples, here and in another checkout on ${others.length} versions of Node.js`);
+console.log(`${own.size} examples, here and in another checkout`);

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 const COMMAND_MS = 900_000;
 const QUIET = { NO_COLOR: "1", WINEDEBUG: "-all", WINEDLLOVERRIDES: "mscoree,mshtml=" };
 
-/** The output goes to a file, because Node.js cannot write to a Unix pipe in Wine 8. */
+/** The output goes to a file, since a Wine server that outlives the command would keep a pipe open. */
 function run(cwd, [command, ...args], variables) {
   const file = `${cwd}.out`;
   const out = openSync(file, "w");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Caches } from "../../src/ports/caches.ts";
 import { NodeMap } from "../../src/ports/node-map.ts";
@@ -6,9 +6,9 @@ import type { NodeId } from "../../src/ports/node.ts";
 
 const NAMES = ["n1", "n2", "n10", "__proto__", "c1"] as NodeId[];
 
-it("gives each of several maps the values and the order that a Map has", () => {
+it("gives each of several maps the values and the order that a Map has", async () => {
   const step = fc.tuple(fc.nat(2), fc.constantFrom(...NAMES), fc.nat(3));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const shared = new Caches();
       const pairs = [shared, shared, undefined].map((caches) => ({

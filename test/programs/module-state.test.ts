@@ -16,8 +16,6 @@ it("production code keeps no process-wide cache", () => {
     // Belong to each pool, and end with it.
     "src/components/lock/postgres/backend-budget.ts budgets",
     "src/components/lock/postgres/pools.ts watchedPools",
-    // Belongs to each signal, and ends with the last call that follows it.
-    "src/components/lock/signals.ts followers",
     // Belongs to each election, and ends with it.
     "src/components/split-brain/start-watch.ts unfenced",
     // The folders and files that this process owns.

@@ -3,7 +3,7 @@
 // CHECKOUT names another built checkout to test, and FC_SEED other sequences.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Redis } from "ioredis";
 import { expect, it, vi } from "vitest";
 import type { Acquisition, HeldLock, RedisLock } from "../../src/components/lock/index.ts";
@@ -169,7 +169,7 @@ function compareSequences(book: Book, numRuns: number): Promise<void> {
   const step = fc.constantFrom(...(Object.keys(SERVER_EVENTS) as Step[]), ...CLIENT_STEPS);
   const sequence = fc.array(step, { minLength: 6, maxLength: 20, size: "max" });
   const twoReplicasJoin: Step[] = ["a replica joins", "askFromNewClient", "a replica joins"];
-  const property = fc.asyncProperty(sequence, (steps) => compareReleases(book, steps));
+  const property = fc.property(sequence, (steps) => compareReleases(book, steps));
   return fc.assert(property, { numRuns, examples: [[twoReplicasJoin]], endOnFailure: true });
 }
 

@@ -4,7 +4,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import pg from "pg";
 import postgres from "postgres";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -481,7 +481,7 @@ function compareSequences(layout: Layout, numRuns: number, conditions?: Conditio
     isNew: fc.boolean(),
     isCommon: fc.boolean(),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.constantFrom(...CLIENTS),
     fc.constantFrom(1, 3, 12),
     fc.array(step, { minLength: 20, maxLength: 40, size: "max" }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseSeeds } from "../../src/runner/seeds.ts";
 
@@ -30,9 +30,9 @@ describe("a list of seeds", () => {
     },
   );
 
-  it("gives each place another seed", () => {
+  it("gives each place another seed", async () => {
     const pieces = fc.uniqueArray(fc.nat(30), { minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(pieces, (numbers) => {
         const text = numbers.map((n) => `${String(n * 10)}..${String(n * 10 + 9)}`).join(",");
         expect(new Set(all(text)).size).toBe(numbers.length * 10);

@@ -1,5 +1,5 @@
 // Random SQL for `sqlite-copies.mjs`: every function that an engine lists, on tables of every shape.
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Tables that each run begins with, one transaction each. */
 export const SHAPES = [

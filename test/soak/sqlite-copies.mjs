@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SHAPES, sqlStatements } from "./sql-statements.mjs";
 
 const PER_RUN = 50;
@@ -28,7 +28,7 @@ export async function compareCopies({ system, engines, seed, statements }) {
       engine.close();
     }
     const known = [...new Map(functions.map((one) => [`${one.name}/${String(one.narg)}`, one])).values()];
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(sqlStatements(known), { minLength: PER_RUN, maxLength: PER_RUN }),
       async (run) => {
         const pair = await Promise.all([0, 1].map(open));

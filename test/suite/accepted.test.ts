@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatAccepted, parseAccepted } from "../../src/suite/accepted-file.ts";
 import { compareCosts } from "../../src/suite/compare.ts";
@@ -47,12 +47,12 @@ describe("the file of accepted results", () => {
     },
   );
 
-  it("keeps any valid name and any id as text", () => {
+  it("keeps any valid name and any id as text", async () => {
     const text = fc.oneof(
       fc.string({ minLength: 1, unit: "grapheme" }),
       fc.constantFrom("007", "1.0", "null", "fails", "a: b #c", "<<", "__proto__"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         text.filter((name) => incidentsSchema.safeParse({ add: [{ name, faults: [{}] }] }).success),
         text,
@@ -75,8 +75,8 @@ describe("the file of accepted results", () => {
     expect(() => parseAccepted(text, "a")).toThrow(message);
   });
 
-  it("has no other error, however it is damaged", () => {
-    fc.assert(
+  it("has no other error, however it is damaged", async () => {
+    await fc.assert(
       fc.property(fc.nat(VERSION_1.length), fc.nat(20), fc.string(), (at, length, text) => {
         try {
           return parseAccepted(VERSION_1.slice(0, at) + text + VERSION_1.slice(at + length), "a") instanceof Map;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { assignShards } from "../../src/suite/shard.ts";
 
@@ -6,9 +6,9 @@ it("deals tests of equal weight to the shards in turn", () => {
   expect(assignShards([1, 1, 1, 1, 1], 3)).toEqual([1, 2, 3, 1, 2]);
 });
 
-it("keeps any two shards within the weight of one test", () => {
+it("keeps any two shards within the weight of one test", async () => {
   const weights = fc.array(fc.integer({ min: 0, max: 1_000 }), { minLength: 1, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(weights, fc.integer({ min: 1, max: 8 }), (all, count) => {
       const shards = assignShards(all, count);
       const loads = Array.from({ length: count }, (_, i) =>

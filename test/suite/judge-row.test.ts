@@ -1,5 +1,5 @@
 // What a change of a row comes to, from its timings through the file of accepted results.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatAccepted, parseAccepted } from "../../src/suite/accepted-file.ts";
 import { countNeededTimings, judgeRow } from "../../src/suite/judge-row.ts";
@@ -197,11 +197,11 @@ describe("the rule", () => {
     expect([15, 16].map((value) => judge(at(value), accept(at(5))).change)).toEqual(["same", "worse"]);
   });
 
-  it("never passes more under a stricter margin", () => {
+  it("never passes more under a stricter margin", async () => {
     const values = fc.array(fc.nat(6), { minLength: 8, maxLength: 8 });
     const lost = (counts: number[]) =>
       counts.map((value) => timing({}, { metrics: { lost: { value, unit: "count" } } }));
-    fc.assert(
+    await fc.assert(
       fc.property(values, values, fc.nat(6), fc.boolean(), (before, after, margin, isNew) => {
         const old = accept(lost(isNew ? before.map(() => 0) : before));
         const isRed = (own: object) => {
@@ -388,13 +388,13 @@ describe("an upgrade", () => {
   });
 });
 
-it("the file gives each row back its work, its zeros and its settings, whatever the other rows have", () => {
+it("the file gives each row back its work, its zeros and its settings, whatever the other rows have", async () => {
   const work = fc.constantFrom("POST /a", "007", "a: b #c", "fails", "x".repeat(1_100), 'SELECT "a" FROM b to db');
   const row = fc.tuple(
     fc.dictionary(work, fc.nat(3), { minKeys: 1 }),
     fc.constantFrom({}, { margin: "lost 1" }, { checks: "all" }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row, { minLength: 1, maxLength: 4 }), (rows) => {
       const costs = rows.map(([down, settings]) => judge(eight(timing(down)), undefined, { row: settings }).cost!);
       const text = formatAccepted(new Map(costs.map((cost, i) => [`row ${i}`, cost])));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatDuration, formatSeconds, parseDuration } from "../../src/text/units.ts";
 
@@ -41,8 +41,8 @@ describe("formatDuration", () => {
     expect(formatDuration(micros)).toBe(text);
   });
 
-  it("is read back as it was", () => {
-    fc.assert(
+  it("is read back as it was", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (micros) => {
         expect(parseDuration(formatDuration(micros))).toBe(micros);
       }),

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeTrace, encodeTrace, TraceFormatError } from "../../src/trace/codec.ts";
 import type { Fields } from "../../src/data/plain.ts";
@@ -26,8 +26,8 @@ function traceOf(points: readonly { node: string; point: string; fields?: Fields
 }
 
 describe("trace codec", () => {
-  it("gives back every record", () => {
-    fc.assert(
+  it("gives back every record", async () => {
+    await fc.assert(
       fc.property(fc.array(point, { maxLength: 50 }), (points) => {
         const trace = traceOf(points);
         expect([...decodeTrace(encodeTrace(trace))]).toEqual([...trace]);

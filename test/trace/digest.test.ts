@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeTrace, encodeTrace } from "../../src/trace/codec.ts";
 import { Digest } from "../../src/trace/digest.ts";
@@ -137,7 +137,7 @@ describe("digest", () => {
     expect(new Set(digests).size).toBe(digests.length);
   });
 
-  it("tells apart sequences of records that differ in one integer, or in the hash of one text", () => {
+  it("tells apart sequences of records that differ in one integer, or in the hash of one text", async () => {
     const COLUMNS = 10;
     const cell = (column: number): fc.Arbitrary<number> =>
       [0, 1, 2, 4, 7].includes(column) ? fc.integer() : fc.nat(19);
@@ -151,7 +151,7 @@ describe("digest", () => {
       }
       return digest.value();
     };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(record, { minLength: 1, maxLength: 10 }),
         record,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Interner } from "../../src/trace/interner.ts";
 
@@ -6,12 +6,12 @@ import { Interner } from "../../src/trace/interner.ts";
 const text = fc.string({ unit: fc.constantFrom("a", "b", "1", "ž"), maxLength: 3 });
 
 describe("NameNumbers", () => {
-  it("knows every text by its number, whatever was asked for between", () => {
+  it("knows every text by its number, whatever was asked for between", async () => {
     const step = fc.oneof(
       fc.record({ set: text, number: fc.nat(1_000) }),
       fc.record({ get: fc.array(text, { minLength: 1 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const table = new Interner();
         const model = new Map<string, number>();

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { OpenCalls } from "../../src/trace/open-calls.ts";
 
-it("holds open calls as a map does, also where their places collide", () => {
+it("holds open calls as a map does, also where their places collide", async () => {
   const step = fc.record({ gap: fc.integer({ min: 1, max: 16 }), back: fc.nat(40) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 60 }), (steps) => {
       const calls = new OpenCalls<number>();
       const model = new Map<number, number>();

@@ -1,7 +1,7 @@
 // Changes that are irrelevant to a bug leave the verdicts as they are. The runs need module hooks, so they have a process of their own.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { longCount } from "../long-count.ts";
 

@@ -129,7 +129,7 @@ function findStyle(
   const source = findOwnSource(folder);
   const ownInstall =
     source === undefined ? { fillIn: `install Faultline with ${formatOwnInstall()}` } : formatOwnInstall(source);
-  const corepack = `${setup.hasCorepack ? "" : "npm install --global --force corepack && "}corepack enable`;
+  const corepack = "npm install --global --force corepack && corepack enable";
   const style = {
     runner,
     manager,

@@ -1,5 +1,6 @@
 // The steps that give a machine of GitHub the runtimes and the servers of a stack.
 import { join, resolve } from "node:path";
+import { NODE_MAJOR_MIN } from "../../ports/node-version.ts";
 import { findProduct } from "./compose/own-image.ts";
 import { formatPath, isFile, listAncestors, readCode, readPackage } from "./files.ts";
 import type { RepositoryPlace } from "./repository-place.ts";
@@ -9,12 +10,9 @@ import type { WorkflowStep } from "./workflow-template.ts";
 export interface WorkflowSetup {
   /** From the checkout on, up to the project's own install. */
   readonly steps: readonly WorkflowStep[];
-  /** False if its Node.js may come without Corepack, as versions from 25 on do. */
-  readonly hasCorepack: boolean;
   readonly gaps: readonly string[];
 }
 
-const NODE = { usual: 24, oldest: [20, 19], lastWithCorepack: 24 } as const;
 const VERSION_FILES = [".nvmrc", ".node-version"];
 
 /** By the name of an image: the action that installs its runtime, and the input for the version. */
@@ -54,7 +52,7 @@ export function planWorkflowSetup(project: string, nodes: readonly NodeDraft[], 
       ...(isFile(join(top, ".gitmodules")) && { submodules: "recursive" }),
     },
   };
-  const { inputs, version, gaps } = chooseNodeVersion({ project: resolve(project), top }, nodes);
+  const { inputs, gaps } = chooseNodeVersion({ project: resolve(project), top }, nodes);
   const runtimes = Object.entries(RUNTIMES).flatMap(([product, [uses, input]]) => {
     const own = findImageVersion(
       nodes.filter(({ foreign }) => foreign !== undefined),
@@ -64,7 +62,6 @@ export function planWorkflowSetup(project: string, nodes: readonly NodeDraft[], 
   });
   return {
     steps: [checkout, { uses: "actions/setup-node@v7", with: inputs }, ...runtimes, ...listServerSteps(nodes)],
-    hasCorepack: Number.parseInt(version, 10) <= NODE.lastWithCorepack,
     gaps,
   };
 }
@@ -81,8 +78,8 @@ function findImageVersion(nodes: readonly NodeDraft[], product: string): string 
 function chooseNodeVersion(
   { project, top }: { readonly project: string; readonly top: string },
   nodes: readonly NodeDraft[],
-): { inputs: Record<string, string>; version: string; gaps: string[] } {
-  const usual = { inputs: { "node-version": `${NODE.usual}` }, version: `${NODE.usual}`, gaps: [] };
+): { inputs: Record<string, string>; gaps: string[] } {
+  const usual = { inputs: { "node-version": `${NODE_MAJOR_MIN}` }, gaps: [] };
   const ofImage = findImageVersion(
     nodes.filter(({ foreign }) => foreign === undefined),
     "node",
@@ -91,7 +88,7 @@ function chooseNodeVersion(
   const file = folders.flatMap((folder) => VERSION_FILES.map((name) => join(folder, name))).find(isFile);
   const range = readPackage(project).engines?.["node"];
   // A range that only has a lower bound allows the usual version.
-  const isOpen = /^>=?\s*[\d.x]+$/.test(range ?? "") && Number(/\d+/.exec(range ?? "")?.[0]) < NODE.usual;
+  const isOpen = /^>=?\s*[\d.x]+$/.test(range ?? "") && Number(/\d+/.exec(range ?? "")?.[0]) < NODE_MAJOR_MIN;
   const ofEngines = isOpen
     ? undefined
     : range
@@ -102,9 +99,8 @@ function chooseNodeVersion(
   if (version === undefined) return usual;
   const isFromEngines = ofImage === undefined && file === undefined;
   const wanted = isFromEngines ? (version.split(".")[0] as string) : version;
-  const [major = NaN, minor = Infinity] = wanted.split(".").map(Number);
-  if (major < NODE.oldest[0] || (major === NODE.oldest[0] && minor < NODE.oldest[1])) {
-    const gap = `The project uses Node.js ${version}, but Faultline needs ${NODE.oldest.join(".")} or later, so the workflow takes ${NODE.usual}.`;
+  if (Number.parseInt(wanted, 10) < NODE_MAJOR_MIN) {
+    const gap = `The project uses Node.js ${version}, but Faultline needs ${NODE_MAJOR_MIN} or later, so the workflow takes ${NODE_MAJOR_MIN}.`;
     return { ...usual, gaps: [gap] };
   }
   // The paths of actions begin at the top of the repository.
@@ -112,7 +108,7 @@ function chooseNodeVersion(
     ofImage === undefined && file !== undefined
       ? { "node-version-file": JSON.stringify(formatPath(top, file)) }
       : { "node-version": JSON.stringify(wanted) };
-  return { inputs, version: wanted, gaps: [] };
+  return { inputs, gaps: [] };
 }
 
 function listServerSteps(nodes: readonly NodeDraft[]): WorkflowStep[] {

@@ -1,26 +1,11 @@
-/** The callbacks of each signal, which share one listener. Node.js 20 warns at the eleventh listener of a signal. */
-const followers = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly listener: () => void }>();
-
 /**
- * Calls back when a signal aborts, which it has not done yet. Any number of calls may follow one signal, such as that of a shutdown.
+ * Calls back when a signal aborts, which it has not done yet.
  *
  * @returns the function that stops following, after which the signal keeps nothing of this call.
  */
 export function followSignal(signal: AbortSignal, onAbort: () => void): () => void {
-  let shared = followers.get(signal);
-  if (shared === undefined) {
-    const callbacks = new Set<() => void>();
-    shared = { callbacks, listener: () => callbacks.forEach((callback) => callback()) };
-    followers.set(signal, shared);
-    signal.addEventListener("abort", shared.listener);
-  }
-  const { callbacks, listener } = shared;
-  callbacks.add(onAbort);
-  return () => {
-    if (!callbacks.delete(onAbort) || callbacks.size > 0) return;
-    followers.delete(signal);
-    signal.removeEventListener("abort", listener);
-  };
+  signal.addEventListener("abort", onAbort);
+  return () => signal.removeEventListener("abort", onAbort);
 }
 
 /**

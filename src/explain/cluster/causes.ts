@@ -157,19 +157,17 @@ function findSilence(run: ClusterRun, node: string, at: Moment, to?: string): Re
   const cuts = listCuts(run, node, at, to);
   if (cuts.length > 0) return cuts;
   const moment = { node, explains: at.record, at: Math.min(at.record, run.trace.count - 1), since: -1, family: "" };
-  return (
-    findLossBursts(run.trace, [moment])
-      .filter(({ isToNode, count }) => !isToNode && count >= SILENCE_MIN)
-      .map(({ drop }) => run.trace.record(drop))
-      // A message to a node that is down says nothing about its sender.
-      .filter(
-        (drop) =>
-          drop.kind === "dropped" &&
-          drop.fault !== "" &&
-          (to === undefined ? run.members.includes(drop.node) : drop.node === to),
-      )
-      .map(({ id }) => id)
-  );
+  return findLossBursts(run.trace, [moment])
+    .filter(({ isToNode, count }) => !isToNode && count >= SILENCE_MIN)
+    .map(({ drop }) => run.trace.record(drop))
+    // A message to a node that is down says nothing about its sender.
+    .filter(
+      (drop) =>
+        drop.kind === "dropped" &&
+        drop.fault !== "" &&
+        (to === undefined ? run.members.includes(drop.node) : drop.node === to),
+    )
+    .map(({ id }) => id);
 }
 
 /** The messages whose handling led to a record without a timer in between, the nearest first. */

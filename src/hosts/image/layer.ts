@@ -2,10 +2,8 @@
 import { createHash } from "node:crypto";
 import { closeSync, createReadStream, openSync, readSync } from "node:fs";
 import { pipeline } from "node:stream/promises";
-import { createGunzip } from "node:zlib";
-import { Decompress } from "fzstd";
-import { Parser } from "tar/parse";
-import type { ReadEntry } from "tar/read-entry";
+import { createGunzip, createZstdDecompress } from "node:zlib";
+import { Parser, type EntryData, type ParseEvent } from "tar/core/raw";
 import { ImageError } from "./image-error.ts";
 
 const CHUNK_BYTES = 256 * 1_024;
@@ -21,42 +19,54 @@ export interface LayerOptions {
   readonly digest?: string;
 }
 
-/**
- * @param onEntry  Must take the content of each entry at once, with `on("data")` or `resume()`.
- * @throws {ImageError} if the file is no tar archive, or is damaged.
- */
-export async function readLayer(
-  file: string,
-  options: LayerOptions,
-  onEntry: (entry: ReadEntry) => void,
-): Promise<void> {
+/** Receives the entries of a layer in their order, each with the parts of its content. */
+export interface LayerReader {
+  begin(entry: EntryData): void;
+  write(bytes: Uint8Array): void;
+  end(): void;
+}
+
+/** @throws {ImageError} if the file is no tar archive, or is damaged. */
+export async function readLayer(file: string, options: LayerOptions, reader: LayerReader): Promise<void> {
   const { title, digest } = options;
   const refuse = (reason: string): ImageError =>
     new ImageError(`${title} is damaged: ${reason}. Save or copy the image again.`);
   const hash = digest === undefined ? undefined : createHash("sha256");
-  let last: ReadEntry | undefined;
+  let last: { readonly path: string; remain: number } | undefined;
+  const refuseArchive = (reason: string): ImageError =>
+    last === undefined ? new ImageError(`${title} is no tar archive.`) : refuse(reason);
   const parser = new Parser({
-    onReadEntry: (entry) => onEntry((last = entry)),
     // The other warnings concern an empty archive and the padding at its end, both of which tools for images allow.
     onwarn(code, message) {
-      if (code === "TAR_BAD_ARCHIVE") return;
-      throw last === undefined ? new ImageError(`${title} is no tar archive.`) : refuse(message);
+      if (code !== "TAR_BAD_ARCHIVE") throw refuseArchive(message);
     },
   });
-  parser.on("ignoredEntry", ({ path, type }: ReadEntry) => {
-    throw new ImageError(`${title} has the entry ${path} of the type ${type}, which Faultline cannot unpack.`);
-  });
+  const handle = (event: ParseEvent): void => {
+    if (event.type === "entry") {
+      const { path, type, size, ignore } = event.entry;
+      if (ignore)
+        throw new ImageError(`${title} has the entry ${path} of the type ${type}, which Faultline cannot unpack.`);
+      last = { path, remain: size };
+      reader.begin(event.entry);
+    } else if (event.type === "body") {
+      if (last !== undefined) last.remain -= event.data.length;
+      reader.write(event.data);
+    } else if (event.type === "entryEnd") reader.end();
+  };
   try {
     await decompress(file, title, (bytes) => {
       hash?.update(bytes);
-      parser.write(bytes);
+      parser.push(bytes);
+      for (let event = parser.next(); event !== undefined; event = parser.next()) handle(event);
     });
   } catch (error) {
-    // zlib's codes begin with Z_, and those of fzstd are numbers.
-    if (!/^(?:Z_|\d+$)/.test(String((error as { code?: unknown }).code))) throw error;
-    throw refuse((error as Error).message);
+    const { code = "", message } = error as NodeJS.ErrnoException;
+    if (code.startsWith("TAR_")) throw refuseArchive(message);
+    throw /^Z(?:STD)?_/.test(code) ? refuse(message) : error;
   }
   if (last !== undefined && last.remain > 0) throw refuse(`it ends within ${last.path}`);
+  // A layer may end without the padding of its last file.
+  reader.end();
   if (hash !== undefined && `sha256:${hash.digest("hex")}` !== digest) throw refuse("its content has another digest");
 }
 
@@ -65,21 +75,12 @@ async function decompress(file: string, title: string, onBytes: (bytes: Buffer) 
   const other = Object.entries(OTHER_FORMATS).find(([, pattern]) => pattern.test(magic))?.[0];
   if (other !== undefined) throw new ImageError(`${title} is in ${other}; expected plain tar, gzip or zstd.`);
   const source = createReadStream(file, { highWaterMark: CHUNK_BYTES });
-  const drain = (take: (bytes: Buffer) => void) => async (chunks: AsyncIterable<Buffer>) => {
-    for await (const chunk of chunks) take(chunk);
-  };
-  if (GZIP.test(magic)) {
-    const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
-    // An error of either stream also ends the loop, which reports it.
-    const piped = pipeline(source, gunzip).catch(() => undefined);
-    await drain(onBytes)(gunzip);
-    return piped;
-  }
-  if (!ZSTD.test(magic)) return drain(onBytes)(source);
-  // Node.js has zstd only from 22.15 on.
-  const zstd = new Decompress((bytes) => onBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)));
-  await drain((bytes) => void zstd.push(bytes))(source);
-  zstd.push(new Uint8Array(), true);
+  const createDecoder = GZIP.test(magic) ? createGunzip : ZSTD.test(magic) ? createZstdDecompress : undefined;
+  const decoder = createDecoder?.({ chunkSize: CHUNK_BYTES });
+  // An error of either stream also ends the loop, which reports it.
+  const piped = decoder && pipeline(source, decoder).catch(() => undefined);
+  for await (const chunk of decoder ?? source) onBytes(chunk as Buffer);
+  await piped;
 }
 
 function readMagic(file: string): string {

@@ -4,7 +4,7 @@
 // whose folders this class has created, so no entry reaches outside, whatever its name or the links before it.
 import * as fs from "node:fs";
 import { posix } from "node:path";
-import type { ReadEntry } from "tar/read-entry";
+import type { EntryData } from "tar/core/raw";
 import { ImageError } from "./image-error.ts";
 import { readLayer, type LayerOptions } from "./layer.ts";
 import type { Ownership } from "./owners.ts";
@@ -36,7 +36,7 @@ export class Tree {
   readonly #bytesMax: number;
   readonly #top: Children = new Map();
   #layer = 0;
-  #openFile: number | undefined;
+  #openFile: { readonly fd: number; readonly mode: number; readonly seconds: number } | undefined;
 
   constructor(root: string, bytesMax: number) {
     this.root = root;
@@ -48,9 +48,10 @@ export class Tree {
   async addLayer(file: string, options: LayerOptions): Promise<void> {
     this.#layer++;
     try {
-      await readLayer(file, options, (entry) => {
-        this.#addEntry(entry);
-        entry.resume();
+      await readLayer(file, options, {
+        begin: (entry) => this.#addEntry(entry),
+        write: (bytes) => this.#openFile && fs.writeFileSync(this.#openFile.fd, bytes),
+        end: () => this.#closeFile(),
       });
     } finally {
       this.#closeFile();
@@ -66,7 +67,7 @@ export class Tree {
     }
   }
 
-  #addEntry(written: ReadEntry): void {
+  #addEntry(written: EntryData): void {
     const { type, size, linkpath = "" } = written;
     if (`${written.path}${linkpath}`.includes("\0") || linkpath.startsWith(STUB_MARK))
       throw new ImageError(
@@ -91,7 +92,7 @@ export class Tree {
       fs.symlinkSync(linkpath, this.root + path);
       siblings.set(name, { ...facts, mode: PERMISSIONS, target: linkpath });
     } else if (type.endsWith("File")) {
-      this.#writeFile(path, written, facts);
+      this.#beginFile(path, written, facts);
       siblings.set(name, facts);
     }
     // Devices and named pipes are left out. A node has a /dev of its own.
@@ -177,20 +178,18 @@ export class Tree {
   }
 
   /** Python and Java compare the times of their files with those in their caches. */
-  #writeFile(path: string, written: ReadEntry, entry: Entry): void {
-    const file = (this.#openFile = fs.openSync(this.root + path, "wx"));
+  #beginFile(path: string, written: EntryData, entry: Entry): void {
     const seconds = Math.max(0, Math.floor((written.mtime?.getTime() ?? 0) / 1_000)) || 0;
-    written.on("end", () => {
-      fs.fchmodSync(file, findRealMode(entry));
-      fs.futimesSync(file, seconds, seconds);
-      this.#closeFile();
-    });
-    written.on("data", (bytes) => fs.writeFileSync(file, bytes));
+    this.#openFile = { fd: fs.openSync(this.root + path, "wx"), mode: findRealMode(entry), seconds };
   }
 
   #closeFile(): void {
-    if (this.#openFile !== undefined) fs.closeSync(this.#openFile);
+    if (this.#openFile === undefined) return;
+    const { fd, mode, seconds } = this.#openFile;
     this.#openFile = undefined;
+    fs.fchmodSync(fd, mode);
+    fs.futimesSync(fd, seconds, seconds);
+    fs.closeSync(fd);
   }
 }
 

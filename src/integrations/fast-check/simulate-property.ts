@@ -79,7 +79,7 @@ async function checkProperty<Value>(
   let failed: FailedScript | undefined;
   /** An error outside any script, such as an invalid scenario or the test's timeout. Shrinking would not help. */
   let fatal: { readonly error: unknown } | undefined;
-  const property = fc.asyncProperty(arbitrary, async (value) => {
+  const property = fc.property(arbitrary, async (value) => {
     const run = async (sim: Sim): Promise<void> => {
       if ((await script(sim, value)) === false)
         throw site.blame(new ScriptError("SCRIPT_FALSE", "The script of the property returned false."));
@@ -96,10 +96,14 @@ async function checkProperty<Value>(
     failed = found ?? failed;
     return found === undefined;
   });
-  const details = await fc.check(property, { ...beginning, numRuns: runs });
+  let details: fc.RunDetails<[Value]> | undefined;
+  const plugins: fc.Plugin<[Value]>[] = [() => ({ onAllRunsComplete: (own) => void (details = own) })];
+  const rejection = await fc
+    .assert(property, { ...beginning, numRuns: runs, plugins })
+    .catch((error: unknown) => error as Error);
   if (fatal !== undefined) throw fatal.error;
-  if (!details.failed) return;
-  if (failed === undefined) throw site.blame(new Error(fc.defaultReportMessage(details)));
+  if (rejection === undefined) return;
+  if (failed === undefined || details === undefined) throw site.blame(rejection);
 
   const error = await reportFailure(failed, {
     reports: reportsOf(options.reports, process.env),

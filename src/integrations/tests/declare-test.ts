@@ -1,4 +1,3 @@
-import { types } from "node:util";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
@@ -85,5 +84,5 @@ export function addNotes(thrown: unknown, notes: readonly string[]): void {
 
 /** Jest runs tests in a realm with another class `Error`. */
 export function isError(thrown: unknown): thrown is Error {
-  return thrown instanceof Error || types.isNativeError(thrown) || thrown instanceof DOMException;
+  return thrown instanceof Error || Error.isError(thrown) || thrown instanceof DOMException;
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { HostedProgram } from "../../sim/node/loader/hosted.ts";
-import { findOtherRuntime } from "../../ports/node-version.ts";
+import { findOtherRuntime, nodeProblem } from "../../ports/node-version.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import type { HostedProgramOptions } from "../../sim/node/loader/start-process.ts";
 import type { Scenario } from "../scenario/model.ts";
@@ -65,7 +65,9 @@ function byPath([a]: readonly [string, string], [b]: readonly [string, string]):
 
 /** A simulated process is built from the internals of Node.js. */
 function requireNodeJs(program: string): void {
+  const problem = nodeProblem();
   const runtime = findOtherRuntime();
+  if (runtime === undefined && problem !== undefined) throw new ScenarioError({ code: "RUNTIME", message: problem });
   if (runtime === undefined) return;
   throw new ScenarioError({
     code: "RUNTIME",

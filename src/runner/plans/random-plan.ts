@@ -1,4 +1,5 @@
 import * as fc from "fast-check";
+import { xorshift128plus } from "pure-rand/generator/xorshift128plus";
 import type { Micros } from "../../trace/record.ts";
 import type { GeneratedKind } from "../../sim/faults/fault.ts";
 import { hashText } from "../../data/hash.ts";
@@ -199,9 +200,10 @@ function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Sur
 /** The scenario that a seed runs: see {@link faultsArbitrary}; what its plan varies is drawn first, from streams of its own. */
 export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget, survey?: Survey): LoadedScenario {
   const arbitrary = faultsArbitrary(drawVariations(template, seed), budget, survey);
-  const drawn = fc.sample(fc.noBias(arbitrary), { seed: hashText(`plan/${seed}`)[0], numRuns: 1 })[0];
-  if (drawn === undefined) throw new Error("No faults were generated.");
-  return drawn;
+  // The first value that `fc.sample` gives for this seed, which it gives only asynchronously.
+  const generator = xorshift128plus(hashText(`plan/${seed}`)[0] | 0);
+  generator.jump();
+  return arbitrary.generate(new fc.Random(generator), undefined).value;
 }
 
 function listNamedKinds({ plan, catalog }: Scenario): GeneratedKind[] | undefined {

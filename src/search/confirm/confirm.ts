@@ -15,7 +15,6 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { findLiveObstacles, findLiveOptions } from "../../runner/live.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import type { LiveOptions, RunOptions } from "../../runner/run-options.ts";
-import { withTimeLimit } from "../../runner/time-limit.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { RunResult } from "../../results/result.ts";
 import { plural, shortSeconds } from "../../text/words.ts";
@@ -130,7 +129,10 @@ async function tryCandidates(
   options: ConfirmOptions & { readonly live: LiveOptions; readonly goal: Goal },
 ): Promise<Confirmation> {
   const { live, goal, limitMs, triesMax = Infinity, onProgress } = options;
-  const signal = withTimeLimit(limitMs, options.signal);
+  const signal = AbortSignal.any([
+    AbortSignal.timeout(Math.ceil(limitMs)),
+    ...(options.signal ? [options.signal] : []),
+  ]);
   const isOver = (): boolean => signal.aborted;
   const tries: Omit<Try, "run">[] = [];
   const obstacles: string[] = [];

@@ -1,6 +1,5 @@
 // Chooses the form in which a finding is kept, and the number of seeds that `corpus` runs it with.
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { withTimeLimit } from "../../runner/time-limit.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { countSeedsNeeded, estimateChance, listNewSeeds, measureRecurrence, type Recurrence } from "./recurrence.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
@@ -60,7 +59,10 @@ export async function findReliableCase(
   const { found, limitMs, unshrunk, onRun } = options;
   const { fingerprint } = found;
   const endMs = performance.now() + limitMs;
-  const signal = withTimeLimit(limitMs, options.signal);
+  const signal = AbortSignal.any([
+    AbortSignal.timeout(Math.ceil(limitMs)),
+    ...(options.signal ? [options.signal] : []),
+  ]);
 
   const measure = async (loaded: LoadedScenario, changes: readonly string[], toBeat = 0): Promise<MeasuredCase> => {
     const shareMs = (endMs - performance.now()) * (unshrunk === undefined ? 1 : TIME_SHARE);

@@ -124,7 +124,7 @@ export function serveBatches(
     void answer(message).catch((error: unknown) => {
       const problems = error instanceof ScenarioError ? { problems: error.problems } : {};
       send({ type: "broken", message: error instanceof Error ? error.message : String(error), ...problems });
-      process.disconnect();
+      process.disconnect?.();
     });
   });
 }

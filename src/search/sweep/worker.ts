@@ -25,7 +25,7 @@ const WORKER_FLAGS = [
   "--no-incremental-marking",
 ];
 /** Each run loads its modules again, which discards their optimized code. Start-up code ends before a new optimization pays off. */
-const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
+const START_UP_FLAGS = ["--invocation-count-for-turbofan=100000"];
 
 export type WorkerOutcome =
   | Extract<FromWorker, { readonly type: "done" | "shrunk" | "surveyed" | "answered" }>

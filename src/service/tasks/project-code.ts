@@ -152,7 +152,7 @@ export class ProjectSources {
     const isPackage = PACKAGE.test(file.path);
     if (PACKAGE.test(`/${path}`) && !isPackage) return undefined;
     const embedded = isPackage ? undefined : sourcesContent?.[sources?.indexOf(entry.originalSource) ?? -1];
-    return this.#createLine(path, entry.originalLine + 1, embedded) ?? this.#createLine(file.path, row);
+    return this.#createLine(path, entry.originalLine + 1, embedded ?? undefined) ?? this.#createLine(file.path, row);
   }
 
   /** @returns `undefined` if the file's text is unknown. */

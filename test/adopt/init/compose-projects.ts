@@ -9,7 +9,7 @@ const server = require("node:http").createServer((request, response) => {
 server.listen(process.env.PORT ?? 3000);
 `;
 const WORKER = "setInterval(() => console.log('working'), 1000);\n";
-const DOCKERFILE = 'FROM node:20-alpine\nWORKDIR /app\nCOPY . .\nRUN npm ci\nEXPOSE 3000\nCMD ["npm", "start"]\n';
+const DOCKERFILE = 'FROM node:26-alpine\nWORKDIR /app\nCOPY . .\nRUN npm ci\nEXPOSE 3000\nCMD ["npm", "start"]\n';
 const scripts = (all: Record<string, string>): string => JSON.stringify({ scripts: all });
 const APP = { "server.js": SERVER, Dockerfile: DOCKERFILE, "package.json": scripts({ start: "node server.js" }) };
 
@@ -81,7 +81,7 @@ services:
     "compose.yaml": `services:
   redis: { image: redis }
   node:
-    image: node:22
+    image: node:26
     working_dir: /usr/src/app
     volumes: [".:/usr/src/app"]
     ports: [{ target: 3000, published: 8443 }]
@@ -185,7 +185,7 @@ networks: { back: }
 `,
   },
   unbuilt: {
-    Dockerfile: 'FROM node:22\nWORKDIR /app\nCMD ["npm", "run", "start:prod"]\n',
+    Dockerfile: 'FROM node:26\nWORKDIR /app\nCMD ["npm", "run", "start:prod"]\n',
     "package.json": scripts({ "start:prod": "node dist/main" }),
     "compose.yaml": `services:
   nest: { build: ., ports: ["3000:3000"], env_file: .env, extra_hosts: ["host.docker.internal:host-gateway"] }

@@ -50,7 +50,7 @@ describe("init --from", () => {
   it("replaces mail catchers, and leads their published SMTP ports to them", async () => {
     const { nodes, gaps } = await init({
       ...PROJECTS.visits,
-      "mail.Dockerfile": "FROM node:24\nRUN npm i -g maildev\nCMD maildev",
+      "mail.Dockerfile": "FROM node:26\nRUN npm i -g maildev\nCMD maildev",
       "compose.yaml": `services:
   built: { build: { context: ., dockerfile: mail.Dockerfile } }
   mail: { image: "axllent/mailpit:v1", ports: ["1026:1025", "8025:8025"] }

@@ -41,7 +41,7 @@ describe("the Dockerfile of a Node.js service", () => {
   const init = createInit();
   const FILES = { "package.json": '{ "scripts": { "start": "node dev.js" } }', "dev.js": "", "main.js": "" };
   const initNode = (lines: string, files = {}) =>
-    init({ ...FILES, Dockerfile: `FROM node:22\nWORKDIR /app\nCOPY . .\n${lines}`, ...files }, ["--no-boot"]);
+    init({ ...FILES, Dockerfile: `FROM node:26\nWORKDIR /app\nCOPY . .\n${lines}`, ...files }, ["--no-boot"]);
 
   it("decides its command and its variables, also without a Compose file", async () => {
     const { nodes, gaps } = await initNode('RUN npm ci\nENV MODE=prod\nUSER node\nCMD ["node", "main.js"]');

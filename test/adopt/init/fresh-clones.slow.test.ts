@@ -10,7 +10,7 @@ const NO_BOOT = ["--no-boot"];
 const SERVER = 'require("node:http").createServer((_, r) => r.end("ok")).listen(3000);\n';
 const WORKER = "setInterval(() => {}, 1000);\n";
 const manifest = (scripts: object, more = {}) => JSON.stringify({ name: "shop", scripts, ...more });
-const dockerfile = (file: string) => `FROM node:22\nWORKDIR /app\nCOPY . .\nCMD ["node", "${file}"]\n`;
+const dockerfile = (file: string) => `FROM node:26\nWORKDIR /app\nCOPY . .\nCMD ["node", "${file}"]\n`;
 const APP = { "server.js": SERVER, "package.json": manifest({ start: "node server.js" }) };
 const BUILT = { ...APP, Dockerfile: dockerfile("server.js") };
 const REDIS = "services:\n  cache: { image: redis }\n";
@@ -56,7 +56,7 @@ describe("a project that is not built", () => {
           "svc/package.json": manifest({}),
           "svc/tsconfig.json": "{}",
           "svc/server.ts": SERVER,
-          Dockerfile: `FROM node:22\nWORKDIR /app\nCOPY svc/package*.json ./\n${copy}\nCMD ["node", "svc/dist/server.js"]\n`,
+          Dockerfile: `FROM node:26\nWORKDIR /app\nCOPY svc/package*.json ./\n${copy}\nCMD ["node", "svc/dist/server.js"]\n`,
           "compose.yaml": `${REDIS}  api: { build: . }\n`,
         },
         [],

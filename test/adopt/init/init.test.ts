@@ -121,7 +121,9 @@ describe("a project in a repository", () => {
     mkdirSync(at("svc"));
     writeFileSync(at("svc/package.json"), "{}");
     await init(false, at("svc"));
-    expect(read(".github/workflows/faultline-svc.yml")).toContain("- run: corepack enable && pnpm install\n");
+    expect(read(".github/workflows/faultline-svc.yml")).toContain(
+      "- run: npm install --global --force corepack && corepack enable && pnpm install\n",
+    );
   });
 
   it("writes nothing outside a folder that the repository ignores", async () => {

@@ -12,7 +12,7 @@ const compose = (keys: string): string =>
 
 describe("a command that cannot be followed", () => {
   it("leaves the stores, the variables and a line to fill in", async () => {
-    const files = { "compose.yaml": compose("build: ."), Dockerfile: 'FROM node:22\nCMD ["supervisord"]' };
+    const files = { "compose.yaml": compose("build: ."), Dockerfile: 'FROM node:26\nCMD ["supervisord"]' };
     const { nodes, text, stdout } = await init(files, []);
     expect(nodes).toMatchObject({ cache: { program: "redis" }, web: { env: { REDIS_HOST: "cache" } } });
     expect(text).toContain("run: ../FILL-IN.js # Fill in");

@@ -12,7 +12,7 @@ const NO_BOOT = ["--no-boot"];
 const SERVER = 'require("node:http").createServer((_, r) => r.end("ok")).listen(3000);\n';
 const manifest = (scripts: object, more: object = {}): string => JSON.stringify({ name: "shop", scripts, ...more });
 const APP = { "server.js": SERVER, "package.json": manifest({ start: "node server.js" }) };
-const BUILT = { ...APP, Dockerfile: 'FROM node:22\nWORKDIR /app\nCOPY . .\nCMD ["node", "server.js"]\n' };
+const BUILT = { ...APP, Dockerfile: 'FROM node:26\nWORKDIR /app\nCOPY . .\nCMD ["node", "server.js"]\n' };
 const DB = "services:\n  db: { image: postgres }\n";
 
 describe("the Compose file", () => {
@@ -20,7 +20,7 @@ describe("the Compose file", () => {
     const { nodes, workload } = await init(
       {
         ...APP,
-        Dockerfile: 'FROM node:22 AS base\nCMD ["node", "worker.js"]\nFROM base\nENTRYPOINT ["node", "server.js"]\n',
+        Dockerfile: 'FROM node:26 AS base\nCMD ["node", "worker.js"]\nFROM base\nENTRYPOINT ["node", "server.js"]\n',
         "compose.yaml": `services:
   db: { image: postgres, environment: { TZ: Europe/Berlin } }
   api: { build: ., ports: ["9464:9464", "80:3000"], environment: { A: base } }`,
@@ -142,7 +142,7 @@ describe("commands", () => {
       "migrate.js": "",
       "package.json": manifest({ migrate: "node migrate.js", serve: "node server.js" }),
       "docker/start.sh": "#!/bin/sh\nset -e\nnpm run migrate\nexec npm run serve\n",
-      Dockerfile: 'FROM node:22\nWORKDIR /app\nCOPY . .\nCOPY docker/start.sh /usr/local/bin/\nCMD ["start.sh"]\n',
+      Dockerfile: 'FROM node:26\nWORKDIR /app\nCOPY . .\nCOPY docker/start.sh /usr/local/bin/\nCMD ["start.sh"]\n',
       "compose.yaml": "services: { api: { build: . } }",
     });
     expect(nodes).toEqual({
@@ -354,8 +354,8 @@ require("node:assert").equal(readFileSync("config.yml") + require("./app.json") 
         "dev/build/config.yml": "a",
         "app.sample.json": '"b"',
         "dev/key.txt": "c",
-        "dev/build/Dockerfile": `FROM node:22 AS build\nWORKDIR /src\nCOPY . .\nRUN npm ci && cp app.sample.json app.json
-FROM node:22\nWORKDIR /app\nCOPY --from=build /src .\nCOPY dev/build/config.yml ./\nCMD ["node", "server.js"]`,
+        "dev/build/Dockerfile": `FROM node:26 AS build\nWORKDIR /src\nCOPY . .\nRUN npm ci && cp app.sample.json app.json
+FROM node:26\nWORKDIR /app\nCOPY --from=build /src .\nCOPY dev/build/config.yml ./\nCMD ["node", "server.js"]`,
         "compose.yaml": 'services: { web: { image: acme/shop, volumes: ["./dev/key.txt:/etc/shop/key:ro"] } }',
       },
       NO_BOOT,

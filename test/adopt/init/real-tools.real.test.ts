@@ -69,17 +69,14 @@ it.runIf(IS_SUPPORTED).for(TOOLS)(
   },
 );
 
-it.runIf(IS_SUPPORTED && Number.parseInt(process.versions.node, 10) >= 24)(
-  "runs a service with SQLite as a command, after its migration on the same disk",
-  () => {
-    const open = 'const db = new (require("node:sqlite").DatabaseSync)(__dirname + "/shop.db");';
-    const { run } = createFolder({
-      "package.json": JSON.stringify({ scripts: { start: "node migrate.js && node server.js" } }),
-      "migrate.js": `${open} db.exec(${CREATE}); db.exec(${INSERT});`,
-      "server.js": `${open} (${SERVE})(db.prepare("SELECT name FROM users").get());`,
-    });
-    expect(run("init").text).toMatch(
-      /app: it uses node:sqlite, so it runs as a command[^]*✓ app answers GET \/ with 200/,
-    );
-  },
-);
+it.runIf(IS_SUPPORTED)("runs a service with SQLite as a command, after its migration on the same disk", () => {
+  const open = 'const db = new (require("node:sqlite").DatabaseSync)(__dirname + "/shop.db");';
+  const { run } = createFolder({
+    "package.json": JSON.stringify({ scripts: { start: "node migrate.js && node server.js" } }),
+    "migrate.js": `${open} db.exec(${CREATE}); db.exec(${INSERT});`,
+    "server.js": `${open} (${SERVE})(db.prepare("SELECT name FROM users").get());`,
+  });
+  expect(run("init").text).toMatch(
+    /app: it uses node:sqlite, so it runs as a command[^]*✓ app answers GET \/ with 200/,
+  );
+});

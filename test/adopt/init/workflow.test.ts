@@ -35,11 +35,11 @@ it("adds no version of a registry to a package.json that lacks Faultline", async
 });
 
 it.each([
-  [{}, "node-version: 24"],
-  [{ Dockerfile: 'FROM node:22-alpine\nCOPY . .\nCMD ["node", "server.js"]', ".nvmrc": "24" }, 'node-version: "22"'],
-  [{ ".nvmrc": "v22.12.0\n" }, 'node-version-file: ".nvmrc"'],
-  [{ "package.json": manifest({ engines: { node: "^20.19 || ^22.12" } }) }, 'node-version: "22"'],
-  [{ "package.json": manifest({ engines: { node: ">=18" } }) }, "node-version: 24"],
+  [{}, "node-version: 26"],
+  [{ Dockerfile: 'FROM node:28-alpine\nCOPY . .\nCMD ["node", "server.js"]', ".nvmrc": "26" }, 'node-version: "28"'],
+  [{ ".nvmrc": "v26.12.0\n" }, 'node-version-file: ".nvmrc"'],
+  [{ "package.json": manifest({ engines: { node: "^24.19 || ^28.12" } }) }, 'node-version: "28"'],
+  [{ "package.json": manifest({ engines: { node: ">=18" } }) }, "node-version: 26"],
   [{ ".nvmrc": "26", "yarn.lock": "" }, "npm install --global --force corepack && corepack enable && yarn install"],
   [{ ".gitmodules": "" }, "submodules: recursive"],
   [
@@ -55,6 +55,6 @@ it.each([
 
 it("says that it cannot take a Node.js that is too old", async () => {
   const { workflow, gaps } = await initWorkflow({ ".nvmrc": "18" });
-  expect(workflow).toContain("node-version: 24");
-  expect(gaps).toEqual(["The project uses Node.js 18, but Faultline needs 20.19 or later, so the workflow takes 24."]);
+  expect(workflow).toContain("node-version: 26");
+  expect(gaps).toEqual(["The project uses Node.js 18, but Faultline needs 26 or later, so the workflow takes 26."]);
 });

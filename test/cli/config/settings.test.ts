@@ -155,7 +155,7 @@ describe("settings that are not right", () => {
   });
 
   it("may be misspelt variables, which are told and not refused; those of others are let be", async () => {
-    const others = { FAULTLINE_REDIS_SERVICE_HOST: "10.0.0.1", FAULTLINE_TEST_NODES: "" };
+    const others = { FAULTLINE_REDIS_SERVICE_HOST: "10.0.0.1", FAULTLINE_TEST_OTHER: "" };
     const env = { FAULTLINE_SEEEDS: "1", FAULTLINE_LIVE: "{}", ...others };
     expect(await settings({ env })).toEqual(DEFAULTS);
     expect(warnings).toEqual(["Unknown variable FAULTLINE_SEEEDS. Did you mean FAULTLINE_SEEDS?"]);

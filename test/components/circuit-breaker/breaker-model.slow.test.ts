@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { BreakerState } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
 import { BreakerWorld, settled, type PendingCall } from "./breaker-world.ts";
@@ -164,7 +164,7 @@ const steps = [
 it("does as the model does, whatever order calls begin and end in, late results included", async () => {
   const seen = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 1, max: 3 }),
       fc.commands(steps, { maxCommands: 60, size: "max" }),
       async (max, commands) => {
@@ -189,7 +189,7 @@ it("does as the model does, whatever order calls begin and end in, late results 
 // A run of failures, the recovery timeout and a run of ends: deep in the states that free walks reach seldom.
 it("does as the model does around every opening", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 1, max: 3 }),
       fc.nat(3),
       fc.array(fc.tuple(fc.nat(8), result), { maxLength: 12 }),

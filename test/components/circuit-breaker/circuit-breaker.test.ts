@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CallTimeoutError, CircuitOpenError } from "../../../src/components/circuit-breaker/breaker-errors.ts";
 import { CircuitBreaker } from "../../../src/components/circuit-breaker/circuit-breaker.ts";
@@ -359,9 +359,9 @@ it("counts a call that hangs until its caller's deadline as a failure, unless is
   expect(await stateAfterDeadlines(new BreakerWorld({ isIgnored: () => true }))).toBe("closed");
 });
 
-it("counts the failures of a window like a list of all calls, to a thousandth of its time", () => {
+it("counts the failures of a window like a list of all calls, to a thousandth of its time", async () => {
   const calls = fc.array(fc.record({ isFailure: fc.boolean(), afterMs: fc.nat(3_000) }), { size: "medium" });
-  fc.assert(
+  await fc.assert(
     fc.property(calls, fc.integer({ min: 1, max: 20_000 }), fc.integer({ min: 1, max: 9 }), (list, sizeMs, count) => {
       const limits = { failurePercent: 100, callsMin: 1 };
       const byTime = failureRule(breakerConfig({ window: { kind: "time", size: sizeMs, ...limits } }));

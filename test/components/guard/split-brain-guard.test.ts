@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FaultlineError } from "../../../src/ports/errors.ts";
 import { settled } from "../circuit-breaker/breaker-world.ts";
@@ -75,7 +75,7 @@ describe("a guard's checks", () => {
 
   it("come exactly before every n-th request, whatever n and the mix of reads and writes", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1, max: 50 }),
         fc.array(fc.constantFrom("read" as const, "write" as const), { maxLength: 200 }),
         async (interval, kinds) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { HlcClock } from "../../../src/components/hlc/hlc-clock.ts";
 import {
@@ -164,7 +164,7 @@ it("is strict per node, causal, bounded and sortable on any message graph with s
   let restarts = 0;
   let rejected = 0;
   await fc.assert(
-    fc.asyncProperty(plans, async (plan) => {
+    fc.property(plans, async (plan) => {
       const outcome = await play(plan);
       restarts += outcome.restarts;
       rejected += outcome.rejected;

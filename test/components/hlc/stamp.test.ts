@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   compareStamps,
@@ -21,16 +21,16 @@ describe("the text of a stamp", () => {
     expect(encodeStamp({ ms: 1_633_000_000_000, counter: 10, nodeId: nodeId("pos-1") })).toBe("017c36628a00000a-pos-1");
   });
 
-  it("reads back as it was", () => {
-    fc.assert(
+  it("reads back as it was", async () => {
+    await fc.assert(
       fc.property(stamps, (stamp) => {
         expect(decodeStamp(encodeStamp(stamp))).toEqual(stamp);
       }),
     );
   });
 
-  it("has the byte order of the tuples", () => {
-    fc.assert(
+  it("has the byte order of the tuples", async () => {
+    await fc.assert(
       fc.property(stamps, stamps, (a, b) => {
         const bytes = Buffer.compare(Buffer.from(encodeStamp(a)), Buffer.from(encodeStamp(b)));
         expect(bytes).toBe(compareStamps(a, b));

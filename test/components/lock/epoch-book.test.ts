@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DiskEpochBook, EpochBook } from "../../../src/components/lock/epoch-book.ts";
 import type { Disk } from "../../../src/ports/disk.ts";
@@ -12,9 +12,9 @@ describe("an epoch book", () => {
     expect([book.get("c"), book.get("d")]).toEqual([3, undefined]);
   });
 
-  it("gives a new server a larger epoch than every one before it, also when it has forgotten the old ones", () => {
+  it("gives a new server a larger epoch than every one before it, also when it has forgotten the old ones", async () => {
     const ids = fc.array(fc.integer({ min: 0, max: 400 }), { minLength: 300, maxLength: 1_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(ids, (asked) => {
         const book = new EpochBook();
         let last = 0;

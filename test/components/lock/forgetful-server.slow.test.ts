@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
 import { nodeId } from "../../../src/ports/node.ts";
@@ -64,7 +64,7 @@ describe("the lock on a server that forgets", () => {
     let grants = 0;
     let forgotten = 0;
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: 1_000_000 }).map(String), losses, async (seed, plan) => {
+      fc.property(fc.integer({ min: 0, max: 1_000_000 }).map(String), losses, async (seed, plan) => {
         const world = await worldOf(seed, plan, createBook()).run(END_MS);
         expect(world.complaints()).toEqual([]);
         grants += world.grants.filter((line) => line.endsWith(" grant")).length;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HeldLock } from "../../../src/components/lock/lock-port.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
@@ -100,7 +100,7 @@ describe("the lock against a model of one server", () => {
   it("has one holder at any instant, whatever is paused, cut, lost or late, and its server keeps to the model", async () => {
     let grants = 0;
     await fc.assert(
-      fc.asyncProperty(plan, async ({ seed, spells, ppm, lossPpm, latencyUsMax }) => {
+      fc.property(plan, async ({ seed, spells, ppm, lossPpm, latencyUsMax }) => {
         const held = new Set<HeldLock>();
         const bodies = Object.fromEntries(HOLDERS.map((id) => [id, user(held)]));
         const world = new LockWorld(bodies, {

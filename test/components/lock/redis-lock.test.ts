@@ -1,5 +1,5 @@
 import { getEventListeners } from "node:events";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { Acquisition, HeldLock } from "../../../src/components/lock/lock-port.ts";
 import { LockLostError } from "../../../src/components/lock/lock-port.ts";
 import { EpochBook } from "../../../src/components/lock/epoch-book.ts";
@@ -601,15 +601,14 @@ describe("using", () => {
     },
   );
 
-  it("adds one listener to a signal that twenty calls share, and leaves nothing on it", async () => {
+  it("lets twenty calls share a signal without a warning, and leaves nothing on it", async () => {
     const shutdown = new AbortController();
-    const counts = new Set<number>();
+    const warn = vi.spyOn(process, "emitWarning");
     const signals: AbortSignal[] = [];
     const world = new LockWorld({
       a: async ({ env, lock }) => {
         const work = async (_: bigint, signal: AbortSignal) => {
           signals.push(signal);
-          counts.add(getEventListeners(shutdown.signal, "abort").length);
           await sleep(env.timers, 10);
         };
         const options = { signal: shutdown.signal, waitMs: 5_000 };
@@ -617,7 +616,8 @@ describe("using", () => {
       },
     });
     await world.run(10_000);
-    expect(counts).toEqual(new Set([1]));
+    expect(warn).not.toHaveBeenCalled();
+    warn.mockRestore();
     expect(getEventListeners(shutdown.signal, "abort")).toEqual([]);
     shutdown.abort();
     expect(signals.map(({ aborted }) => aborted)).toEqual(Array(20).fill(false));

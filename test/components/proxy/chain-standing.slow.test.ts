@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { markShown, standingOn } from "../../../src/components/proxy/proxy-node.ts";
 import type { SessionMark } from "../../../src/components/proxy/session-mark.ts";
@@ -31,7 +31,7 @@ async function databaseOf(epochs: readonly number[], retention: Partial<Retentio
 describe("where a replicated database stands", () => {
   it("is what a list of its transactions says, also of those that it no longer keeps", async () => {
     await fc.assert(
-      fc.asyncProperty(history, fc.boolean(), async (epochs, isTrimmed) => {
+      fc.property(history, fc.boolean(), async (epochs, isTrimmed) => {
         const { database } = await databaseOf(epochs, isTrimmed ? { checkpointEvery: 3, retentionMs: 1 } : {});
         const model = new StagedNode("n1");
         model.history = epochs;

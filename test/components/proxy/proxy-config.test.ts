@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { resolveProxyConfig } from "../../../src/components/proxy/proxy-config.ts";
 
@@ -37,10 +37,10 @@ describe("settings of the proxy", () => {
     expect(matches(pattern, path)).toBe(expected);
   });
 
-  it("match paths as a regular expression would", () => {
+  it("match paths as a regular expression would", async () => {
     const text = fc.string({ unit: fc.constantFrom("a", "b", "*", "."), maxLength: 8 });
     const path = fc.string({ unit: fc.constantFrom("a", "b", "."), maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, path, (tail, rest) => {
         const pattern = `/${tail}`;
         const expression = new RegExp(`^${pattern.replaceAll(".", "\\.").replaceAll("*", ".*")}$`);

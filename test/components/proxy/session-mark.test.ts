@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatMark, markOf, setCookieOf } from "../../../src/components/proxy/session-mark.ts";
 
 const marks = fc.record({ txid: fc.bigInt({ min: 0n, max: 0xffff_ffff_ffff_ffffn }), epoch: fc.integer({ min: -1 }) });
 
 describe("a session's cookie", () => {
-  it("is read back from among others", () => {
-    fc.assert(
+  it("is read back from among others", async () => {
+    await fc.assert(
       fc.property(marks, fc.constantFrom("", "a=1; ", "x__txid=1; ", "broken; "), (mark, before) => {
         expect(markOf(`${before}__txid=${formatMark(mark)}; z=2`)).toEqual(mark);
       }),

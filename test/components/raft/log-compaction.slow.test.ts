@@ -1,5 +1,5 @@
 // The file of a log is written again while the machine under it may lose its power at any moment.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";
 import { foundingConfig } from "../../../src/components/raft/group-config.ts";
@@ -248,7 +248,7 @@ describe("a log of which a snapshot takes the place", () => {
   it("has after any power loss or kill, at any moment, all that it said to be durable, and one whole history", async () => {
     let restored = 0;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.nat(),
         fc.constantFrom(1, 2, 5, 9),
         rules,

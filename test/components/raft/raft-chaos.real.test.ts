@@ -1,6 +1,6 @@
 // Whatever happens to a group, and whatever an operator does to it meanwhile: it stays safe, and comes back when it is let be.
 import { declaredBy } from "../../lab/checkers/run-facts.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
@@ -210,7 +210,7 @@ async function run(setup: Setup, seed: number, all: readonly Step[]): Promise<Ch
 describe("a group under partitions, crashes, pauses, transfers and changes of its members", () => {
   it("stays safe, and elects a leader that settles its configuration once it is let be", async () => {
     await fc.assert(
-      fc.asyncProperty(setups, fc.nat(), steps(gentle), async (setup, seed, all) => {
+      fc.property(setups, fc.nat(), steps(gentle), async (setup, seed, all) => {
         const chaos = await run(setup, seed, all);
         await chaos.calm(8_000);
         expect(chaos.violations()).toEqual([]);
@@ -227,7 +227,7 @@ describe("a group under partitions, crashes, pauses, transfers and changes of it
   it("stays safe also when disks are lost", async () => {
     const harsh = [...gentle, node.map((id): Step => ({ do: "wipe", node: id }))];
     await fc.assert(
-      fc.asyncProperty(setups, fc.nat(), steps(harsh), async (setup, seed, all) => {
+      fc.property(setups, fc.nat(), steps(harsh), async (setup, seed, all) => {
         const chaos = await run(setup, seed, all);
         await chaos.calm(2_000);
         expect(chaos.violations()).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
@@ -180,7 +180,7 @@ describe("a lock kept by a group", () => {
     });
     let grants = 0;
     await fc.assert(
-      fc.asyncProperty(plan, async ({ seed, spells, ppm, lossPpm }) => {
+      fc.property(plan, async ({ seed, spells, ppm, lossPpm }) => {
         const user: Body = async ({ lock }, env) => {
           for (;;) {
             await sleep(env, env.random.integer(0, 300));
@@ -279,7 +279,7 @@ describe("the table", () => {
     expect(table.prepare(request("b"))).toBeUndefined();
   });
 
-  it("does the same on every node, whatever its clock says", () => {
+  it("does the same on every node, whatever its clock says", async () => {
     const commands = fc.array(
       fc.record({
         operation: fc.constantFrom("lock.acquire", "lock.extend", "lock.release"),
@@ -289,7 +289,7 @@ describe("the table", () => {
         over: fc.integer({ min: 0, max: 20 }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(commands, fc.array(fc.nat(5_000)), (list, times) => {
         const one = tableAt();
         const other = tableAt();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RaftLog, type LogEntry } from "../../../src/components/raft/raft-log.ts";
 
@@ -30,9 +30,9 @@ const step = fc.record({
 });
 
 describe("RaftLog", () => {
-  it("gives the entries that it holds, whatever was asked for, cut off and appended before", () => {
+  it("gives the entries that it holds, whatever was asked for, cut off and appended before", async () => {
     let again = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 80 }), (steps) => {
         const log = new RaftLog();
         let model: LogEntry[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { JournalReceiptBuffer } from "../../../src/components/receipts/journal-receipt-buffer.ts";
 import { MemoryReceiptBuffer } from "../../../src/components/receipts/command-buffer.ts";
@@ -10,7 +10,7 @@ const calls = fc.array(anyCall, { minLength: 10, maxLength: 60 });
 describe("buffers and the model", () => {
   it("give equal answers in memory", async () => {
     await fc.assert(
-      fc.asyncProperty(calls, async (program) => {
+      fc.property(calls, async (program) => {
         const buffer = new MemoryReceiptBuffer({ capacity: CAPACITY });
         const model = new ReceiptModel();
         for (const call of program) expect(await make(buffer, call)).toEqual(model.call(call));
@@ -28,7 +28,7 @@ describe("buffers and the model", () => {
       },
     );
     await fc.assert(
-      fc.asyncProperty(program, fc.constantFrom(1, 600, 1_048_576), async (steps, compactBytes) => {
+      fc.property(program, fc.constantFrom(1, 600, 1_048_576), async (steps, compactBytes) => {
         const bench = new DiskBench();
         const open = (): Promise<JournalReceiptBuffer> =>
           bench.do(JournalReceiptBuffer.open({ disk: bench.disk, capacity: CAPACITY, compactBytes }));
@@ -70,7 +70,7 @@ describe("a journal and a power loss", () => {
     let lost = 0;
     let unanswered = 0;
     await fc.assert(
-      fc.asyncProperty(loss, async ({ batches, afterUs, compactBytes, rules, seed }) => {
+      fc.property(loss, async ({ batches, afterUs, compactBytes, rules, seed }) => {
         const bench = new DiskBench(String(seed));
         const options = { disk: bench.disk, capacity: CAPACITY, compactBytes };
         const buffer = await bench.do(JournalReceiptBuffer.open(options));

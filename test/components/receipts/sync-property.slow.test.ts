@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BufferUnavailableError } from "../../../src/components/receipts/receipt-buffer.ts";
 import { SyncWorld, type OfdTurn } from "./sync-world.ts";
@@ -100,7 +100,7 @@ const numbers = (keys: readonly string[]): number[] => keys.map((key) => Number(
 describe("two sync workers, whatever OFD, lock and buffer do", () => {
   it("bring every receipt to the OFD, in the order of their stamps, each under one key and with one content", async () => {
     await fc.assert(
-      fc.asyncProperty(acts(TURNS), async (happens) => {
+      fc.property(acts(TURNS), async (happens) => {
         const world = await play(happens, 1_000_000, ({ ofd }) => {
           // At every moment the OFD has the first so many, without a gap.
           expect(numbers(ofd.accepted)).toEqual(ofd.accepted.map((_, i) => i + 1));
@@ -119,7 +119,7 @@ describe("two sync workers, whatever OFD, lock and buffer do", () => {
 
   it("give up only what was refused or failed too often, and keep the order of all that the OFD has", async () => {
     await fc.assert(
-      fc.asyncProperty(acts([...TURNS, "OFD_REFUSED", "OFD_FAILED"]), async (happens) => {
+      fc.property(acts([...TURNS, "OFD_REFUSED", "OFD_FAILED"]), async (happens) => {
         const tries = new Map<string, number>();
         const refused = new Set<string>();
         const world = await play(happens, 2, ({ ofd }) => {
@@ -142,7 +142,7 @@ describe("two sync workers, whatever OFD, lock and buffer do", () => {
 
   it("try a receipt once under one fencing number", async () => {
     await fc.assert(
-      fc.asyncProperty(acts(TURNS), async (happens) => {
+      fc.property(acts(TURNS), async (happens) => {
         const world = await play(happens, 1_000_000, () => undefined);
         const numbersOfLocks = world.ofd.sent.map((one) => one.split("@"));
         for (const [key, fencing] of numbersOfLocks)

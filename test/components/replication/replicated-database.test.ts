@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { KvStateMachine } from "../../../src/components/replication/kv-store.ts";
 import { readTail } from "../../../src/components/replication/lost-and-found.ts";
@@ -39,10 +39,10 @@ async function filled(count: number, retention: Partial<Retention> = {}): Promis
 }
 
 describe("a position", () => {
-  it("is written as LiteFS writes it, and read back", () => {
+  it("is written as LiteFS writes it, and read back", async () => {
     expect(formatPosition({ txid: 18n, checksum: 0xffff_0000_0000_0001n })).toBe("0000000000000012/ffff000000000001");
     const u64 = fc.bigInt({ min: 0n, max: 0xffff_ffff_ffff_ffffn });
-    fc.assert(
+    await fc.assert(
       fc.property(u64, u64, (txid, checksum) => {
         const text = [txid, checksum].map((part) => part.toString(16).padStart(16, "0")).join("/");
         expect(formatPosition({ txid, checksum })).toBe(text);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseDuration } from "../../../src/components/settings/durations.ts";
 import {
@@ -232,9 +232,9 @@ describe("parseDuration", () => {
     expect(parseDuration(text)).toBe(ms);
   });
 
-  it("reads every sum of units, and nothing with another character in it", () => {
+  it("reads every sum of units, and nothing with another character in it", async () => {
     const part = fc.tuple(fc.integer({ min: 1, max: 999 }), fc.constantFrom("h", "m", "s", "ms"));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(part, { minLength: 1, maxLength: 4 }),
         fc.constantFrom(" ", "-", "d", "x"),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ClockOffset } from "../../../src/components/split-brain/clock-offset.ts";
 import { nodeId } from "../../../src/ports/node-id.ts";
@@ -34,9 +34,9 @@ describe("the offset of a wall clock", () => {
     expect(judge(20, [0, 0], { roundTripMs: 60 })).toBe(0);
   });
 
-  it("says never more than is true, wherever on its way an answer was made", () => {
+  it("says never more than is true, wherever on its way an answer was made", async () => {
     const ways = fc.array(fc.record({ roundTripMs: fc.nat(400), share: fc.nat(100) }), { minLength: 2, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: -5_000, max: 5_000 }), ways, (own, answers) => {
         const clock = { wall: () => own, monotonic: () => 0 };
         const offset = new ClockOffset({ clock, membersCount: answers.length + 1, maxAgeMs: 900 });

@@ -1,5 +1,5 @@
 // The split-brain components among neighbours that throw, reject, answer with the wrong thing, late or never, at moments that are drawn.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FailoverCoordinator } from "../../../src/components/failover/failover-coordinator.ts";
 import { PromotionGuard } from "../../../src/components/failover/promotion-guard.ts";
@@ -139,7 +139,7 @@ const step = fc.record({
 describe("neighbours that misbehave at any moment", () => {
   it("never get a write let in without a known quorum, and writes come back once all is well", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
         const app = new Application();
         await app.guard.start();
         const checks: Promise<unknown>[] = [];

@@ -1,5 +1,5 @@
 // The write fence on a disk whose operations fail or are late at moments that are drawn, and whose machine loses power in between.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
 import type { Disk } from "../../../src/ports/disk.ts";
@@ -65,7 +65,7 @@ const action = fc.record({
 
 it("never gives an epoch back that it has fenced, and works again once the disk does", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(action, { maxLength: 15 }), async (actions) => {
+    fc.property(fc.array(action, { maxLength: 15 }), async (actions) => {
       const disk = new MoodyDisk();
       const made = (): WriteFence =>
         new WriteFence({ id: nodeId("n1"), disk, observer: silentObserver, mayWrite: () => true });

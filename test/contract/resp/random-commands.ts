@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** What stands for a letter of a form: few keys and values, so that commands meet. */
 const WORDS: Readonly<Record<string, readonly string[]>> = {

@@ -3,8 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Header, type HeaderData } from "tar/header";
-import { Pax } from "tar/pax";
+import { Header, Pax, type HeaderData } from "tar";
 
 const BLOCK = 512;
 

@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { createFolder } from "../../suite/folder.ts";
 import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 
-const HAS_SQLITE = Number.parseInt(process.versions.node, 10) >= 24;
 const ends = (code: number, text: RegExp) => ({ code, text: expect.stringMatching(text) });
 const readExample = (name: string) => [name, readFileSync(`examples/python-worker/${name}`, "utf8")] as const;
 const WORKER = Object.fromEntries(["worker.py", "draft.yaml", "fixed.yaml"].map(readExample));
@@ -68,7 +67,7 @@ describe.runIf(IS_SUPPORTED)("a Python worker with a lock in Redis", () => {
   });
 });
 
-describe.runIf(IS_SUPPORTED && HAS_SQLITE)("a Node.js service with an outbox in SQLite", () => {
+describe.runIf(IS_SUPPORTED)("a Node.js service with an outbox in SQLite", () => {
   it("fails if its relay stops, and writes only into its copy of the project", () => {
     const { run, path } = createFolder(OUTBOX);
     expect(run("run shop.yaml --no-report")).toMatchObject(ends(1, /POST \/charges to pay never succeeded again/));

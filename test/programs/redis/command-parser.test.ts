@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CommandParser, ProtocolError, splitLine } from "../../../src/programs/redis/resp/command-parser.ts";
 import { encodeCommand } from "../../contract/resp/wire.ts";
@@ -14,10 +14,10 @@ function commandsIn(...pieces: readonly string[]): (readonly string[])[] {
 }
 
 describe("the parser of commands", () => {
-  it("gives the same commands however the bytes are cut", () => {
+  it("gives the same commands however the bytes are cut", async () => {
     const word = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)) });
     const commands = fc.array(fc.array(word, { minLength: 1 }), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(commands, fc.array(fc.nat({ max: 400 })), (sent, cuts) => {
         const bytes = sent.map(encodeCommand).join("");
         const places = [...new Set([0, ...cuts.filter((cut) => cut < bytes.length), bytes.length])].sort(

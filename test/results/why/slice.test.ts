@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeTrace, encodeTrace } from "../../../src/trace/codec.ts";
 import { Trace } from "../../../src/trace/trace.ts";
@@ -191,11 +191,11 @@ describe("whySlice", () => {
     expect(told(slice, role).because).toBe("the last relevant event before the rule failed at 0.600 s");
   });
 
-  it("has at most 40 records, which explain each other up to the violation, and keeps what weighs most", () => {
-    fc.assert(
+  it("has at most 40 records, which explain each other up to the violation, and keeps what weighs most", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(5), { minLength: 60, maxLength: 300 }),
-        fc.infiniteStream(fc.nat(9)),
+        fc.iterator(fc.nat(9), { minLength: Infinity }),
         (kinds, picks) => {
           const scene = new Scene();
           const cut = scene.fault(0, "cut", "partition", ["n1", "n2"]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { drawing, findGeneratedKind, listGeneratedKinds } from "../../../src/runner/plans/generated-kinds.ts";
 import type { FaultInput } from "../../../src/lab/scenario/model.ts";
@@ -46,13 +46,13 @@ describe("kinds of faults that plans draw", () => {
     const drawn = findGeneratedKind(kind, BUILT_IN_FAULTS);
     return drawn === undefined ? [] : [{ kind, endsItself, drawn, program }];
   });
-  it.each(all)("give a valid fault for $kind", ({ kind, endsItself, drawn, program }) => {
+  it.each(all)("give a valid fault for $kind", async ({ kind, endsItself, drawn, program }) => {
     const watched = [
       { program: "redis-server", name: "watched" },
       { program, name: "own", config: { monitor: "watched" } },
     ];
     const own = program === undefined ? [] : program === "redis-sentinel" ? watched : [{ program, name: "own" }];
-    fc.assert(
+    await fc.assert(
       fc.property(drawn.effect(drawing), (effect) => {
         const fault = { id: "drawn", kind, ...effect, at: "5s", ...(drawn.isMoment ? {} : { for: "3s" }) };
         const checked = checkScenario(

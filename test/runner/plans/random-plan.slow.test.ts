@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fitsBudget, minorityBudget } from "../../../src/runner/plans/budget.ts";
 import { listGeneratedKinds } from "../../../src/runner/plans/generated-kinds.ts";
@@ -141,12 +141,12 @@ describe("a budget", () => {
     expect(fitsBudget([danger(0, 60)], { downMax: 2 })).toBe(true);
   });
 
-  it("is kept by less of what kept it", () => {
+  it("is kept by less of what kept it", async () => {
     const costs = fc.array(fc.tuple(fc.nat(60), fc.integer({ min: 1, max: 12 }), fc.boolean(), fc.boolean()), {
       maxLength: 8,
     });
     const budget = minorityBudget(5);
-    fc.assert(
+    await fc.assert(
       fc.property(costs, fc.nat(7), (drawn, place) => {
         const all = drawn.map(([from, length, isDown, isDanger]) =>
           cost(from, from + length, { takesDown: isDown ? 1 : 0, endangersQuorum: isDanger }),

@@ -68,7 +68,7 @@ describe.each([
       expect(isFinished, error?.message).toBe(true);
       return run;
     };
-    const property = fc.asyncProperty(actions(nodes, scenario === SERVICE), fc.context(), async (script, context) => {
+    const property = fc.property(actions(nodes, scenario === SERVICE), fc.context(), async (script, context) => {
       const { result } = await play(script, () => undefined);
       context.log(JSON.stringify(result.scenario));
       expect((await play(script, () => undefined)).result.digest).toBe(result.digest);
@@ -80,31 +80,40 @@ describe.each([
   });
 });
 
+async function findCounterexample<Values>(property: fc.Property<Values>, options: fc.Parameters<Values> = {}) {
+  let found: Values | null = null;
+  const plugins: fc.Plugin<Values>[] = [
+    () => ({ onAllRunsComplete: (details) => void (found = details.counterexample) }),
+  ];
+  await fc.assert(property, { ...options, plugins, noDefaultPlugins: true });
+  return found;
+}
+
 describe("the arbitraries", () => {
   const problemsOf = (count: number, faults: unknown): unknown =>
     checkScenario({ name: "any", nodes: [{ program: "ha-node", count }], faults, duration: "10s" }, createCatalog())
       .problems;
 
-  it.each([1, 2, 5])("give only valid plans for %i nodes, also while they shrink", (count) => {
+  it.each([1, 2, 5])("give only valid plans for %i nodes, also while they shrink", async (count) => {
     const nodes = Array.from({ length: count }, (_, i) => `n${i + 1}`);
     const plans = faultPlans(nodes, { maxFaults: 10, from: "0s" });
-    for (const plan of fc.sample(plans, 60)) expect(problemsOf(count, plan)).toEqual([]);
+    for (const plan of await fc.sample(plans, { numRuns: 60 })) expect(problemsOf(count, plan)).toEqual([]);
     const seen: unknown[] = [];
-    fc.check(fc.property(plans, (plan) => seen.push(plan) > 0 && plan.length < 3));
+    await findCounterexample(fc.property(plans, (plan) => seen.push(plan) > 0 && plan.length < 3));
     for (const plan of seen) expect(problemsOf(count, plan)).toEqual([]);
   });
 
-  it("shrink a plan to the one fault that matters, at its earliest and shortest", () => {
+  it("shrink a plan to the one fault that matters, at its earliest and shortest", async () => {
     const isFine = (plan: readonly { kind: string }[]): boolean => plan.every(({ kind }) => kind !== "skew");
-    const { counterexample } = fc.check(fc.property(faultPlans(NODES), isFine), { numRuns: 1_000 });
+    const counterexample = await findCounterexample(fc.property(faultPlans(NODES), isFine), { numRuns: 1_000 });
     expect(counterexample).toEqual([
       [{ kind: "skew", node: "n1", offset: "1ms", at: "1s", for: "1ms", optional: true }],
     ]);
   });
 
-  it("shrink any partition to the isolation of the first node", () => {
+  it("shrink any partition to the isolation of the first node", async () => {
     for (let seed = 0; seed < 20; seed++) {
-      const { counterexample } = fc.check(
+      const counterexample = await findCounterexample(
         fc.property(partitions([...NODES, "n4"]), () => false),
         { seed },
       );

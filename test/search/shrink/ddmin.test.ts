@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ddmin } from "../../../src/search/shrink/ddmin.ts";
 
@@ -10,7 +10,7 @@ describe("ddmin", () => {
       .integer({ min: 1, max: 40 })
       .chain((count) => fc.tuple(fc.constant(count), fc.subarray(numbers(count))));
     await fc.assert(
-      fc.asyncProperty(wanted, async ([count, needed]) => {
+      fc.property(wanted, async ([count, needed]) => {
         const kept = await ddmin(numbers(count), (items) =>
           Promise.resolve(needed.every((item) => items.includes(item))),
         );

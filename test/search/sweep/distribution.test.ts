@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatCsv } from "../../../src/output/csv.ts";
 import { renderSuite } from "../../../src/report/suite/suite-page.ts";
@@ -52,9 +52,9 @@ it("counts the runs whose event never came, and those with nothing to measure", 
   expect(worst).toEqual({ value: 9_000, seed: "4", isOpen: true });
 });
 
-it("is bounded, rounds only up, and is the same however the runs are cut into shards", () => {
+it("is bounded, rounds only up, and is the same however the runs are cut into shards", async () => {
   const values = fc.array(fc.integer({ min: 0, max: 5_000 }), { minLength: 300, maxLength: 400 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.nat(300), (times, cut) => {
       const runs = times.map((ms, place) => toRun(ms, place));
       const whole = sum(runs);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { mergeSweeps, type MergePart } from "../../../src/search/sweep/merge.ts";
 import { parseSweep, sweepJson } from "../../../src/search/sweep/result.ts";
@@ -15,10 +15,10 @@ const shards = (of: number): MergePart[] =>
 const changed = (part: MergePart, change: object): MergePart => ({ ...part, result: { ...part.result, ...change } });
 
 describe("merging shards", () => {
-  it("gives the whole, byte for byte, for any number of shards in any order", () => {
+  it("gives the whole, byte for byte, for any number of shards in any order", async () => {
     const whole = sweepJson(resultOf(plan, { from: 0, to: 200 }));
     const order = fc.integer({ min: 1, max: 9 }).chain((of) => fc.shuffledSubarray(shards(of), { minLength: of }));
-    fc.assert(
+    await fc.assert(
       fc.property(order, (parts) => {
         expect(sweepJson(mergeSweeps(parts))).toBe(whole);
       }),

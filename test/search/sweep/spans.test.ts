@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   findGaps,
@@ -12,9 +12,9 @@ import {
 import { scenarioAt } from "../../../src/search/sweep/result.ts";
 
 describe("units and shards", () => {
-  it("are a partition of the runs, for any number of runs and shards", () => {
+  it("are a partition of the runs, for any number of runs and shards", async () => {
     const shards = fc.integer({ min: 1, max: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 300_000 }), shards, (total, of) => {
         const spans = Array.from({ length: of }, (_, i) => selectShard(total, `${String(i + 1)}/${String(of)}`));
         expect(spans[0]?.from).toBe(0);
@@ -73,8 +73,8 @@ describe("scenarios that share the time of a search", () => {
     expect([0, 1, 2, 3, 4, 5, 6, 7].map((place) => scenarioAt(result, { place }))).toEqual([0, 1, 2, 0, 0, 2, 0, 1]);
   });
 
-  it("each take their seeds in order, and none twice", () => {
-    fc.assert(
+  it("each take their seeds in order, and none twice", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 }), (costs) => {
         const places = index(costs);
         const counts = costs.map(() => 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { joinOutages, listLateStarts, listWorkOutages } from "../../../src/service/downtime/downtime.ts";
 import { Candidates } from "../../../src/service/downtime/takeover.ts";
@@ -102,9 +102,9 @@ describe("the log of regular work", () => {
   });
 });
 
-it("keeps the likeliest moment of a takeover among its candidates", () => {
+it("keeps the likeliest moment of a takeover among its candidates", async () => {
   const gaps = fc.array(fc.integer({ min: 0, max: 1_000 }), { minLength: 1, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(gaps, fc.integer({ min: 1, max: 2_000 }), (all, costOfSuccess) => {
       const candidates = new Candidates();
       let time = 0;

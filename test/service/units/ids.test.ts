@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HttpCallReader } from "../../../src/packs/http/call-reader.ts";
 import { compareCosts } from "../../../src/suite/compare.ts";
@@ -20,9 +20,9 @@ describe("distinctive ids", () => {
     expect(listDistinctive(text)).toEqual(ids);
   });
 
-  it("are all the distinctive words of a text with a digit", () => {
+  it("are all the distinctive words of a text with a digit", async () => {
     const part = fc.constantFrom(..."_-.+@ :/é7".split(""), "ord", "Ab", "x.io", "507f1f77", "bcf86cd7", UUID);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: part, maxLength: 20 }), (start) => {
         const text = `${start} 1`;
         expect(listDistinctive(text)).toEqual(listIdWords(text).filter(isDistinctive));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { NodeClock } from "../../../src/sim/clock/node-clock.ts";
 
@@ -32,20 +32,20 @@ describe("NodeClock", () => {
     ]);
   });
 
-  it("is exact to the microsecond after hours and after centuries of drift", () => {
+  it("is exact to the microsecond after hours and after centuries of drift", async () => {
     expect(clockOf({ ppm: 100_000 }).localMicros(24 * HOUR)).toBe(26.4 * HOUR);
     expect(clockOf({ ppm: -100_000 }).localMicros(24 * HOUR)).toBe(21.6 * HOUR);
     expect(clockOf({ ppm: 1 }).localMicros(1_000 * HOUR + 999_999)).toBe(1_000 * HOUR + 999_999 + 3_600_000);
     expect(clockOf({ ppm: -1 }).localMicros(1)).toBe(0);
-    fc.assert(
+    await fc.assert(
       fc.property(longTime, ppm, (elapsed, rate) => {
         expect(clockOf({ ppm: rate }).localMicros(elapsed)).toBe(driftedExactly(elapsed, rate));
       }),
     );
   });
 
-  it("adds up its rate segments, each rounded for itself", () => {
-    fc.assert(
+  it("adds up its rate segments, each rounded for itself", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer({ min: 0, max: 100 * HOUR }), ppm), { maxLength: 20 }), (segments) => {
         const clock = clockOf();
         let now = 0;
@@ -63,8 +63,8 @@ describe("NodeClock", () => {
     );
   });
 
-  it("never goes back, whatever its rate does", () => {
-    fc.assert(
+  it("never goes back, whatever its rate does", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer({ min: 0, max: 30 }), ppm), { maxLength: 50 }), (steps) => {
         const clock = clockOf();
         let now = 0;
@@ -81,8 +81,8 @@ describe("NodeClock", () => {
     );
   });
 
-  it("says when a local time will be reached: then and not a microsecond earlier", () => {
-    fc.assert(
+  it("says when a local time will be reached: then and not a microsecond earlier", async () => {
+    await fc.assert(
       fc.property(
         longTime,
         ppm,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PowerLossRules } from "../../../src/sim/disk/power-loss/changes.ts";
 import { bytes, DiskBench, LOSE, overSeeds } from "./disk-bench.ts";
@@ -122,7 +122,7 @@ describe("a power loss and the bytes of a file", () => {
       fc.record({ does: fc.constant("sync"), text: fc.constant("") }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { maxLength: 12 }), fc.nat(1_000), async (changes, seed) => {
+      fc.property(fc.array(change, { maxLength: 12 }), fc.nat(1_000), async (changes, seed) => {
         const bench = await benchWithLog(String(seed));
         let now = "s";
         let possible = new Set([now]);
@@ -243,29 +243,24 @@ describe("a power loss and names", () => {
       to: fc.constantFrom(...paths),
     });
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(call, { maxLength: 15 }),
-        fc.nat(1_000),
-        fc.boolean(),
-        async (calls, seed, orderFree) => {
-          const bench = new DiskBench(String(seed));
-          for (const [i, { does, path, to }] of calls.entries()) {
-            if (does === "write") {
-              await bench.do(bench.disk.remove(path));
-              await bench.do(bench.disk.write(path, bytes(`file ${String(i)}`)));
-              await bench.do(bench.disk.sync(path));
-            } else if (does === "rename") await bench.do(bench.disk.rename(path, to)).catch(() => undefined);
-            else if (does === "remove") await bench.do(bench.disk.remove(path));
-            else await bench.do(bench.disk.syncDirectory(path.startsWith("d/") ? "d" : ""));
-          }
-          bench.disk.powerLoss({ ...LOSE, orderFree });
-          const texts: string[] = [];
-          for (const path of paths) texts.push((await bench.read(path)) ?? "");
-          const files = texts.filter((text) => text !== "");
-          expect(new Set(files).size).toBe(files.length);
-          expect(files.every((text) => text.startsWith("file "))).toBe(true);
-        },
-      ),
+      fc.property(fc.array(call, { maxLength: 15 }), fc.nat(1_000), fc.boolean(), async (calls, seed, orderFree) => {
+        const bench = new DiskBench(String(seed));
+        for (const [i, { does, path, to }] of calls.entries()) {
+          if (does === "write") {
+            await bench.do(bench.disk.remove(path));
+            await bench.do(bench.disk.write(path, bytes(`file ${String(i)}`)));
+            await bench.do(bench.disk.sync(path));
+          } else if (does === "rename") await bench.do(bench.disk.rename(path, to)).catch(() => undefined);
+          else if (does === "remove") await bench.do(bench.disk.remove(path));
+          else await bench.do(bench.disk.syncDirectory(path.startsWith("d/") ? "d" : ""));
+        }
+        bench.disk.powerLoss({ ...LOSE, orderFree });
+        const texts: string[] = [];
+        for (const path of paths) texts.push((await bench.read(path)) ?? "");
+        const files = texts.filter((text) => text !== "");
+        expect(new Set(files).size).toBe(files.length);
+        expect(files.every((text) => text.startsWith("file "))).toBe(true);
+      }),
       { numRuns: 100 },
     );
   });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { chooseFailedPages } from "../../../src/sim/disk/power-loss/failed-sync.ts";
 import { SimFile, type Mutation } from "../../../src/sim/disk/sim-file.ts";
@@ -103,9 +103,9 @@ const step = fc.oneof(
 );
 
 describe("a simulated file", () => {
-  it("shows and keeps what one does that remembers every change by itself, whatever is done", () => {
+  it("shows and keeps what one does that remembers every change by itself, whatever is done", async () => {
     const ways = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const file = new SimFile();
         const model = new Model();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Change, Fate, NameChange, Write } from "../../../src/sim/disk/power-loss/changes.ts";
 import { listLosses } from "../../../src/sim/disk/power-loss/losses.ts";
@@ -98,10 +98,10 @@ describe("a power loss", () => {
   });
 
   // The plain model has one cell for each 256 bytes, which holds the number of its last write.
-  it("leaves under ext4 a size at a write or a page, and in each sector the page cache of some moment", () => {
+  it("leaves under ext4 a size at a write or a page, and in each sector the page cache of some moment", async () => {
     const CELL = 256;
     const cells = fc.array(fc.record({ at: fc.nat(40), count: fc.integer({ min: 1, max: 24 }) }), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(cells, (steps) => {
         const moments = [Array<number>(8).fill(0)];
         const writes = steps.map(({ at, count }, index) => {

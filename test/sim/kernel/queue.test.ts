@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { EventQueue } from "../../../src/sim/kernel/event-queue.ts";
 import { HeapQueue } from "./heap-queue.ts";
@@ -75,8 +75,8 @@ describe.each([
   ["HeapQueue", () => new HeapQueue()],
   ["RingQueue", () => new CalendarQueue()],
 ])("%s", (_name, make) => {
-  it("pops in the order (time, insertion) for any program of pushes and pops", () => {
-    fc.assert(
+  it("pops in the order (time, insertion) for any program of pushes and pops", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         expect(run(make(), steps)).toEqual(run(new SortedArray(), steps));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
 
@@ -38,8 +38,8 @@ describe("Rng", () => {
     `);
   });
 
-  it("gives a stream the same numbers whatever other streams draw", () => {
-    fc.assert(
+  it("gives a stream the same numbers whatever other streams draw", async () => {
+    await fc.assert(
       fc.property(name, name, fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 20 }), (a, b, pattern) => {
         fc.pre(a !== b);
         const alone = draws(new Rng("s"), a, 20);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { NodeEnv, NodeId } from "../../../src/ports/node.ts";
 import type { Timer } from "../../../src/ports/timers.ts";
@@ -152,7 +152,7 @@ describe("SimTimers", () => {
       ),
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(action, { maxLength: 30 }),
         fc.integer({ min: -100_000, max: 100_000 }),
         async (actions, ppm) => {

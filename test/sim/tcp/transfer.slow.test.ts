@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import type { Connection } from "../../../src/sim/tcp/connection.ts";
@@ -107,7 +107,7 @@ describe("a TCP connection carries", () => {
     });
     const writes = fc.array(write, { maxLength: 12 });
     await fc.assert(
-      fc.asyncProperty(fc.nat(), network, writes, writes, async (seed, network, asked, answered) => {
+      fc.property(fc.nat(), network, writes, writes, async (seed, network, asked, answered) => {
         const world = new TcpWorld({ seed: String(seed), network });
         const client = world.connectAt(0);
         await world.run(200_000);

@@ -1,5 +1,5 @@
 // The parts of `run --base` that need no run: hunks, what they need, the bisection, and how a hunk is shown.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hunksHtml } from "../../../src/report/page/hunks-html.ts";
 import { bisect } from "../../../src/suite/blame/bisect.ts";
@@ -29,10 +29,10 @@ function listChanges(old: Files, now: Files) {
   );
 }
 
-it("all hunks together give the new files", () => {
+it("all hunks together give the new files", async () => {
   const text = fc.string({ unit: fc.constantFrom("a\n", "b\n", "c", "\n", "é\n") });
   const files = fc.dictionary(fc.constantFrom("a.js", "b.js", "c.sql"), text);
-  fc.assert(
+  await fc.assert(
     fc.property(files, files, (old, now) => {
       const patched = [...applyHunks(diff(old, now))].map(([path, bytes]) => [path, bytes?.toString()]);
       expect({ ...old, ...Object.fromEntries(patched) }).toEqual({ ...now });
@@ -101,7 +101,7 @@ describe("the bisection", () => {
 
   it("finds exactly the changes that are harmful together, in seven tests for each", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.subarray(changes, { minLength: 1, maxLength: 3 }), async (harmful) => {
+      fc.property(fc.subarray(changes, { minLength: 1, maxLength: 3 }), async (harmful) => {
         let tests = 0;
         const found = await bisect(changes, async (chosen) => {
           tests++;

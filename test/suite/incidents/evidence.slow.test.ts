@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { RunExtension } from "../../../src/lab/run/extension.ts";
 import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
@@ -48,18 +48,14 @@ it("never passes an incident that was interrupted", async () => {
   expect(passing).toContain(OWN.name);
   expect(passing.length).toBeGreaterThan(5);
 
-  const property = fc.asyncProperty(
-    fc.constantFrom(...passing),
-    fc.integer({ min: 1, max: 100 }),
-    async (name, percent) => {
-      const healedAt = Math.max(...(whole.get(name)?.result.faults ?? []).map(({ stoppedAt }) => stoppedAt));
-      const time = Math.round((healedAt * percent) / 100);
-      const interrupt: RunExtension = () => ({
-        connect: ({ cluster }) => cluster.at(time, () => cluster.kernel.stop()),
-      });
-      expect((await play(name, [interrupt])).verdict).toBe("inconclusive");
-    },
-  );
+  const property = fc.property(fc.constantFrom(...passing), fc.integer({ min: 1, max: 100 }), async (name, percent) => {
+    const healedAt = Math.max(...(whole.get(name)?.result.faults ?? []).map(({ stoppedAt }) => stoppedAt));
+    const time = Math.round((healedAt * percent) / 100);
+    const interrupt: RunExtension = () => ({
+      connect: ({ cluster }) => cluster.at(time, () => cluster.kernel.stop()),
+    });
+    expect((await play(name, [interrupt])).verdict).toBe("inconclusive");
+  });
   await fc.assert(property, { numRuns: 30 });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { createStepMatcher, parseCallPattern } from "../../../src/trace/calls/pattern.ts";
 import { findLineShape, findMessageShape } from "../../../src/trace/calls/shape.ts";
@@ -27,9 +27,9 @@ it.each([
   expect(findLineShape(line)).toBe(shape);
 });
 
-it("gives any bytes a short shape by which a pattern finds them again", () => {
+it("gives any bytes a short shape by which a pattern finds them again", async () => {
   const anyBytes = fc.oneof(fc.string({ unit: "binary-ascii" }), fc.json(), fc.lorem());
-  fc.assert(
+  await fc.assert(
     fc.property(anyBytes, fc.constantFrom(findMessageShape, findLineShape), (bytes, findShape) => {
       const kind = `message ${findShape(bytes)}`.trimEnd();
       const matches = createStepMatcher(parseCallPattern(`a -> b ${kind}`)!, (node) => [node]);

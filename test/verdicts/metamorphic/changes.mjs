@@ -1,6 +1,6 @@
 // The changes that are irrelevant to a bug: how fast-check draws them, and how they are applied to the scenario of a pair.
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createFault, FAULTS } from "./faults.mjs";
 import { EARLIER_FAULT_AT_MS, Setting } from "./setting.mjs";
 

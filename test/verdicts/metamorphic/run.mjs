@@ -8,7 +8,7 @@
 //     --changes J   with these changes and with `--seed` as the seed of the run, to repeat a wrong verdict
 //     --shrink      removes from a wrong combination each change that it does not need
 import { parseArgs } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { changesArbitrary, findException, loopChangesArbitrary } from "./changes.mjs";
 import { findWrongVerdict, loadApi } from "./judge.mjs";
 import { nameOf, pairs } from "./pairs.mjs";
@@ -33,7 +33,7 @@ if (unknown !== undefined)
 const api = await loadApi();
 const [shard, shards] = flags.shard.split("/").map(Number);
 const chosenPairs = pairs.filter((pair) => wanted.length === 0 || wanted.includes(nameOf(pair)));
-const combinations = drawCombinations(chosenPairs).filter((_, index) => index % shards === shard - 1);
+const combinations = (await drawCombinations(chosenPairs)).filter((_, index) => index % shards === shard - 1);
 /** Numbers of combinations, by the reason why a drawn change was left out. */
 const exceptions = new Map();
 let wrongCount = 0;
@@ -42,14 +42,14 @@ for (const [reason, count] of exceptions) console.log(`- left out ${count} times
 console.log(`${combinations.length} combinations, ${2 * combinations.length} verdicts, ${wrongCount} wrong`);
 process.exitCode = wrongCount === 0 ? 0 : 1;
 
-function drawCombinations(chosen) {
+async function drawCombinations(chosen) {
   if (flags.plain || flags.changes !== undefined)
     return chosen.map((pair) => ({ pair, changes: JSON.parse(flags.changes ?? "{}"), seed: flags.seed }));
   const pair = fc.oneof(...chosen.map((one) => ({ arbitrary: fc.constant(one), weight: one.weight ?? 4 })));
   const combination = fc.record({ pair, changes: changesArbitrary, seed: fc.nat(9_999).map(String) });
   const numRuns = flags.runs === undefined ? chosen.length : Number(flags.runs);
-  const sample = fc.sample(combination, { seed: Number(flags.seed), numRuns, unbiased: true });
-  const loops = fc.sample(loopChangesArbitrary, { seed: Number(flags.seed), numRuns, unbiased: true });
+  const sample = await fc.sample(combination, { seed: Number(flags.seed), numRuns, plugins: [fc.unbiased()] });
+  const loops = await fc.sample(loopChangesArbitrary, { seed: Number(flags.seed), numRuns, plugins: [fc.unbiased()] });
   return sample.map((drawn, index) => {
     const own = flags.runs === undefined ? chosen[index] : drawn.pair;
     return { ...drawn, pair: own, changes: { ...drawn.changes, ...(own.hasLoop && loops[index]) } };

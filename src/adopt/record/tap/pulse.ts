@@ -13,7 +13,7 @@ export function startPulse(): void {
   if (!isMainThread) return;
   const { pid } = process;
   const readUsage = process.cpuUsage.bind(process);
-  const { eventLoopUtilization } = performance;
+  const eventLoopUtilization = performance.eventLoopUtilization.bind(performance);
   let usage = readUsage();
   let loop = eventLoopUtilization();
   touch(`${pid}`);

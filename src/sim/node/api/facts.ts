@@ -1,5 +1,5 @@
 import { constants, type NetworkInterfaceInfoIPv4 } from "node:os";
-import { createHistogram, type IntervalHistogram } from "node:perf_hooks";
+import { createHistogram, type ELDHistogram } from "node:perf_hooks";
 import { Hosts } from "../../tcp/hosts.ts";
 import { INTL_FORMATS } from "../patches/global-rows.ts";
 import { PLATFORM } from "./linux.ts";
@@ -184,7 +184,7 @@ interface LoopOptions {
 }
 
 /** The event loop of a node has no delay, so each sample equals the resolution. Without a sample, load shedders take it for blocked. */
-function monitorIdleLoop({ resolution = 10 }: LoopOptions = {}): IntervalHistogram {
+function monitorIdleLoop({ resolution = 10 }: LoopOptions = {}): ELDHistogram {
   const histogram = createHistogram();
   const clear = histogram.reset.bind(histogram);
   let isEnabled = false;
@@ -197,7 +197,7 @@ function monitorIdleLoop({ resolution = 10 }: LoopOptions = {}): IntervalHistogr
     sample();
     return isChange;
   };
-  return Object.assign(histogram as unknown as IntervalHistogram, {
+  return Object.assign(histogram as unknown as ELDHistogram, {
     enable: () => switchTo(true),
     disable: () => switchTo(false),
     reset() {

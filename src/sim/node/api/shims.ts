@@ -140,19 +140,12 @@ function environment(process: NodeProcess): Shims {
 /** Tracks the use of `AsyncLocalStorage`, and passes the calls through. */
 function asyncContexts(process: NodeProcess): Shims {
   const { contexts } = process;
-  const used = new Set<Storage>();
-  // Node.js 20 and 22 keep each storage that was used, and call it for every later promise.
-  process.onEnd.push(() => {
-    if (process.programFolder !== undefined) for (const storage of used) storage.disable();
-  });
   return {
     "node:async_hooks.AsyncLocalStorage.run": (args, original, self) => {
-      used.add(self as Storage);
       contexts.enter();
       return Reflect.apply(original, self, args);
     },
     "node:async_hooks.AsyncLocalStorage.enterWith": (args, original, self) => {
-      used.add(self as Storage);
       contexts.change(self as Storage);
       return Reflect.apply(original, self, args);
     },

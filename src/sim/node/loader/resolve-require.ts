@@ -1,7 +1,6 @@
 import type Module from "node:module";
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import { deprecate } from "node:util";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { resolveByJsconfig, resolveByTsconfig } from "./tsconfig-paths.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
@@ -85,20 +84,10 @@ export function copyBuiltin(name: string, replace?: (module: Record<string, unkn
   // The setters of these would replace the classes for all processes.
   for (const key of name === "fs" ? FS_STREAMS : [])
     members[key] = { value: Reflect.get(module, key) as unknown, writable: true, enumerable: true, configurable: true };
-  for (const [key, code] of Object.entries(DEPRECATED[name] ?? {})) {
-    const member = members[key];
-    if (member !== undefined)
-      member.value = deprecate(member.value as () => void, `${name}.${key} is deprecated.`, code);
-  }
   return Object.create(Object.getPrototypeOf(module) as object, members) as object;
 }
 
 const FS_STREAMS = ["ReadStream", "WriteStream", "FileReadStream", "FileWriteStream"];
-
-/** Unsafe functions that Node.js 20 still has. It warns once for each real process, so each copy gets its own warning. */
-const DEPRECATED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  crypto: { createCipher: "DEP0106", createDecipher: "DEP0106" },
-};
 
 const createLoadedNames = (): Set<string> => new Set();
 

@@ -1,13 +1,8 @@
 import { statSync, type Stats } from "node:fs";
 
-/** @returns `undefined` if nothing is there. For a path below a file, such as `a.js/index.ts`, Node.js 20 would throw instead. */
+/** @returns `undefined` if nothing is there. */
 export function statPath(path: string): Stats | undefined {
-  try {
-    return statSync(path, { throwIfNoEntry: false });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOTDIR") return undefined;
-    throw error;
-  }
+  return statSync(path, { throwIfNoEntry: false });
 }
 
 export function isFile(path: string): boolean {

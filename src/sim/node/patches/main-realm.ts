@@ -1,4 +1,3 @@
-import { types } from "node:util";
 import { runInThisContext } from "node:vm";
 
 /**
@@ -22,5 +21,5 @@ export function findTestGlobal(): typeof globalThis {
 
 /** `instanceof Error`, also for an error of another realm. */
 export function isErrorOfAnyRealm(value: unknown): value is Error {
-  return value instanceof Error || types.isNativeError(value);
+  return value instanceof Error || Error.isError(value);
 }

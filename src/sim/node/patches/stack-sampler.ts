@@ -5,7 +5,7 @@ import { mapToSource } from "./source-location.ts";
 /** Sampling interval, µs. */
 const INTERVAL_US = 1_000;
 
-/** V8 flags that are on by default. Node.js 20 and 22 are built without the compiler Maglev. */
+/** V8 flags that are on by default. Some builds of Node.js lack the compiler Maglev. */
 const OPTIMISERS = [
   "opt",
   "use-osr",

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { findClique } from "../../../../src/packs/component-rules/group/views/clique.ts";
 import { Scene, type SceneOptions } from "../../../lab/checkers/scene.ts";
@@ -361,7 +361,7 @@ describe("quorum-commits (I51)", () => {
 });
 
 describe("findClique", () => {
-  it("finds a quorum of mutually linked members exactly when there is one", () => {
+  it("finds a quorum of mutually linked members exactly when there is one", async () => {
     const graphs = fc.integer({ min: 1, max: 7 }).chain((size) =>
       fc.record({
         size: fc.constant(size),
@@ -370,7 +370,7 @@ describe("findClique", () => {
         away: fc.uniqueArray(fc.nat(size - 1), { maxLength: 2 }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, ({ size, wanted, cut, away }) => {
         const isLinked = (a: number, b: number): boolean =>
           !cut.some(([x, y]) => (x === a && y === b) || (x === b && y === a));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../../src/packs/component-rules/group/cluster.ts";
 import { Reachability } from "../../../../src/packs/component-rules/group/views/reachability.ts";
@@ -64,8 +64,8 @@ const change = fc.record({
 describe("Reachability", () => {
   it.each([{}, { learners: ["n4", "n5"] }, { learners: ["n1", "n2", "n3", "n4", "n5"] }])(
     "answers as its definition after any changes, with the settings %j",
-    (settings) => {
-      fc.assert(
+    async (settings) => {
+      await fc.assert(
         fc.property(fc.array(change, { maxLength: 60 }), (changes) => {
           const cluster = clusterOf(settings);
           const reach = new Reachability(cluster);

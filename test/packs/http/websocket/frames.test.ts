@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import type { Writable } from "node:stream";
 import { constants, deflateRawSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { FrameParser, MESSAGE_BYTES_MAX } from "../../../../src/packs/http/websocket/frames.ts";
@@ -113,7 +113,7 @@ const frame = (data: Buffer | string, options: object = {}): Buffer =>
 
 describe("frames of WebSocket", () => {
   it("give the messages that ws reads, wherever the stream is split", async () => {
-    const property = fc.asyncProperty(sending, points, async (sent, at) => {
+    const property = fc.property(sending, points, async (sent, at) => {
       const stream = await sendWithWs(sent);
       const expected = await readWithWs(stream, sent.isClient);
       expect(expected.filter((one) => !one.startsWith("ping"))).toHaveLength(sent.messages.length);
@@ -123,7 +123,7 @@ describe("frames of WebSocket", () => {
   });
 
   it("give at least the messages that ws reads from a damaged stream, and never throw", async () => {
-    const property = fc.asyncProperty(sending, points, fc.nat(), fc.nat(7), async (sent, at, place, bit) => {
+    const property = fc.property(sending, points, fc.nat(), fc.nat(7), async (sent, at, place, bit) => {
       const stream = await sendWithWs(sent);
       const intact = await readWithWs(stream, sent.isClient);
       stream[place % Math.min(stream.length, 200)]! ^= 1 << bit;

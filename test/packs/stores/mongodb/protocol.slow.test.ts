@@ -1,5 +1,5 @@
 import { Long, ObjectId, UUID } from "bson";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   encodeDocument,
@@ -243,16 +243,16 @@ describe("the reader", () => {
     ];
   };
 
-  it("finds the same calls in pieces of any size", () => {
+  it("finds the same calls in pieces of any size", async () => {
     const property = fc.property(exchanges, fc.integer({ min: 1, max: 70 }), (all, size) => {
       const whole = read(encode(all), 1e6);
       expect(whole).toHaveLength(2 * all.length);
       expect(read(encode(all), size)).toEqual(whole);
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
-  it("accepts damaged bytes", () => {
+  it("accepts damaged bytes", async () => {
     const damages = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 });
     const property = fc.property(exchanges, damages, (all, changes) => {
       const damaged = encode(all).map((text) => {
@@ -263,7 +263,7 @@ describe("the reader", () => {
       expect(read(damaged, 7)).toEqual(read(damaged, 1e6));
       for (const bytes of damaged) mongodbDecoder.describe(bytes);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 
   it("describes the start of a message that is longer than its segment", () => {

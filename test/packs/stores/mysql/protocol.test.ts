@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../../src/catalog/catalog.ts";
 import { mysqlConfig } from "../../../../src/packs/stores/mysql/config.ts";
@@ -74,9 +74,9 @@ function cut(bytes: string, sizes: readonly number[]): string[] {
 describe("the reader of calls", () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 90 }), { minLength: 1 });
 
-  it("finds the same calls in pieces of any size, in a pipeline, and behind TLS", () => {
+  it("finds the same calls in pieces of any size, in a pipeline, and behind TLS", async () => {
     const exchanges = fc.array(fc.constantFrom(...EXCHANGES));
-    fc.assert(
+    await fc.assert(
       fc.property(exchanges, sizes, fc.boolean(), (all, lengths, isSecure) => {
         const reader = new MysqlCallReader();
         const login = isSecure
@@ -97,7 +97,7 @@ describe("the reader of calls", () => {
     );
   });
 
-  it("never throws for damaged bytes", () => {
+  it("never throws for damaged bytes", async () => {
     const damage = (side: 0 | 1) =>
       fc
         .tuple(fc.array(fc.constantFrom(...EXCHANGES), { minLength: 1 }), fc.array(fc.tuple(fc.nat(), fc.nat(255))))
@@ -106,7 +106,7 @@ describe("the reader of calls", () => {
           for (const [at, byte] of changes) bytes[at % bytes.length] = int(byte, 1);
           return bytes.join("");
         });
-    fc.assert(
+    await fc.assert(
       fc.property(damage(0), damage(1), sizes, (requests, answers, lengths) => {
         const reader = new MysqlCallReader();
         const calls = cut(packet(1, LOGIN) + requests, lengths).flatMap((piece) => reader.readRequests(piece));

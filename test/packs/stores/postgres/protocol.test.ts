@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { judgeResult } from "../../../../src/packs/stores/queries/final-sql.ts";
 import { PostgresCallReader } from "../../../../src/packs/stores/postgres/protocol/call-reader.ts";
@@ -87,12 +87,12 @@ describe("the reader of calls", () => {
     expect(reader.readRequests(A + SYNC + B + SYNC).map(({ offset }) => offset)).toEqual([0, (A + SYNC).length]);
   });
 
-  it("survives any bytes, and leaves other protocols alone", () => {
+  it("survives any bytes, and leaves other protocols alone", async () => {
     const body = fc.uint8Array({ maxLength: 30 }).map((bytes) => String.fromCharCode(...bytes));
     const messages = fc
       .array(fc.tuple(fc.constantFrom(..."QPBDECSHTZGA1s".split("")), body))
       .map((all) => all.map(([type, text]) => message(type, text)).join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(messages), (turns) => {
         converse(turns);
         for (const bytes of turns) postgresDecoder.describe(bytes);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Statement as MysqlStatement } from "../../../../src/packs/stores/mysql/protocol/statement.ts";
 import { Statement as PostgresStatement } from "../../../../src/packs/stores/postgres/protocol/statement.ts";
@@ -78,10 +78,10 @@ describe.each(DIALECTS)("the reader of SQL for $name", ({ cases, read }) => {
     expect(statement.findSecrets().length).toBeLessThanOrEqual(1);
   });
 
-  it("never throws for a statement that has lost or gained words", () => {
+  it("never throws for a statement that has lost or gained words", async () => {
     const words = cases.map(([sql]) => sql.split(/\b/));
     const edits = fc.array(fc.tuple(fc.nat(), fc.nat(2), fc.constantFrom(...words.flat())), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...words), edits, (original, changes) => {
         const changed = [...original];
         for (const [at, count, word] of changes) changed.splice(at % changed.length, count, word);

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { exploreReport } from "../../../../src/output/console/explore-report.ts";
 import { measureFailover } from "../../../../src/runner/faults/failover.ts";
@@ -252,8 +252,8 @@ describe("the nemesis", () => {
     );
   });
 
-  it("shares the seeds with the search at sites, and numbers the runs of each without a gap", () => {
-    fc.assert(
+  it("shares the seeds with the search at sites, and numbers the runs of each without a gap", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...Object.values(NEMESIS_SHARES)),
         fc.integer({ min: 1, max: 99 }),

@@ -6,7 +6,7 @@ import { TraceWriter } from "../../../../src/trace/trace-writer.ts";
 const later = process.nextTick;
 
 /** Another test of this worker may have loaded `domain`, which adds one of its own with each listener. */
-const listenersOf = (): readonly NodeJS.UncaughtExceptionListener[] =>
+const listenersOf = () =>
   process.listeners("uncaughtException").filter(({ name }) => name !== "domainUncaughtExceptionClear");
 
 it("gives a node what its ticks throw where the program took nextTick before the run, and runs on", async () => {

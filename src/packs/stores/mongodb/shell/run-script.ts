@@ -65,7 +65,7 @@ export function runScript(text: string, options: ScriptOptions): ScriptResult {
     return { value: value instanceof Cursor ? value.toArray() : value };
   } catch (error) {
     if (error instanceof Quit) return { value: null };
-    const { message = String(error), stack = "" } = types.isNativeError(error) ? error : {};
+    const { message = String(error), stack = "" } = Error.isError(error) ? error : {};
     const line = new RegExp(`${FILE}:(\\d+)`).exec(stack)?.[1];
     return { error: message, line: line === undefined ? undefined : Number(line) };
   }

@@ -42,7 +42,7 @@ export function dgram(process: NodeProcess): Shims {
   };
 }
 
-/** The default lookup of Node.js 24. Earlier versions ask `dns` even for an address, and would send in a later event. */
+/** The default lookup of Node.js, which does not ask `dns` for an address. */
 function lookup(
   address: string,
   family: number,

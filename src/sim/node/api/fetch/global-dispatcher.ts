@@ -7,10 +7,8 @@ import { sandbox } from "../../patches/sandbox.ts";
 
 /** Symbols of the global dispatcher, before and since undici 8. The npm package sets the built-in one through them. */
 export const GLOBAL_DISPATCHERS = ["1", "2"].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
-/** The one that this version of Node.js reads. */
-export const GLOBAL_DISPATCHER = GLOBAL_DISPATCHERS[
-  Number.parseInt(process.versions["undici"] ?? "", 10) >= 8 ? 1 : 0
-] as symbol;
+/** The one that Node.js reads. */
+export const GLOBAL_DISPATCHER = GLOBAL_DISPATCHERS[1] as symbol;
 
 /** Name of the shim that returns the dispatcher of a process. */
 export const OWN_DISPATCHER = "undici.globalDispatcher";

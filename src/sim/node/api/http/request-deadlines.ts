@@ -74,7 +74,7 @@ function privateOf(owner: object, name: string): unknown {
 /** Finds the listener that starts the built-in check for slow requests, which uses a real timer. */
 function findBuiltinCheck(server: Server): (() => void) | undefined {
   const found = server.listeners("listening").find(({ name }) => name === "setupConnectionsTracking");
-  return found as (() => void) | undefined;
+  return found;
 }
 
 /** `headersTimeout` and `requestTimeout` of an HTTP server by the node's clock. Other servers are left alone. */

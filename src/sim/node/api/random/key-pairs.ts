@@ -7,7 +7,7 @@ import {
   type DiffieHellman,
   type ECDH,
   generateKeySync,
-  type JsonWebKey,
+  type webcrypto,
   type KeyObject,
 } from "node:crypto";
 import { parseInteger, parseObject, parseString } from "../argument-errors.ts";
@@ -75,7 +75,7 @@ export function generateScalar(source: RandomSource, ecdh: ECDH): void {
   }
 }
 
-function ellipticKey(source: RandomSource, curve: string): JsonWebKey {
+function ellipticKey(source: RandomSource, curve: string): webcrypto.JsonWebKey {
   const ecdh = createECDH(curve);
   generateScalar(source, ecdh);
   const point = ecdh.getPublicKey().subarray(1);
@@ -90,7 +90,7 @@ function ellipticKey(source: RandomSource, curve: string): JsonWebKey {
   };
 }
 
-function rsaKey(source: RandomSource, bits: number, e: bigint): JsonWebKey {
+function rsaKey(source: RandomSource, bits: number, e: bigint): webcrypto.JsonWebKey {
   for (;;) {
     const p = generateSeededPrime(source, Math.ceil(bits / 2));
     const q = generateSeededPrime(source, Math.floor(bits / 2));
@@ -99,11 +99,11 @@ function rsaKey(source: RandomSource, bits: number, e: bigint): JsonWebKey {
     const d = inverse(e, phi);
     const parts = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p) };
     const texts = Object.entries(parts).map(([name, value]) => [name, toBytes(value).toString("base64url")]);
-    return { kty: "RSA", ...(Object.fromEntries(texts) as JsonWebKey) };
+    return { kty: "RSA", ...(Object.fromEntries(texts) as webcrypto.JsonWebKey) };
   }
 }
 
-function fromJwk(key: JsonWebKey): KeyObject {
+function fromJwk(key: webcrypto.JsonWebKey): KeyObject {
   return createPrivateKey({ key, format: "jwk" });
 }
 

@@ -135,8 +135,8 @@ export class SecureSocket extends Socket {
   override setNoDelay(isOn?: boolean): this {
     return this.#onUnder((socket) => socket.setNoDelay(isOn));
   }
-  override setKeepAlive(isOn?: boolean, initialDelayMs?: number): this {
-    return this.#onUnder((socket) => socket.setKeepAlive(isOn, initialDelayMs));
+  override setKeepAlive(...args: unknown[]): this {
+    return this.#onUnder((socket) => socket.setKeepAlive(...(args as Parameters<Socket["setKeepAlive"]>)));
   }
   override ref(): this {
     return this.#onUnder((socket) => socket.ref());

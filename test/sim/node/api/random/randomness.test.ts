@@ -53,7 +53,7 @@ describe("randomness of a node", () => {
       () => crypto.randomBytes(-1),
       () => crypto.randomInt(5, 5),
       () => crypto.randomFillSync("no view" as unknown as Buffer),
-      () => globalThis.crypto.getRandomValues(new Float32Array(1) as unknown as Uint8Array),
+      () => globalThis.crypto.getRandomValues(new Float32Array(1) as never),
       () => crypto.randomUUID(1 as unknown as object),
     ];
     const notes = await notesOf((note) => {
