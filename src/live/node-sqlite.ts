@@ -1,7 +1,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { SqlEngine } from "../ports/sql-engine.ts";
 import { openOwnFile } from "./sqlite-owner.ts";
-import type { SqliteDriver, StoredValue } from "./sqlite-values.ts";
+import type { SqliteDriver } from "./sqlite-values.ts";
 
 /**
  * Opens a file with Node's own SQLite: WAL, `synchronous=FULL`, `locking_mode=EXCLUSIVE`, for one process at a time.
