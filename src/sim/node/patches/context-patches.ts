@@ -47,7 +47,8 @@ export function patchContext(context: object): void {
     const value = (base: unknown, exponent: unknown): unknown => power(sandbox, base, exponent);
     Reflect.defineProperty(Object.getPrototypeOf(global) as object, POWER, { value });
     for (const name of own.filter((one) => realm[one] !== global[one])) {
-      Reflect.defineProperty(global, name, { value: realm[name], writable: true, configurable: true });
+      // `defineProperty` would reach only the contextified object.
+      global[name] = realm[name];
       // Node.js has copied it to the contextified object.
       if (isWrapped) Reflect.deleteProperty(context, name);
     }
