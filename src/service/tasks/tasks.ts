@@ -197,7 +197,12 @@ export class TaskRegistry implements Guide {
 /** Adds the frames at which the project entered a library, if the stack no longer has them. */
 function complete(frames: readonly CodeFrame[], earlier: readonly CodeFrame[]): readonly CodeFrame[] {
   if (frames.length === 0) return earlier;
-  return frames.some(isOwn) ? frames : [...frames, ...earlier.filter(isOwn)];
+  const own = frames.find(isOwn);
+  const callers = earlier.filter(isOwn);
+  // Within a thenable, V8 shows the line that awaits it, but none of the synchronous callers of that line.
+  const isAwaiting = own?.isAsync === true && own.path === callers[0]?.path && own.row === callers[0].row;
+  if (isAwaiting) return [...frames.slice(0, frames.indexOf(own)), ...callers];
+  return own === undefined ? [...frames, ...callers] : frames;
 }
 
 /** True for a task that something outside the process has asked for. */
