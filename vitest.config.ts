@@ -23,6 +23,8 @@ const ALREADY_RUN = (process.env["ALREADY_RUN"] ?? "").split(" ").filter((file) 
 
 const shared: ProjectConfig = {
   exclude: ALREADY_RUN,
+  // Its entries keep the choice of `builtModules`, so a later run would mix sources and built modules.
+  fsModuleCache: false,
   setupFiles: ["test/setup.ts"],
   tags: [{ name: "release", description: "A long search or count. `.ci/run release` runs it, and the gate does not." }],
   // Tests read what is printed, and the variable CI would colour it.

@@ -1,4 +1,4 @@
-// Each probe asks the machine one question, and prints the answer. `probes/linux.txt` has the answers of Node.js 24 on Linux 7.3,
+// Each probe asks the machine one question, and prints the answer. `probes/linux.txt` has the answers of Node.js 26 on Linux 7.3,
 // which `probes/record.sh` renews.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,6 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
   "kB that a silent reader accepts": "176",
   "sync writes of 1 kB until false": "190",
   "sync writes of 100 B until false": "1965",
-  "ws bufferedAmount after 100 sends of 1 kB": "0",
   "timer ever early by performance.now": "false",
 };
 

@@ -131,7 +131,7 @@ services:
   proxied: {
     "web/server.js": SERVER,
     "web/package.json": "{}",
-    "web/Dockerfile": `ARG NODE=20
+    "web/Dockerfile": `ARG NODE=26
 FROM node:\${NODE} AS base
 WORKDIR /srv
 ENV PORT=5000 \\
