@@ -10,7 +10,7 @@ import { SourceMap, type SourceMapPayload } from "node:module";
 import { fileURLToPath } from "node:url";
 import { listRanges, readCounts } from "./coverage-counts.ts";
 
-/** The parts of the state of a worker of vitest 4 that are used. */
+/** The parts of the state of a worker of vitest 4 or 5 that are used. */
 interface VitestWorker {
   readonly config: {
     readonly coverage?: { readonly enabled?: boolean };
@@ -27,7 +27,8 @@ type Post = (this: Session, method: string, parameters?: object) => Promise<unkn
 
 const IS_ADAPTED = Symbol.for("faultline.coverage");
 const OWN_FOLDER = new URL("../../../", import.meta.url).href;
-const INLINE_MAP = "//# sourceMappingURL=data:application/json;base64,";
+/** The source map after Vite's code: as JSON in the files of vitest 5, and otherwise inline. */
+const MAP = /^\/\/# (?:vitestSourceMap=(?<json>.*)|sourceMappingURL=data:application\/json;base64,(?<encoded>.*))/gm;
 
 function findWorker(): VitestWorker | undefined {
   return (globalThis as { readonly __vitest_worker__?: VitestWorker }).__vitest_worker__;
@@ -81,12 +82,12 @@ async function translateScript(script: Profiler.ScriptCoverage, text: string): P
   const query = `?faultline=${shift}${path.endsWith(".cts") ? "&lang.ts" : ""}`;
   const fetched = await rpc.fetch(path + query, undefined, environment.viteEnvironment ?? environment.name);
   const code = fetched.tmp === undefined ? fetched.code : readFileSync(fetched.tmp, "utf8");
-  const mapAt = code?.lastIndexOf(INLINE_MAP) ?? -1;
-  if (code === undefined || mapAt < 0) return script;
-  const [encoded = ""] = code.slice(mapAt + INLINE_MAP.length).split("\n");
-  const map = new SourceMap(JSON.parse(Buffer.from(encoded, "base64").toString()) as SourceMapPayload);
+  const found = code?.matchAll(MAP).toArray().at(-1);
+  if (code === undefined || found === undefined) return script;
+  const { encoded = "", json = Buffer.from(encoded, "base64").toString() } = found.groups ?? {};
+  const map = new SourceMap(JSON.parse(json) as SourceMapPayload);
   const countAt = readCounts(readFileSync(path, "utf8"), text, script.functions);
-  const body = code.slice(0, mapAt);
+  const body = code.slice(0, found.index);
   const ranges = listRanges(body, map, countAt).map(({ startOffset, endOffset, count }) => ({
     startOffset: startOffset + shift,
     endOffset: endOffset + shift,
