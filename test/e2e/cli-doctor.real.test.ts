@@ -144,7 +144,7 @@ describe("faultline doctor", () => {
     [
       "a Node that is none",
       ["doctor", "clean.ts", "--node", "clean.ts"],
-      `Invalid --node "clean.ts"; expected the path of a Node.js binary.`,
+      `Invalid --node "clean.ts"; expected the path of a Node.js binary of version 26 or later.`,
     ],
   ])("exits 2 for %s", async (_, args, text) => {
     folder.write("clean.ts", CLEAN);

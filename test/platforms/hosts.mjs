@@ -5,7 +5,8 @@ import { dirname, join } from "node:path";
 
 /** A bound on hangs. */
 const COMMAND_MS = 900_000;
-const QUIET = { NO_COLOR: "1", WINEDEBUG: "-all", WINEDLLOVERRIDES: "mscoree,mshtml=" };
+/** Wine cannot read this machine's certificates, and Node.js would warn of that. */
+const QUIET = { NO_COLOR: "1", NODE_EXTRA_CA_CERTS: undefined, WINEDEBUG: "-all", WINEDLLOVERRIDES: "mscoree,mshtml=" };
 
 /** The output goes to a file, since a Wine server that outlives the command would keep a pipe open. */
 function run(cwd, [command, ...args], variables) {
