@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { util } from "zod/v4/core";
 import type { Observe } from "../../sim/node/loader/observe.ts";
 import { formatDuration } from "../../text/units.ts";
 import { checkEntries, checkSkipped, withBoundsInText, withUnknownChecks, type BoundKind } from "./check-entries.ts";
@@ -202,6 +203,8 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const named = withFaultIds(raw);
   const input = from === "file" ? named : withBoundsInText(named, (name) => known.checks.get(name));
   const schema = findScenarioSchema(catalog.faultKinds, packKeys(known));
+  // zod reads `navigator` once, in some later parse. Within an event of a node, that would count as a call of the node.
+  void util.allowsEval.value;
   // Compiling a parser for each object costs more than one parse saves.
   const parsed = schema.safeParse(input, { jitless: true });
   if (!parsed.success) {
