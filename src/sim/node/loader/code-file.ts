@@ -46,11 +46,11 @@ export function writtenCodeFile(path: string, bytes: Buffer): CodeFile {
 }
 
 /**
- * True if `require` loads the file as an ES module. Node.js 20 to 24 apply the `type` of a package only to extensions that they know.
- * For any other file the syntax decides, so `yargs/yargs` is CommonJS in a package of ES modules.
+ * True if `require` loads the file as an ES module. The `type` of a package applies to files without an extension, and to extensions that
+ * Node.js knows. For any other file the syntax decides.
  */
 export function isRequiredAsModule(path: string, { format, text }: CodeFile): boolean {
-  if (/\.[cm]?js$/.test(path) || isTypeScript(path)) return format === "module";
+  if (/\.[cm]?js$/.test(path) || extname(path) === "" || isTypeScript(path)) return format === "module";
   return !isCommon(path, text) && isModule(path, text);
 }
 

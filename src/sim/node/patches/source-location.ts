@@ -34,6 +34,9 @@ class Frame {
   isEval(): boolean {
     return false;
   }
+  isAsync(): boolean {
+    return false;
+  }
   isToplevel(): boolean {
     return true;
   }

@@ -21,10 +21,11 @@ export const MODULE_CASES: readonly ModuleCase[] = [
     prints: ['a true 1 {"early":1} true .', "true string ./a.js 3"],
   },
   {
-    name: "requires a file without a known extension by its syntax, whatever the type of its package",
+    name: "requires a file with an unknown extension by its syntax, and one without any by the type of its package",
     files: {
       "main.cjs": `
-        console.log(require("./es/plain"), require("./es/plain.conf"), require("./es/modern").default, require("./common/modern").default);
+        const attempt = (name) => { try { return require(name); } catch (error) { return error.name; } };
+        console.log(attempt("./es/plain"), require("./es/plain.conf"), require("./es/modern").default, require("./common/modern.conf").default, require("./untyped/modern").default);
         import("./es/either");
       `,
       "es/package.json": `{ "type": "module" }`,
@@ -33,9 +34,11 @@ export const MODULE_CASES: readonly ModuleCase[] = [
       "es/modern": `export default "c";`,
       "es/either": `console.log("imported", typeof module);`,
       "common/package.json": `{ "type": "commonjs" }`,
-      "common/modern": `export default "d";`,
+      "common/modern.conf": `export default "d";`,
+      "untyped/package.json": "{}",
+      "untyped/modern": `export default "e";`,
     },
-    prints: ["a b c d", "imported undefined"],
+    prints: ["ReferenceError b c d e", "imported undefined"],
   },
   {
     name: "runs an entry file without an extension by the type of its package",
