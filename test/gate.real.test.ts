@@ -15,8 +15,8 @@ function createProject(tests: Record<string, string>) {
   const folder = mkdtempSync(join(root.path, "project-"));
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
   cpSync(".ci", join(folder, ".ci"), { recursive: true });
-  // It keeps the machine's Node.js, and installs nothing. A gate around this test may have installed the Node.js for Wine.
-  write(".ci/install.sh", "use_node() { :; }\ninstall_for_phases() { unset WINDOWS_NODE; }\n");
+  // It installs nothing. A gate around this test may have installed the Node.js for Wine.
+  write(".ci/install.sh", "install_for_phases() { unset WINDOWS_NODE; }\n");
   mkdirSync(join(folder, "test"));
   mkdirSync(join(folder, "node_modules/.bin"), { recursive: true });
   symlinkSync(resolve("node_modules/vitest/vitest.mjs"), join(folder, "node_modules/.bin/vitest"));
@@ -55,11 +55,11 @@ it("keeps the failures of a phase while other phases run", () => {
 });
 
 it("resumes a release at a phase, and refuses an unknown one", () => {
-  const { gate, write } = createProject({ first: PASSES, smoke: PASSES });
+  const { gate, write } = createProject({ first: PASSES });
   write(".ci/laptop.sh", "echo on a laptop\n");
-  write(".ci/oldest.txt", "test/smoke.real.test.ts  all\n");
   const { code, text } = gate("--from=laptop");
-  expect(text).toMatch(/on a laptop.*smoke\.real.*\n3 passed, 0 failed\n$/s);
+  expect(text).not.toContain("first.real");
+  expect(text).toMatch(/\non a laptop\n.*\n2 passed, 0 failed\n$/s);
   expect(code).toBe(0);
   expect(gate("--from=lap")).toMatchObject({ code: 2, text: expect.stringContaining('Invalid argument "--from=lap"') });
 });

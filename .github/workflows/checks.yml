@@ -16,13 +16,14 @@ jobs:
     # .ci/run installs Debian's servers, which needs root.
     container:
       image: node:26-bookworm
-      options: --init
+      # Wine runs in a root folder with mounts of its own.
+      options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         part:
-          - lint unit
+          - lint unit wine
           - slow regress sanitizer
           - real --shard=1/3
           - real --shard=2/3

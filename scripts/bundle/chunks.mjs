@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { posix } from "node:path";
 
 /** Compiling this many characters costs less than loading a file. */
-const SMALL = 5_500;
+const SMALL = 5_000;
 
 /**
  * @typedef {object} Module

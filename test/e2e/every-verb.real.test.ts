@@ -1,5 +1,5 @@
-// Each verb once, in a process of its own. `.ci/run oldest` runs this file on the oldest Node.js; other files test the verbs in depth.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+// Each verb once, in a process of its own. Other files test the verbs in depth.
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { nameOf, VERBS } from "../../src/cli/verbs.ts";
@@ -50,10 +50,9 @@ const COMMANDS = [
 
 it("leaves no verb out of the smoke test", () => {
   const tried = [...COMMANDS.map(({ line }) => line.split(" ")[0]), "confirm", "worker"];
-  const listed = [...readFileSync(".ci/oldest.txt", "utf8").matchAll(/^(test\/\S+) +(.*)$/gm)];
-  const elsewhere = listed.flatMap(([, , covered = ""]) => covered.split(" and "));
+  // These need a project or a database, and have files of their own.
+  const elsewhere = ["record", "shell", "backup", "restore"];
   expect(VERBS.map(nameOf).filter((verb) => !tried.includes(verb) && !elsewhere.includes(verb))).toEqual([]);
-  expect(listed.map(([, file = ""]) => file).filter((file) => !existsSync(file))).toEqual([]);
 });
 
 describe("faultline", { tags: "release" }, () => {
