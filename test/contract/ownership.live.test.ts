@@ -9,7 +9,6 @@ import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { takeSqliteFile } from "../../src/live/sqlite-owner.ts";
 import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
-import { hasNodeSqlite } from "./sqlite-engines.ts";
 
 /** What a container has of its own: a host name, and process numbers that begin at 1. */
 const container = (host: string): readonly string[] => [
@@ -92,7 +91,7 @@ it("never gives a data folder to two of several processes that take it and give 
   }
 });
 
-it.runIf(hasNodeSqlite)("keeps one engine from a file that another one has open", async () => {
+it("keeps one engine from a file that another one has open", async () => {
   const path = join(root, "engines.db");
   const engine = await openWasmSqlite(path);
   await expect(openNodeSqlite(path)).rejects.toThrow("this process has it open already");

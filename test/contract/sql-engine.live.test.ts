@@ -2,11 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 import { describeSqlEngine } from "./sql-engine.contract.ts";
-import { engineKinds, hasNodeSqlite, inFolder } from "./sqlite-engines.ts";
+import { engineKinds, inFolder } from "./sqlite-engines.ts";
 
 for (const kind of engineKinds) describeSqlEngine(kind);
 
@@ -111,14 +110,3 @@ describe("the owner of a file of node-sqlite3-wasm", () => {
     expect(seen).toMatchObject({ code: "SQL", message: expect.stringContaining("not WAL") as string });
   });
 });
-
-if (!hasNodeSqlite) {
-  describe("a Node without node:sqlite", () => {
-    it("says what to use", async () => {
-      await expect(openNodeSqlite("any.db")).rejects.toMatchObject({
-        code: "SQL",
-        message: expect.stringMatching(/^SQL: Node 2\d\.\d+\.\d+ has no node:sqlite, .* use openWasmSqlite/) as string,
-      });
-    });
-  });
-}

@@ -6,17 +6,14 @@ import { makeTransaction } from "../../src/components/replication/transaction.ts
 import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import { compareCopies } from "../soak/sqlite-copies.mjs";
-import { hasNodeSqlite } from "./sqlite-engines.ts";
 
 const STATEMENTS = 500;
-/** As where there is one alone: a copy of each engine. */
-const other = hasNodeSqlite ? openNodeSqlite : openWasmSqlite;
 
 // The soak makes 20,000 of each pair of engines: `npm run soak -- --area replicated-sqlite`.
 it("two copies are equal after any statement that is let in", async () => {
   const seen = await compareCopies({
     system: { SqliteStateMachine, makeTransaction, sqlChanges, START },
-    engines: [openWasmSqlite, other],
+    engines: [openWasmSqlite, openNodeSqlite],
     seed: Number(fc.readConfigureGlobal().seed),
     statements: STATEMENTS,
   });

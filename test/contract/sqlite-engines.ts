@@ -1,5 +1,5 @@
 import { mkdtemp, rm } from "node:fs/promises";
-import { createRequire, isBuiltin } from "node:module";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { betterSqliteEngine, type BetterSqliteLike } from "../../src/live/better-sqlite.ts";
@@ -85,12 +85,10 @@ function bound(values: Values): StoredValue[] | Record<string, StoredValue> {
   return Object.fromEntries(Object.entries(named).map(([name, value]) => [`?${name}`, value]));
 }
 
-export const hasNodeSqlite = isBuiltin("node:sqlite");
-
 export const engineKinds: readonly EngineKind[] = [
   { name: "node-sqlite3-wasm", open: openWasmSqlite, isExclusive: true },
   betterSqlite(),
-  ...(hasNodeSqlite ? [{ name: "node:sqlite", open: openNodeSqlite, isExclusive: true }] : []),
+  { name: "node:sqlite", open: openNodeSqlite, isExclusive: true },
 ];
 
 /** Runs a body with a folder of its own. */

@@ -22,14 +22,18 @@ export async function compareCopies({ system, engines, seed, statements }) {
   const open = (i) => engines[i](join(folder, `${String(++files)}.db`));
   try {
     const functions = [];
+    const infinities = new Set();
     for (const i of [0, 1]) {
       const engine = await open(i);
       functions.push(...engine.all("SELECT DISTINCT name, narg, type FROM pragma_function_list ORDER BY name, narg"));
+      infinities.add(engine.all("SELECT 'Inf' + 0 > 0 AS isNumber")[0].isNumber);
       engine.close();
     }
+    // From 3.55 on, SQLite reads the text 'Inf' as a number. The manual names that difference, which no refusal can foresee.
+    const isComparable = ({ sql }) => infinities.size === 1 || !sql.includes("1e999");
     const known = [...new Map(functions.map((one) => [`${one.name}/${String(one.narg)}`, one])).values()];
     const property = fc.property(
-      fc.array(sqlStatements(known), { minLength: PER_RUN, maxLength: PER_RUN }),
+      fc.array(sqlStatements(known).filter(isComparable), { minLength: PER_RUN, maxLength: PER_RUN }),
       async (run) => {
         const pair = await Promise.all([0, 1].map(open));
         try {

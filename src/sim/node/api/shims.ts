@@ -2,7 +2,6 @@ import type { NodeEnv } from "../../../ports/node.ts";
 import type { Storage } from "./async-contexts.ts";
 import { shortenPaths } from "./border.ts";
 import { dates, readings } from "./clock/dates.ts";
-import { legacyTimers } from "./clock/legacy-timers.ts";
 import { performanceObservers, performanceReadings } from "./clock/performance.ts";
 import { abortSignals, timerPromises, timers } from "./clock/timers.ts";
 import { blockingWaits } from "./clock/waiting.ts";
@@ -38,7 +37,6 @@ const API_MODULES: readonly ApiModule[] = [
   asyncContexts,
   stateChannels,
   warnings,
-  legacyTimers,
   timers,
   timerPromises,
   abortSignals,

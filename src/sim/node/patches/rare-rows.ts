@@ -48,7 +48,6 @@ export function rareRows(load: Load): PatchRow[] {
     methods("node:net", "Server", ["_listen2"]),
     row("node:perf_hooks", ["monitorEventLoopDelay", "createSlidingWindowHistogram"]),
     row("node:perf_hooks", ["eventLoopUtilization"], "read"),
-    row("node:timers", ["active", "enroll", "unenroll", "_unrefActive"]),
     { ...row("node:util", ["deprecate"], "own"), isLazy: true },
     { ...row("node:buffer", ["File"], "own"), name: "", isLazy: true },
     row("node:tls", ["getCACertificates", "setDefaultCACertificates"]),

@@ -31,12 +31,6 @@ it("keeps a cleared object that is no immediate from the simulator's own event l
   expect((await worldOf(`console.log("next run")`).run(10)).printed).toEqual(["0 n1 next run"]);
 });
 
-it.runIf(Reflect.has(process.getBuiltinModule("node:timers"), "enroll"))("runs an enrolled timer", async () => {
-  const world = worldOf(`const timers = require("timers"), item = { _onTimeout: () => console.log("fired") };
-    timers.enroll(item, 20); timers.active(item); setTimeout(() => timers.active(item), 10);`);
-  expect((await world.run(100)).printed).toEqual(["30 n1 fired"]);
-});
-
 it("keeps changes to fs.promises, the streams of fs and Node's defaults from other nodes and later runs", async () => {
   const source = `const fs = require("fs"), net = require("net"), stream = require("stream");
     console.log(fs.promises.own, fs.WriteStream.own, fs.ReadStream.prototype.own, fs.promises === require("fs/promises"));
