@@ -93,7 +93,7 @@ function bindConsoleStreams(): unknown {
 }
 
 /**
- * Newer Node.js versions load undici, in a tenth of a second, when this property's descriptor is read. This
+ * Node.js loads undici, in a tenth of a second, when this property's descriptor is read. This
  * replacement loads it only when the class is used.
  */
 function deferWebSocket(): void {
