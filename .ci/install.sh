@@ -123,8 +123,8 @@ install_wine() {
 }
 
 install_qemu() {
-  local libraries=/usr/aarch64-linux-gnu/lib/libstdc++.so.6
-  { has qemu-aarch64 && [ -e "$libraries" ]; } || install_packages qemu-user libc6-arm64-cross libstdc++6-arm64-cross
+  local libraries=/usr/aarch64-linux-gnu/lib/libatomic.so.1
+  { has qemu-aarch64 && [ -e "$libraries" ]; } || install_packages qemu-user libc6-arm64-cross libstdc++6-arm64-cross libatomic1-arm64-cross
   if has qemu-aarch64 && [ -e "$libraries" ]; then
     ARM64_NODE="$(fetch_foreign_node linux-arm64 bin/node)" && export ARM64_NODE && return
   fi

@@ -3,7 +3,9 @@ export const NODE_MAJOR_MIN = 26;
 
 /** @returns Why this Node cannot run the package; `undefined` when it can. */
 export function nodeProblem(): string | undefined {
-  if (Number.parseInt(process.versions.node, 10) >= NODE_MAJOR_MIN) return undefined;
+  // Other runtimes claim some version of Node.js, and are refused only for what they cannot do.
+  if (findOtherRuntime() !== undefined || Number.parseInt(process.versions.node, 10) >= NODE_MAJOR_MIN)
+    return undefined;
   return `Faultline needs Node.js ${NODE_MAJOR_MIN} or later; this is ${process.versions.node} (${process.execPath}). Install it from nodejs.org, or with your version manager.`;
 }
 

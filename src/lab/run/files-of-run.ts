@@ -66,8 +66,8 @@ function byPath([a]: readonly [string, string], [b]: readonly [string, string]):
 /** A simulated process is built from the internals of Node.js. */
 function requireNodeJs(program: string): void {
   const problem = nodeProblem();
+  if (problem !== undefined) throw new ScenarioError({ code: "RUNTIME", message: problem });
   const runtime = findOtherRuntime();
-  if (runtime === undefined && problem !== undefined) throw new ScenarioError({ code: "RUNTIME", message: problem });
   if (runtime === undefined) return;
   throw new ScenarioError({
     code: "RUNTIME",
