@@ -40,7 +40,8 @@ describe.skipIf(process.platform !== "linux" || process.arch !== "x64")(
       };
       const yarn = (...args: string[]) => run(project, [process.execPath, path, ...args], env);
       writeFileSync(join(project, "yarn.lock"), "");
-      expect(yarn("add", "--dev", `faultline@file:${pack()}`, `ioredis@${version}`)).toMatchObject({ code: 0 });
+      const added = yarn("add", "--dev", `faultline@file:${pack()}`, `ioredis@${version}`);
+      expect(added.code, added.text).toBe(0);
       expect(readFileSync(join(project, ".pnp.cjs"), "utf8")).toContain("ioredis");
       expectDraftToFail(yarn("faultline", ...DRAFT).text);
     });
