@@ -91,7 +91,7 @@ describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
         ...input,
         workload: [{ ...input.workload![0], steps }],
       });
-      expect([pattern, listLines(screen, "bank.mjs")]).toEqual(["lost-update", [17, 19]]);
+      expect([pattern, listLines(screen, "bank.mjs")]).toEqual(["lost-update", [17, 19, 25]]);
       const { result, reports } = await tryPairs((await loadFile(fixture("no-race.yaml")))[0]!);
       expect([result.failures, reports.map(({ verdict }) => verdict)]).toEqual([[], ["holds"]]);
     },
