@@ -204,7 +204,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const input = from === "file" ? named : withBoundsInText(named, (name) => known.checks.get(name));
   const schema = findScenarioSchema(catalog.faultKinds, packKeys(known));
   // zod reads `navigator` once, in some later parse. Within an event of a node, that would count as a call of the node.
-  void util.allowsEval.value;
+  Reflect.get(util.allowsEval, "value");
   // Compiling a parser for each object costs more than one parse saves.
   const parsed = schema.safeParse(input, { jitless: true });
   if (!parsed.success) {
