@@ -4,7 +4,6 @@ import { runScenario } from "../../../../src/runner/run-scenario.ts";
 import { isUnreachable, linkPackages } from "../../../e2e/npm.ts";
 import { programFiles } from "../../../sim/node/loader/hosted-world.ts";
 
-// The fixture keeps yargs 17.7.2, whose `yargs/yargs` is a CommonJS file without an extension in a package of ES modules.
 it("runs the migrations of node-pg-migrate 7 before the service starts", async ({ skip }) => {
   const cwd = programFiles({
     "package.json": "{}",
