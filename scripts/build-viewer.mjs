@@ -28,6 +28,7 @@ async function scriptOf(input) {
   new Script(script, { filename: input });
   if (output.length > 1) throw new Error(`${input} gives more than one script.`);
   if (/<\/script|<!--/i.test(script)) throw new Error(`The script of ${input} could end its own element.`);
+  if (script.includes(".getOrInsert")) throw new Error(`${input} uses getOrInsert, which browsers before 2026 lack.`);
   return input === "main.tsx" ? `${formatNotice()}${script}` : script;
 }
 

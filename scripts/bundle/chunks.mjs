@@ -28,9 +28,9 @@ export function assignChunks(modules, roots, { common, allPacks }) {
   const loadedBy = findLoaders(modules, roots, { core, allPacks });
   for (const id of findFragments(modules, loadedBy)) loadedBy.set(id, new Set(["fragments"]));
   const chunks = new Map();
-  for (const ids of groupBy(modules.keys(), (id) => [...loadedBy.get(id)].sort().join()).values()) {
+  for (const ids of Map.groupBy(modules.keys(), (id) => [...loadedBy.get(id)].sort().join()).values()) {
     const levels = assignLevels(ids, modules);
-    for (const members of groupBy(ids, (id) => `${modules.get(id).side} ${levels.get(id)}`).values()) {
+    for (const members of Map.groupBy(ids, (id) => `${modules.get(id).side} ${levels.get(id)}`).values()) {
       const name = nameChunk(members.map((id) => modules.get(id)));
       for (const id of members) chunks.set(id, name);
     }
@@ -107,10 +107,4 @@ function nameChunk(members) {
     folder,
     `${members[0].side}-${createHash("sha256").update(paths.toSorted().join()).digest("hex").slice(0, 8)}`,
   );
-}
-
-function groupBy(items, keyOf) {
-  const groups = new Map();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return groups;
 }

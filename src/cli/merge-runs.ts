@@ -12,7 +12,6 @@ import { RUN_FORMATS } from "../output/run-reporters.ts";
 import { judgeSuite } from "../suite/judge-suite.ts";
 import { nameTest } from "../suite/suite.ts";
 import type { EndedSuite } from "../suite/tests.ts";
-import { groupBy } from "../data/maps.ts";
 import { join } from "../text/paths.ts";
 import type { RunResult } from "../results/result.ts";
 import { listWords } from "../text/words.ts";
@@ -43,7 +42,7 @@ export async function mergeRuns(files: readonly string[], choice: ReporterChoice
   for (const shard of shards)
     stored.push(...(settings.report ? await gatherReports(shard, settings.reports) : shard.tests));
   const tests: ReportedTest[] = stored.filter((test) => test.kind !== "suite");
-  const suites = groupBy(
+  const suites = Map.groupBy(
     stored.filter((test) => test.kind === "suite"),
     ({ folder }) => folder,
   );

@@ -8,7 +8,6 @@ import { loadFile } from "./scenario-files.ts";
 import { runUsedFiles, withStrict } from "../runner/files/load-file.ts";
 import { findCatalog } from "../catalog/catalog.ts";
 import { findByName } from "../runner/plans/matrix-variants.ts";
-import { getOrAdd } from "../data/maps.ts";
 
 /**
  * Loads what a plan names, in the process that is to run it: from its files, or, where the plan carries them, without any.
@@ -19,7 +18,7 @@ export async function sweepSource(plan: SweepPlan | CarriedPlan): Promise<SweepS
   const scenarios: LoadedScenario[] = [];
   const files = new Map<string, Promise<LoadedScenario[]>>();
   const load = ({ path, checks }: SweptScenario): Promise<LoadedScenario[]> =>
-    getOrAdd(files, JSON.stringify([path, checks]), () => loadFile(path, checks));
+    files.getOrInsertComputed(JSON.stringify([path, checks]), () => loadFile(path, checks));
   for (const [i, swept] of plan.scenarios.entries()) {
     const carried = "carried" in plan ? (plan.carried[i] ?? null) : null;
     const loaded = carried === null ? fromFile(swept, await load(swept)) : await unpacked(swept, carried);

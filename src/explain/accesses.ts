@@ -4,7 +4,6 @@ import type { Call } from "../trace/calls/call.ts";
 import type { RecordId } from "../trace/record.ts";
 import type { CallStep, LoggedRequest } from "./request-log.ts";
 import { findEffect, listCalls, readWhole } from "./requests.ts";
-import { getOrAdd, groupBy } from "../data/maps.ts";
 
 type Values = Readonly<Record<string, readonly string[]>>;
 
@@ -92,8 +91,8 @@ export class AccessIndex {
 
   constructor(requests: readonly LoggedRequest[]) {
     const all = requests.flatMap(listCalls).flatMap(listAccesses);
-    this.#byRequest = groupBy(all, ({ step }) => step.request);
-    this.byTarget = groupBy(
+    this.#byRequest = Map.groupBy(all, ({ step }) => step.request);
+    this.byTarget = Map.groupBy(
       all.toSorted((a, b) => a.at - b.at),
       ({ target }) => target,
     );
@@ -183,7 +182,7 @@ export class AccessIndex {
     );
     const cells = [...same, ...write.rows].flatMap((row) => Object.entries(row));
     const stable = cells.filter(([name, value]) => value !== null && !this.#changed.has(`${write.target} ${name}`));
-    const learned = [...groupBy(stable, ([name]) => name)].map(([name, own]) => [
+    const learned = [...Map.groupBy(stable, ([name]) => name)].map(([name, own]) => [
       name,
       [...new Set(own.map(([, value]) => value))],
     ]);
@@ -207,7 +206,7 @@ export class AccessIndex {
   #addKnownRow(target: string, row: RowValues): void {
     for (const [column, value] of Object.entries(row)) {
       if (!isIdentifying(value)) continue;
-      const rows = getOrAdd(this.#knownRows, `${target} ${column} ${value}`, () => []);
+      const rows = this.#knownRows.getOrInsertComputed(`${target} ${column} ${value}`, () => []);
       if (rows.length < KNOWN_ROWS_MAX) rows.push(row);
     }
   }

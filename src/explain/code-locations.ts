@@ -1,6 +1,5 @@
 // A step has a stack, and a reader wants two lines of it: the one that makes the call, and the one in the handler that led there.
 import { basename, dirname } from "node:path";
-import { getOrAdd } from "../data/maps.ts";
 import { isDependencyLine, type Origins, type SourceLine } from "../trace/origins.ts";
 
 type Stack = readonly SourceLine[];
@@ -66,7 +65,7 @@ export class CodeLocator {
 
   /** True if a line calls the function of another line in its file. A router, or a helper with a callback, names no such function. */
   #callsByName(caller: SourceLine, place: SourceLine): boolean {
-    return getOrAdd(this.#named, `${caller.line} ${nameLine(place)}`, () => {
+    return this.#named.getOrInsertComputed(`${caller.line} ${nameLine(place)}`, () => {
       const lines = this.#readText(place.file).split("\n");
       const called = [...(lines[caller.line - 1] ?? "").matchAll(/([A-Za-z_]\w*)\(/g)].map(([, name]) => name);
       const above = lines.slice(caller.line < place.line ? caller.line : 0, place.line);
@@ -79,7 +78,7 @@ export class CodeLocator {
   }
 
   #isImporting(file: string, other: string): boolean {
-    const names = getOrAdd(this.#imports, file, () => {
+    const names = this.#imports.getOrInsertComputed(file, () => {
       const imports = [...this.#readText(file).matchAll(IMPORT)];
       return new Set(imports.map(([, path = ""]) => nameModule(path)));
     });

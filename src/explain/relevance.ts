@@ -1,6 +1,5 @@
 // Rates how much a step or a request has to do with the damage.
 import escapeRegExp from "escape-string-regexp";
-import { getOrAdd } from "../data/maps.ts";
 import type { ObservedDamage } from "./damage.ts";
 import type { LoggedRequest, RequestStep } from "./request-log.ts";
 import { findIdsIn, listIds } from "./requests.ts";
@@ -61,7 +60,7 @@ export class RelevanceRatings {
   }
 
   ofRequest(request: LoggedRequest): Relevance {
-    return getOrAdd(this.#ofRequests, request, () => this.#rateRequest(request));
+    return this.#ofRequests.getOrInsertComputed(request, () => this.#rateRequest(request));
   }
 
   #rateRequest(request: LoggedRequest): Relevance {

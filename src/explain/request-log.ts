@@ -10,7 +10,6 @@ import { findRunCatalog } from "../catalog/catalog.ts";
 import { Leases } from "../service/leases.ts";
 import { CodeLocator, type CodeLocation } from "./code-locations.ts";
 import type { RunResult } from "../results/result.ts";
-import { groupBy } from "../data/maps.ts";
 import { FaultEffects } from "../results/why/fault-effects.ts";
 import { WorldLog } from "../results/why/world-log.ts";
 
@@ -166,7 +165,7 @@ export function buildRequestLog(
   linkServers(
     origins?.tasks ?? [],
     requests,
-    groupBy(calls, ({ call }) => nameConnection(call)),
+    Map.groupBy(calls, ({ call }) => nameConnection(call)),
   );
   const processEnds = origins === undefined ? [] : attributeEnds(ends, trace);
   const log = { requests, calls, points, deliveries, places, leases, faultStarts, processEnds, cutAt };

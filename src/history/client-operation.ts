@@ -1,5 +1,3 @@
-import { groupBy } from "../data/maps.ts";
-
 /** A value of a history: anything that JSON can hold. */
 export type Datum = null | boolean | number | string | readonly Datum[] | { readonly [name: string]: Datum };
 
@@ -76,7 +74,7 @@ export function inCallOrder(history: ClientHistory): ClientOperation[] {
 
 /** Groups the operations of a history by their key, each group in the order of its calls. */
 export function splitByKey(history: ClientHistory): ClientOperation[][] {
-  return [...groupBy(inCallOrder(history), ({ key }) => key).values()];
+  return [...Map.groupBy(inCallOrder(history), ({ key }) => key).values()];
 }
 
 /** The last successful final read at each node, of operations on one key in the order of their calls. */

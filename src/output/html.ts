@@ -10,7 +10,6 @@ import {
 } from "../report/suite/suite-model.ts";
 import { renderSuite } from "../report/suite/suite-page.ts";
 import { addStatistics, EMPTY_STATISTICS } from "../search/sweep/statistics.ts";
-import { groupBy } from "../data/maps.ts";
 import { relative } from "../text/paths.ts";
 import { listFacts } from "./page-facts.ts";
 import type { CommandResults, TestFailure, TestIncidents, TestNote, TestResult } from "./results/test-result.ts";
@@ -72,7 +71,7 @@ function groupByScenario(tests: readonly TestResult[]): TestResult[][] {
   const runs = tests.filter(({ kind }) => kind === "run");
   return [
     ...tests.filter(({ kind }) => kind !== "run").map((test) => [test]),
-    ...groupBy(runs, ({ file = "", scenario }) => `${file} ${scenario}`).values(),
+    ...Map.groupBy(runs, ({ file = "", scenario }) => `${file} ${scenario}`).values(),
   ];
 }
 

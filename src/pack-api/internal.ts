@@ -26,7 +26,6 @@ export { nameBinary, nameEnginePacket, nameText } from "../trace/calls/message-n
 export type { Side } from "../trace/calls/message.ts";
 export type { Subscriptions } from "../trace/listeners.ts";
 export { isBatchPath, readJsonPath } from "../trace/calls/json-path.ts";
-export { getOrAdd } from "../data/maps.ts";
 export type {
   HeldLease,
   LeaseEvent,
@@ -72,7 +71,6 @@ export {
 export { crc32 } from "../ports/crc32.ts";
 export { plural } from "../text/words.ts";
 export { nearest } from "../text/nearest.ts";
-export { groupBy } from "../data/maps.ts";
 export { byCodeUnit } from "../data/plain.ts";
 export { hashText } from "../data/hash.ts";
 export { decodeText } from "../lab/scenario/decode-text.ts";

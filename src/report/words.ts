@@ -1,7 +1,6 @@
 import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Plain } from "../data/plain.ts";
 import { describeRunsWithout } from "../results/findings.ts";
-import { groupBy } from "../data/maps.ts";
 import { formatSeconds } from "../text/units.ts";
 import { formatCount, listWords, plural, shorten } from "../text/words.ts";
 import type { MessageTone, MessageType } from "./model/model.ts";
@@ -104,7 +103,7 @@ export function groupLetter(group: number): string {
 
 /** One sentence for the faults that were left out of equally many runs. */
 function describeTrials(trials: NonNullable<ClusterExplanation["trials"]>): string[] {
-  return [...groupBy(trials, ({ runs, isNeeded }) => `${runs} ${isNeeded}`).values()].map((faults) => {
+  return [...Map.groupBy(trials, ({ runs, isNeeded }) => `${runs} ${isNeeded}`).values()].map((faults) => {
     const [{ runs, isNeeded }] = faults as [(typeof trials)[number]];
     const times = listWords([...new Set(faults.map(({ time }) => formatSeconds(time)))]);
     const subject = faults.length === 1 ? `The fault at ${times}` : `Each of the faults at ${times}`;

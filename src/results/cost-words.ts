@@ -9,7 +9,6 @@ import {
   type Metrics,
   type WorkMeasurement,
 } from "./metrics.ts";
-import { groupBy } from "../data/maps.ts";
 import { formatRounded, listWords, plural } from "../text/words.ts";
 
 /** The downtime of further kinds of work is only counted. */
@@ -70,7 +69,7 @@ function describeDowntime(downtime: Measurement): string[] {
   // A result of version 0.10 has only the overall value.
   if (downtime.byWork === undefined && downtime.value > 0) down.push([downtime.of ?? "Work", downtime]);
   if (down.length === 0) return [`No work was down.${describeBlindSpot(downtime)}`];
-  const alike = groupBy(down.slice(0, DOWN_WORK_MAX), ([, part]) => describeOutage(part));
+  const alike = Map.groupBy(down.slice(0, DOWN_WORK_MAX), ([, part]) => describeOutage(part));
   const sentences = [...alike].map(([outage, own]) => {
     const subject = listWords(own.map(([work, part]) => nameInSentence(nameWork(work, part))));
     const isPlural = own.length > 1 || subject === "reads" || subject === "writes";

@@ -1,5 +1,4 @@
 // The output of a group's `status` command just before a violation, reduced to the lines in which its members differ.
-import { groupBy } from "../data/maps.ts";
 import type { Micros } from "../trace/record.ts";
 import { maskSecrets } from "../text/secrets/masks.ts";
 import { plural, shorten } from "../text/words.ts";
@@ -45,7 +44,7 @@ export function compareStatus(outputs: readonly MemberOutput[]): Pick<GroupStatu
   const shared = new Set([...(answers[0] ?? [])].filter((line) => answers.every((lines) => lines.has(line))));
   const hidden = answers.some(({ size }) => size > shared.size) ? shared : new Set<string>();
   const reduced = trimmed.map((output) => ({ ...output, lines: output.lines.filter((line) => !hidden.has(line)) }));
-  const rows = [...groupBy(reduced, ({ lines, failure }) => failure ?? lines.join("\n")).values()].map((same) => {
+  const rows = [...Map.groupBy(reduced, ({ lines, failure }) => failure ?? lines.join("\n")).values()].map((same) => {
     const { lines, failure } = same[0] as MemberOutput;
     return {
       nodes: same.map(({ node }) => node),

@@ -5,7 +5,6 @@ import { listFirstIds } from "../lab/scenario/nodes.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { formatCommand, runOnNode, type ExecResult } from "../sim/process/exec.ts";
 import type { Word } from "../ports/exec.ts";
-import { groupBy } from "../data/maps.ts";
 import { compareStatus, type GroupStatus, type MemberOutput } from "../results/node-status.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../results/result.ts";
@@ -70,7 +69,7 @@ export async function readStatus(
     obstacle = error instanceof Error ? error.message : String(error);
   }
   // A primary and its standby are two groups with one command.
-  return [...groupBy(questions, ({ command }) => JSON.stringify(command)).values()].map((same) => {
+  return [...Map.groupBy(questions, ({ command }) => JSON.stringify(command)).values()].map((same) => {
     const members = same.flatMap(({ ids, spares }) =>
       ids.filter((id) => !spares.includes(id) || answers.get(id)?.outcome === "exited"),
     );

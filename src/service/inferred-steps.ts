@@ -3,7 +3,6 @@
 // these steps, unless the run cannot be followed.
 import type { Call, CallPhase } from "../trace/calls/call.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd } from "../data/maps.ts";
 import type { DeliveredRecord, Micros, RecordId, SentRecord, TraceRecord } from "../trace/record.ts";
 import { STEP_EVENTS, type TaskStep, type TaskSteps } from "../trace/tasks/steps.ts";
 import { callsView } from "../lab/checkers/views/calls-view.ts";
@@ -76,7 +75,7 @@ export class InferredSteps implements TraceListener, TaskSteps {
   }
 
   #watch(node: string): boolean {
-    if (this.#own.has(node)) getOrAdd(this.watched, node, () => new Map<number, Connection>());
+    if (this.#own.has(node)) this.watched.getOrInsertComputed(node, () => new Map<number, Connection>());
     return this.#own.has(node);
   }
 
@@ -120,7 +119,7 @@ export class InferredSteps implements TraceListener, TaskSteps {
     for (const [call, phase] of phases) {
       if (phase === "received" && call.decoder.isForServices === true) {
         step = this.#create({ type: "request", time, record: id, previous: undefined });
-        getOrAdd(this.requests, call.to, () => []).push({ time, kind: call.request.kind });
+        this.requests.getOrInsertComputed(call.to, () => []).push({ time, kind: call.request.kind });
       }
       if (phase !== "returned") continue;
       // One segment may answer the calls of several tasks.

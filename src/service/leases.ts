@@ -5,7 +5,6 @@
 import { maskIds, type Call, type CallEvent } from "../trace/calls/call.ts";
 import type { CallTracker } from "../trace/calls/tracker.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd } from "../data/maps.ts";
 import type { TraceRecord } from "../trace/record.ts";
 import type { HeldLease, LeaseDenial, LeaseEvent, LeaseKind, LeaseSource, LeaseStep } from "../trace/tasks/lease.ts";
 import { callsView } from "../lab/checkers/views/calls-view.ts";
@@ -162,7 +161,7 @@ export class Leases implements TraceListener {
     const { type: _, at, ...terms } = event;
     const lease: OpenLease = { ...terms, family: nameFamily(event), granted: at };
     // An election has the key of its lock.
-    const holders = getOrAdd(this.#byKey, `${lease.kind} ${nameKey(event)}`, () => []);
+    const holders = this.#byKey.getOrInsertComputed(`${lease.kind} ${nameKey(event)}`, () => []);
     const previous = holders.at(-1);
     if (previous !== undefined) previous.next = lease;
     if (previous !== undefined && isSilentlyLost(previous)) previous.overtaken = at;
@@ -173,7 +172,7 @@ export class Leases implements TraceListener {
   }
 
   #claim(lease: OpenLease): void {
-    if (this.isLock(lease)) getOrAdd(this.#claimed, lease.node, () => new Set<OpenLease>()).add(lease);
+    if (this.isLock(lease)) this.#claimed.getOrInsertComputed(lease.node, () => new Set<OpenLease>()).add(lease);
   }
 
   #grant(event: LeaseEvent & { type: "granted" }): HeldLease {
@@ -183,7 +182,8 @@ export class Leases implements TraceListener {
     this.all.push(lease);
     this.#byOwner.set(nameOwner(event), lease);
     this.#claim(lease);
-    if (lease.token !== undefined) getOrAdd(this.#byToken, `${lease.node} ${lease.token}`, () => []).push(lease);
+    if (lease.token !== undefined)
+      this.#byToken.getOrInsertComputed(`${lease.node} ${lease.token}`, () => []).push(lease);
     return lease;
   }
 

@@ -1,6 +1,5 @@
 // Learns from a run without faults which leases protect the writes of each site. As in the Eraser race detector (Savage et al. 1997),
 // whatever a place in the code always does under a lock is protected by that lock.
-import { groupBy } from "../data/maps.ts";
 import type { Micros } from "../trace/record.ts";
 import type { HeldLease } from "../trace/tasks/lease.ts";
 import { findProgram } from "../lab/checkers/views/calls-view.ts";
@@ -71,7 +70,7 @@ export function learnProfile<Write extends SiteCall>(
   });
   const learned = sites.map(({ site, calls }) => ({ site, count: calls.length, protection: learner.learn(calls) }));
   // The first round of a loop often has a stack of its own.
-  const kinds = groupBy(
+  const kinds = Map.groupBy(
     learned,
     ({ site: { from, to, kind }, protection }) => `${protection === undefined} ${from} ${to} ${kind}`,
   );
@@ -93,7 +92,8 @@ class ProtectionLearner<Write extends SiteCall> {
     this.#work = work;
     this.#options = options;
     const leases = work.leases.filter(({ granted }) => granted.time < options.until);
-    for (const [name, own] of groupBy(leases, nameSource)) this.families.set(name, summarizeFamily(own, options.until));
+    for (const [name, own] of Map.groupBy(leases, nameSource))
+      this.families.set(name, summarizeFamily(own, options.until));
   }
 
   /** What a component announces counts before what the traffic suggests. */

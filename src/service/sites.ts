@@ -1,6 +1,5 @@
 // Sites: the places in the code that make calls. A greeting at start-up and a job may both send `POST /mail`, and only their stacks
 // tell them apart. One line may send `POST /users/ann/mail` and `POST /users/bob/mail`, and only its stack shows that they are alike.
-import { getOrAdd, groupBy } from "../data/maps.ts";
 import type { SourceLine } from "../trace/origins.ts";
 import { findGroup, findProgram } from "../lab/checkers/views/calls-view.ts";
 import type { RunFacts } from "../lab/checkers/facts.ts";
@@ -44,10 +43,10 @@ export function groupBySite<Call extends SiteCall>(
   const names = new Map<Stack | undefined, string>();
   const namePlace = (call: Call): string => {
     const stack = findStack(call);
-    const lines = getOrAdd(names, stack, () => JSON.stringify(stack ?? []));
+    const lines = names.getOrInsertComputed(stack, () => JSON.stringify(stack ?? []));
     return `${findGroup(run, call.node)} ${findGroup(run, call.to)} ${nameShape(call.kind)} ${lines}`;
   };
-  return [...groupBy(calls, namePlace).values()].flatMap((own) => {
+  return [...Map.groupBy(calls, namePlace).values()].flatMap((own) => {
     const first = own[0] as Call;
     const stack = findStack(first) ?? [];
     const place = {
@@ -56,7 +55,7 @@ export function groupBySite<Call extends SiteCall>(
       to: findGroup(run, first.to),
       stack,
     };
-    const kinds = groupBy(own, ({ kind }) => kind);
+    const kinds = Map.groupBy(own, ({ kind }) => kind);
     if (stack.length > 0 && kinds.size >= VARIANTS_MIN && areAlike(own))
       return { site: { ...place, kind: [...kinds.keys()].reduce(mergeKinds) }, calls: own };
     return [...kinds].map(([kind, same]) => ({ site: { ...place, kind }, calls: same }));
@@ -72,15 +71,15 @@ export class SiteIndex<Known extends Site> {
 
   constructor(sites: readonly Known[], run: RunFacts) {
     this.#run = run;
-    this.#byKind = groupBy(sites, ({ to, kind }) => `${to} ${kind}`);
+    this.#byKind = Map.groupBy(sites, ({ to, kind }) => `${to} ${kind}`);
     const patterns = sites.filter(({ kind, stack }) => stack.length > 0 && kind.includes("*"));
-    this.#patterns = groupBy(patterns, ({ to, kind }) => `${to} ${nameShape(kind)}`);
+    this.#patterns = Map.groupBy(patterns, ({ to, kind }) => `${to} ${nameShape(kind)}`);
   }
 
   /** A fault leads the code along new paths, so these are the sites of its kind that share the most inner frames with it. */
   find(call: SiteCall, stack: Stack | undefined): readonly Known[] {
-    const found = getOrAdd(this.#found, stack, () => new Map<string, readonly Known[]>());
-    return getOrAdd(found, `${call.node} ${call.to} ${call.kind}`, () => this.#search(call, stack));
+    const found = this.#found.getOrInsertComputed(stack, () => new Map<string, readonly Known[]>());
+    return found.getOrInsertComputed(`${call.node} ${call.to} ${call.kind}`, () => this.#search(call, stack));
   }
 
   #search({ node, to, kind }: SiteCall, stack: Stack | undefined): Known[] {

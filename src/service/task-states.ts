@@ -1,6 +1,5 @@
 // Passes locks along the steps of tasks, so that each step knows what its task held, had released and was refused.
 import type { Call, CallEvent } from "../trace/calls/call.ts";
-import { getOrAdd } from "../data/maps.ts";
 import type { HeldLease, LeaseDenial } from "../trace/tasks/lease.ts";
 import { foldSteps, walkBack, type TaskStep, type TaskSteps } from "../trace/tasks/steps.ts";
 
@@ -59,7 +58,8 @@ export class TaskStates {
     this.#steps = steps;
     this.#leaseSteps = leaseCalls.map(({ id }) => steps.calls.get(id));
     const answers = new Map<TaskStep | undefined, TaskStep[]>();
-    for (const step of steps.all) if (step.type === "answer") getOrAdd(answers, step.previous, () => []).push(step);
+    for (const step of steps.all)
+      if (step.type === "answer") answers.getOrInsertComputed(step.previous, () => []).push(step);
     // Tasks that are started together all follow the first one's request for its lock. Only that one follows the answer.
     const listResults = (call: Call | undefined, at: CallEvent): (TaskStep | undefined)[] => {
       const step = this.findStep(call, at);
@@ -93,7 +93,7 @@ export class TaskStates {
   }
 
   #addChange(step: TaskStep | undefined, change: (state: TaskState) => TaskState): void {
-    if (step !== undefined) getOrAdd(this.#changes, step, () => []).push(change);
+    if (step !== undefined) this.#changes.getOrInsertComputed(step, () => []).push(change);
   }
 
   #advance(step: TaskStep, previous: TaskState, other: TaskState | undefined): TaskState {

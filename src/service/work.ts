@@ -12,7 +12,6 @@
 // pack asks for the followed tasks, and the run is repeated. `service/runs/following.ts` saves that repetition where it expects the question.
 import type { Call, CallEvent } from "../trace/calls/call.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd, groupBy } from "../data/maps.ts";
 import type { HeldLease } from "../trace/tasks/lease.ts";
 import type { FollowedTasks, TaskStep } from "../trace/tasks/steps.ts";
 import { defineView, type Views } from "../lab/checkers/views/views.ts";
@@ -54,10 +53,10 @@ export class Work {
     this.requests = inferred.requests;
     this.#inferredStates = new TaskStates(inferred, facts);
     this.#followedStates = followed && new TaskStates(followed, facts);
-    for (const [node, own] of groupBy(this.leases, (lease) => lease.node))
+    for (const [node, own] of Map.groupBy(this.leases, (lease) => lease.node))
       this.#claims.set(node, new Timeline(own, (lease) => [lease.granted.record, findEndRecord(lease)]));
     const ended = this.leases.filter(findClaimEnd).sort((a, b) => findEndRecord(a) - findEndRecord(b));
-    this.#ended = groupBy(ended, ({ node }) => node);
+    this.#ended = Map.groupBy(ended, ({ node }) => node);
   }
 
   ownerOf(sending: Sending): Owner {
@@ -119,7 +118,7 @@ export class WorkView implements TraceListener {
     this.#steps = views.of(inferredStepsView);
     this.#leases.listen(({ type, call }, lease) => {
       if (type === "released" && call !== undefined && lease !== undefined)
-        getOrAdd(this.#releaseCalls, lease, () => call);
+        this.#releaseCalls.getOrInsertComputed(lease, () => call);
     });
   }
 
@@ -130,7 +129,7 @@ export class WorkView implements TraceListener {
   /** The leases with which the user's programs do their work. */
   listLeases(): HeldLease[] {
     const own = this.#leases.all.filter((lease) => this.#steps.watched.has(lease.node) && this.#leases.isLock(lease));
-    const families = [...groupBy(own, ({ server, family }) => `${server} ${family}`).values()];
+    const families = [...Map.groupBy(own, ({ server, family }) => `${server} ${family}`).values()];
     const working = new Set(families.filter(isForWork).flat());
     return own.filter((lease) => working.has(lease));
   }

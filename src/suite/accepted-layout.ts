@@ -16,7 +16,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { durationSchema } from "../sim/faults/units.ts";
-import { groupBy } from "../data/maps.ts";
 import { PROMISES } from "../history/promises/audit.ts";
 import { listMetricUnits } from "../results/metrics.ts";
 import { byCodeUnit } from "../data/plain.ts";
@@ -273,6 +272,6 @@ function omitAbsent<Fields extends object>(fields: Fields): Partial<Fields> {
 
 /** Of several that are as common, the first by its text, so that the order of the rows does not matter. */
 function findCommonest<Value>(values: readonly Value[]): Value | undefined {
-  const groups = [...groupBy(values, (value) => JSON.stringify([value]))];
+  const groups = [...Map.groupBy(values, (value) => JSON.stringify([value]))];
   return groups.sort(([a, some], [b, others]) => others.length - some.length || byCodeUnit(a, b))[0]?.[1][0];
 }

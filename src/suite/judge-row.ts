@@ -3,7 +3,6 @@ import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { isDamage } from "../results/damage.ts";
-import { groupBy } from "../data/maps.ts";
 import { plural } from "../text/words.ts";
 import { compareCosts, describeMove, type CompareOptions, type Comparison } from "./compare.ts";
 import { isAddedSince, precedesPromises, REVISION, type Revision } from "./revisions.ts";
@@ -189,7 +188,7 @@ function describeFurtherFailures(further: readonly TimingOutcome[], old: Cost | 
     const unknown = failures.filter(({ known }) => !known.some((id) => listKnownFailures(old).includes(id)));
     return (failures.length === 0 ? [reason] : listIds(unknown)).map((failure) => ({ failure, seed }));
   });
-  return [...groupBy(seen, ({ failure }) => failure)].map(([failure, own]) => {
+  return [...Map.groupBy(seen, ({ failure }) => failure)].map(([failure, own]) => {
     const seeds = own.map(({ seed }) => seed).join(", ");
     return `It fails at ${plural(own.length, "further timing")}: ${failure}. To repeat that, use --seed with: ${seeds}`;
   });
@@ -271,7 +270,7 @@ function countTimings(outcomes: readonly TimingOutcome[], ids: readonly string[]
 function listWorkCounts(outcomes: readonly Pick<TimingOutcome, "workCounts">[]): RowResult["workCounts"] {
   if (outcomes.every(({ workCounts }) => workCounts === undefined)) return undefined;
   const all = outcomes.flatMap(({ workCounts = [] }) => workCounts);
-  return [...groupBy(all, ({ metric, check }) => check ?? metric).values()].flatMap(([first]) => first ?? []);
+  return [...Map.groupBy(all, ({ metric, check }) => check ?? metric).values()].flatMap(([first]) => first ?? []);
 }
 
 function listIds(failures: readonly IdentifiedFailure[]): string[] {

@@ -1,6 +1,5 @@
 // Sums up the timings of a row as its cost, and says how `--update` stores that cost.
 import { toolVersion } from "../lab/run/tool-version.ts";
-import { groupBy } from "../data/maps.ts";
 import type { Measurement, MetricUnit, WorkMeasurement } from "../results/metrics.ts";
 import { createRange, findLimit, NOTABLE_US, varies, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
@@ -27,7 +26,7 @@ export function measureCost(
   further: readonly TimingOutcome[] = [],
 ): Cost {
   const { length, lengthMax, load, faults, timings, checks, margin, nodes, promises } = row;
-  const samples = groupBy(
+  const samples = Map.groupBy(
     [...outcomes, ...further].flatMap((outcome) => listSamples(outcome)),
     ({ work }) => work,
   );
@@ -49,7 +48,7 @@ export function measureCost(
         ];
   });
   const failures = outcomes.flatMap((outcome) => [...new Set(outcome.failures.map(({ id }) => id))]);
-  const failedTimings = [...groupBy(failures, (id) => id)].map(([id, own]) => [id, own.length] as const);
+  const failedTimings = [...Map.groupBy(failures, (id) => id)].map(([id, own]) => [id, own.length] as const);
   return {
     length,
     ...(lengthMax !== undefined && { lengthMax }),
@@ -84,7 +83,7 @@ function listSamples({ metrics = {}, verdict }: TimingOutcome): Sample[] {
 }
 
 function sumUp(samples: readonly Sample[]): Record<string, Range> {
-  const byMetric = [...groupBy(samples, ({ metric }) => metric)];
+  const byMetric = [...Map.groupBy(samples, ({ metric }) => metric)];
   return Object.fromEntries(byMetric.map(([metric, own]) => [metric, toRange(own)]));
 }
 

@@ -1,7 +1,6 @@
 // One run of a row that breaks single calls ends at its first failure, and has room for a limited number of sites. Further runs, its
 // *parts*, break the other sites. Together they are the row's one timing. Part 2 has the seed of timing 2, and so on.
 import { measureByWork, type Measurement, type Metrics, type WorkMeasurement } from "../results/metrics.ts";
-import { groupBy } from "../data/maps.ts";
 import { compareVerdicts, type CallBreaks } from "../runner/failures/incident-outcome.ts";
 import type { TimingOutcome } from "./suite.ts";
 
@@ -55,12 +54,12 @@ export function joinParts(parts: readonly TimingOutcome[]): TimingOutcome {
 
 function addMetrics(all: readonly Metrics[]): Metrics {
   const entries = all.flatMap((metrics) => Object.entries(metrics) as [string, Measurement][]);
-  const sums = [...groupBy(entries, ([metric]) => metric)].map(([metric, own]) => {
+  const sums = [...Map.groupBy(entries, ([metric]) => metric)].map(([metric, own]) => {
     const measurements = own.map(([, measured]) => measured);
     const [first] = measurements as [Measurement];
     const value = sumValues(measurements);
     if (first.byWork === undefined) return [metric, { ...first, value }] as const;
-    const ofWork = groupBy(
+    const ofWork = Map.groupBy(
       measurements.flatMap(({ byWork = {} }) => Object.entries(byWork)),
       ([work]) => work,
     );

@@ -12,7 +12,6 @@
 //
 // `leadership.ts` finds the leader among peers, and names its evidence. No decision here rests on the spelling of a node's name.
 import type { TraceListener } from "../trace/listeners.ts";
-import { getOrAdd } from "../data/maps.ts";
 import type { TraceRecord } from "../trace/record.ts";
 import { findClusterName, type ClusterNode } from "./clusters.ts";
 
@@ -41,8 +40,8 @@ export class Topology implements TraceListener {
 
   addMessage({ from, to, type = "" }: { readonly from: string; readonly to: string; readonly type?: string }): void {
     if (from === to || !this.#nodes.has(from) || !this.#nodes.has(to)) return;
-    if (OPENINGS.includes(type)) getOrAdd(this.#called, from, () => new Set()).add(to);
-    getOrAdd(this.#receivers, from, () => new Set()).add(to);
+    if (OPENINGS.includes(type)) this.#called.getOrInsertComputed(from, () => new Set()).add(to);
+    this.#receivers.getOrInsertComputed(from, () => new Set()).add(to);
     if (this.#joined.get(from)?.has(to) === true || !this.areAlike(from, to)) return;
     const joined = new Set([from, to].flatMap((end) => [...(this.#joined.get(end) ?? [end])]));
     for (const member of joined) this.#joined.set(member, joined);

@@ -1,5 +1,4 @@
 import { Column, KIND_MASK } from "./column.ts";
-import { getOrAdd } from "../data/maps.ts";
 import { RECORD_KINDS, type RecordKind } from "./record.ts";
 import { Route, type TraceTarget } from "./route.ts";
 import { RunNames, type Members } from "./rows.ts";
@@ -98,7 +97,7 @@ export class Listeners implements Subscriptions {
     const names = this.#names;
     const name = names.texts[nameId] as string;
     const all = this.#byKind[kind] ?? [];
-    const audience = getOrAdd(this.#audiences, index, (): Audience => ({
+    const audience = this.#audiences.getOrInsertComputed(index, (): Audience => ({
       askedCount: 0,
       wanting: [],
       open: [],

@@ -2,7 +2,6 @@
 import { CRASH_WINDOW_US, findCrash, type Crash, type TimedLine } from "./crash.ts";
 import type { TraceListener } from "./listeners.ts";
 import { fitLine } from "./log-lines.ts";
-import { getOrAdd } from "../data/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "./record.ts";
 
 /** Reasons of an end that the process caused itself. */
@@ -100,7 +99,7 @@ export class LastLines implements TraceListener {
   }
 
   #keep(node: string, line: TimedLine): void {
-    const recent = getOrAdd(this.#recent, node, () => []);
+    const recent = this.#recent.getOrInsertComputed(node, () => []);
     if (recent.push(line) > 2 * RECENT_MAX) recent.splice(0, RECENT_MAX);
   }
 

@@ -1,6 +1,5 @@
 // The variables of a run's Node.js programs over time. A repeated run collects them beside the records, so they enter no digest.
 // They hold nothing that could be a secret: any value that is not known to be harmless has a label such as `‹3›` in its place.
-import { groupBy } from "../data/maps.ts";
 import type { Micros, RecordId } from "./record.ts";
 
 /** `null`: empty, or gone. An object is {@link OBJECT_TEXT}, and has paths of its own. */
@@ -62,7 +61,7 @@ export function formatValue(value: VariableValue | undefined): string {
 
 /** The nodes that lack the commonest value. If no value is the commonest, none stands out. */
 export function listOddNodes(values: ReadonlyMap<string, VariableValue>): string[] {
-  const groups = [...groupBy(values.keys(), (node) => values.get(node)).values()];
+  const groups = [...Map.groupBy(values.keys(), (node) => values.get(node)).values()];
   const [most = [], next = []] = groups.sort((a, b) => b.length - a.length);
   return most.length > next.length ? [...values.keys()].filter((node) => !most.includes(node)) : [];
 }

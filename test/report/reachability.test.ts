@@ -9,7 +9,6 @@ import { shapeSchema } from "../../src/sim/faults/network/partition.ts";
 import type { FaultText } from "../../src/sim/faults/registry.ts";
 import type { LinkState } from "../../src/trace/annotations.ts";
 import { decodeTrace, encodeTrace } from "../../src/trace/codec.ts";
-import { groupBy } from "../../src/data/maps.ts";
 import { chatter, FaultWorld, follows, leads, nodes } from "../sim/faults/fault-world.ts";
 import type { Body } from "../sim/world.ts";
 import { syntheticRun } from "./synthetic.ts";
@@ -53,7 +52,7 @@ async function run(faults: object[]) {
 
 /** The state of each link, from the messages that were sent in a period. */
 function observe(world: FaultWorld, from: number, to: number): Record<string, LinkState> {
-  const ends = groupBy(
+  const ends = Map.groupBy(
     world.all.filter((record) => record.kind === "delivered" || record.kind === "dropped"),
     ({ sent }) => sent,
   );
@@ -69,7 +68,7 @@ function observe(world: FaultWorld, from: number, to: number): Record<string, Li
     if (fates.some(({ took }) => took > LATENCY)) return "slow";
     return fates.length > messages.length ? "duplicating" : "up";
   };
-  const links = groupBy(sent, (message) => `${message.node}>${message.to}`);
+  const links = Map.groupBy(sent, (message) => `${message.node}>${message.to}`);
   return Object.fromEntries([...links].map(([link, messages]) => [link, classify(messages)]));
 }
 

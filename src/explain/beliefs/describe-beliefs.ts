@@ -3,7 +3,6 @@
 // Suppose that n1 and n2 both acknowledge writes. `clues.ts` reads those two nodes from the violation. `rate-variable.ts` sees that
 // isLeader is true on both, although only one node had that value before the fault. This file makes a row of it, and a sentence of the
 // change on each node. If no variable rates high enough, the account has no table.
-import { groupBy } from "../../data/maps.ts";
 import type { CodeLine } from "../../results/cluster-explanation.ts";
 import type { Beliefs, Contribution } from "../../results/run-account.ts";
 import { shorten } from "../../text/words.ts";
@@ -85,7 +84,7 @@ function rateAll(
     (log.ends[node] ?? []).every((end) => end > time || end < (latestChanges.get(node) ?? -1)),
   );
   return Object.entries(log.paths).flatMap(([path, changes]) => {
-    const byNode = groupBy(
+    const byNode = Map.groupBy(
       changes.filter((change) => change.time <= time),
       ({ node }) => node,
     );

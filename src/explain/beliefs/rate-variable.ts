@@ -1,6 +1,5 @@
 // How much one variable says about a failure. The rating reads values and times, and never guesses from a name. It only chooses what to
 // show, and can fail no build.
-import { groupBy } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import {
   isClock,
@@ -151,7 +150,7 @@ function readClaim({ node, value }: VariableChange): VariableValue {
 }
 
 function listClaimants({ byNode, now }: History, { since, nodes, blamed }: Clues): string[] {
-  const claims = groupBy(
+  const claims = Map.groupBy(
     [...now.values()].flatMap((change) => change ?? []),
     readClaim,
   );

@@ -1,5 +1,4 @@
 // The states that programs have recorded, in the form of variables. A state that is data gets a path for each of its values.
-import { getOrAdd } from "../../data/maps.ts";
 import { isObject } from "../../data/read-safely.ts";
 import { NO_VALUE, SHAPE_FIELD } from "../../data/state-data.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
@@ -21,7 +20,7 @@ export function listStateChanges(
     if (record.kind !== "state") continue;
     const { node, key, time, id } = record;
     if (isProcessRecord(record) && record.value === "down") {
-      getOrAdd(ends, node, () => []).push(time);
+      ends.getOrInsertComputed(node, () => []).push(time);
       for (const place of latest.keys()) if (place.startsWith(`${node} `)) latest.delete(place);
     }
     if (record.origin !== "program" || !isWanted(familyOf(key))) continue;
@@ -30,7 +29,7 @@ export function listStateChanges(
     latest.set(`${node} ${key}`, now);
     for (const path of new Set([...now.keys(), ...before.keys()])) {
       const value = now.get(path) ?? null;
-      if (before.get(path) !== value) getOrAdd(paths, path, () => []).push({ time, record: id, node, value });
+      if (before.get(path) !== value) paths.getOrInsertComputed(path, () => []).push({ time, record: id, node, value });
     }
   }
   return { paths: Object.fromEntries(paths), ends: Object.fromEntries(ends) };

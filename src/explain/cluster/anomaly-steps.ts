@@ -11,7 +11,6 @@ import {
   type OperationMark,
   type WritesMark,
 } from "../../results/cluster-explanation.ts";
-import { groupBy } from "../../data/maps.ts";
 import { formatCount, listWords, sentence } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { RequestLog } from "../request-log.ts";
@@ -56,7 +55,7 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
   const finals = culprit.operation.isFinal === true ? others.filter(({ operation }) => operation.isFinal) : [];
   const rest = others.filter((one) => one !== write && !finals.includes(one));
   const pivot = (write ?? culprit).service.from.record;
-  const groups = groupBy(rest, ({ service: { from } }) =>
+  const groups = Map.groupBy(rest, ({ service: { from } }) =>
     from.record < pivot ? "before" : from.record < culprit.service.from.record ? "between" : "after",
   );
   const contradiction = describeCulprit([culprit, ...finals], anomaly, write);
@@ -129,7 +128,7 @@ export function markOperation({ operation, service }: Served, { isBad = false } 
 
 /** Nodes that did the same share a clause: `n1 and n2 each return 5`. */
 function joinClauses(group: readonly Served[]): string {
-  const byWords = groupBy(group, ({ operation, service }) => describeService(operation, service));
+  const byWords = Map.groupBy(group, ({ operation, service }) => describeService(operation, service));
   const clauses = [...byWords].map(([words, same]) => {
     const nodes = [...new Set(same.map(({ service }) => service.node))];
     return nodes.length > 1
@@ -202,7 +201,7 @@ function listLosses({ lost = [], count = 1 }: Contradiction, run: ClusterRun, lo
     const end = run.completions.get(call);
     return end === undefined ? [] : [findService({ process: end.node, call, return: end.id, outcome: "ok" }, run, log)];
   });
-  const byNode = groupBy(services, ({ node }) => node);
+  const byNode = Map.groupBy(services, ({ node }) => node);
   return [...byNode].map(([node, own]) => {
     const moments = own.map(({ to }) => to).sort((a, b) => a.record - b.record);
     // Of very many, the anomaly has only a sample, which gives no number for each of several nodes.

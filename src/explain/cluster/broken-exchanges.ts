@@ -3,7 +3,6 @@ import type { Call } from "../../trace/calls/call.ts";
 import { findMessageShape } from "../../trace/calls/shape.ts";
 import type { AccountStep, EventMark, MessageMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { groupBy } from "../../data/maps.ts";
 import { isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
 import type { RecordId, SentRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -53,26 +52,26 @@ export function findRepeatedCall(
       request.isHandshake !== true &&
       request.isRead !== true,
   );
-  const pairs = [...groupBy(between, ({ call }) => `${call.from} ${call.to} ${readRequest(call)}`).values()].flatMap(
-    (same) => {
-      const [first, second] = same;
-      if (first === undefined || second === undefined) return [];
-      // A heartbeat is the same each time, and is answered each time.
-      const isRetry = same
-        .slice(0, -1)
-        .every(({ call }) => call.returned === undefined || call.answered?.outcome !== "ok");
-      const isWithin = ({ call: { received } }: CallStep): boolean =>
-        (received?.record ?? -1) >= period.from.record && (received?.record ?? Infinity) <= period.to.record;
-      const hasToken =
-        token === undefined ||
-        readRequest(first.call)
-          .split(/[^\w.-]+/)
-          .includes(token);
-      return isRetry && first.call.returned === undefined && isWithin(first) && isWithin(second) && hasToken
-        ? [{ first, second }]
-        : [];
-    },
-  );
+  const pairs = [
+    ...Map.groupBy(between, ({ call }) => `${call.from} ${call.to} ${readRequest(call)}`).values(),
+  ].flatMap((same) => {
+    const [first, second] = same;
+    if (first === undefined || second === undefined) return [];
+    // A heartbeat is the same each time, and is answered each time.
+    const isRetry = same
+      .slice(0, -1)
+      .every(({ call }) => call.returned === undefined || call.answered?.outcome !== "ok");
+    const isWithin = ({ call: { received } }: CallStep): boolean =>
+      (received?.record ?? -1) >= period.from.record && (received?.record ?? Infinity) <= period.to.record;
+    const hasToken =
+      token === undefined ||
+      readRequest(first.call)
+        .split(/[^\w.-]+/)
+        .includes(token);
+    return isRetry && first.call.returned === undefined && isWithin(first) && isWithin(second) && hasToken
+      ? [{ first, second }]
+      : [];
+  });
   const pair = pairs.sort((a, b) => a.second.record - b.second.record).at(-1);
   if (pair === undefined) return undefined;
   const { from, to } = pair.first.call;

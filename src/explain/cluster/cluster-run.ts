@@ -3,7 +3,6 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { Moment } from "../../results/cluster-explanation.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type {
   CompleteRecord,
@@ -90,14 +89,14 @@ export class ClusterRun {
     else if (record.kind === "complete") this.completions.set(record.invoke, record);
     else if (record.kind === "state") {
       if (record.origin === "world" && record.key.startsWith("link>")) this.links.push(record);
-      else getOrAdd(this.#states, record.node, () => []).push(record);
+      else this.#states.getOrInsertComputed(record.node, () => []).push(record);
     } else if (record.kind === "point") {
       const { name, node } = record;
-      if (name === "disk.sync" || name === "disk.lost") getOrAdd(this.#disks, node, () => []).push(record);
+      if (name === "disk.sync" || name === "disk.lost") this.#disks.getOrInsertComputed(node, () => []).push(record);
       else if (name === "disk.damage" || name === "disk.rot") this.damages.push(record);
       else if (name === "disk.error") this.diskErrors.push(record);
-      else if (name === "disk.write") getOrAdd(this.#writes, node, () => []).push(record);
-      else if (name === "stdout" || name === "stderr") getOrAdd(this.#printed, node, () => []).push(record);
+      else if (name === "disk.write") this.#writes.getOrInsertComputed(node, () => []).push(record);
+      else if (name === "stdout" || name === "stderr") this.#printed.getOrInsertComputed(node, () => []).push(record);
       else if (!this.members.includes(node) && typeof record.fields["error"] === "string" && "node" in record.fields)
         this.failedOpenings.push(record);
       else if (this.#discardWords.has(name)) this.discards.push(record);

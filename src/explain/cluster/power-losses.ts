@@ -1,7 +1,6 @@
 // The words for a power loss: the last sync of each node, and those losses of its disk that the records link to the violation.
 import type { EventMark, Moment } from "../../results/cluster-explanation.ts";
 import { describeMissingStep } from "../../trace/disk-loss.ts";
-import { groupBy } from "../../data/maps.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { PointRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -107,7 +106,7 @@ function findPowerLoss(
 function joinFiles(losses: readonly PointRecord[]): readonly PointRecord[] {
   const [first, second] = losses;
   if (first === undefined || second === undefined || losses.some(hasRareReason)) return losses;
-  const names = [...groupBy(losses, nameFile)].map(([name, { length }]) =>
+  const names = [...Map.groupBy(losses, nameFile)].map(([name, { length }]) =>
     length === 1 ? name : name.startsWith("a ") ? `${length} ${name.slice(2)}s` : `${length} files named ${name}`,
   );
   const files = names.length > FILES_NAMED ? plural(losses.length, "file") : listWords(names);
@@ -153,7 +152,7 @@ function weighLoss(loss: PointRecord): number {
 
 /** One record for the bytes of each file, which may have lost several ranges. */
 function joinLosses(lost: readonly PointRecord[]): PointRecord[] {
-  const groups = groupBy(lost, (loss) => (loss.fields["what"] === "bytes" ? readPath(loss) : loss));
+  const groups = Map.groupBy(lost, (loss) => (loss.fields["what"] === "bytes" ? readPath(loss) : loss));
   return [...groups.values()].map((same) => {
     const first = (same.find(hasRareReason) ?? same[0]) as PointRecord;
     return { ...first, fields: { ...first.fields, bytes: countBytes(same) } };

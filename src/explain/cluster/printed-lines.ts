@@ -3,7 +3,6 @@
 import type { Moment, Period } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { isRuntimeNotice, isUnrelatedLine, stripLogPrefix, summarizeLine } from "../../trace/log-lines.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { PointRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
@@ -83,7 +82,7 @@ export function choosePrintedLines(
     .sort((a, b) => a.id - b.id)
     .slice(-LAST_OF_ANSWER);
   const shown = new Map<string, number>();
-  const counts = groupBy(
+  const counts = Map.groupBy(
     nodes.flatMap((node) => run.printedBy(node)),
     findShape,
   );
@@ -110,7 +109,7 @@ function toPrinted(lines: readonly PointRecord[]): PrintedLine[] {
 
 /** One line of each shape that a node printed in a period, unless that shape is usual for it. */
 function rateLines(lines: readonly PointRecord[], { from, to }: Period): RatedLine[] {
-  const byShape = groupBy(lines, findShape);
+  const byShape = Map.groupBy(lines, findShape);
   return [...byShape].flatMap(([shape, same]) => {
     const earlier = same.filter(({ time }) => time < from.time);
     const line = same.findLast(({ time }) => time >= from.time && time <= to.time);

@@ -3,7 +3,6 @@ import type { CitedOperation } from "../../history/anomaly.ts";
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
 import type { AccountStep, Moment, WritesMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { listWords, plural } from "../../text/words.ts";
@@ -35,7 +34,7 @@ export function describeRiskyWrites(run: ClusterRun, log: RequestLog, until: Mom
     .map(({ call }) => call)
     .filter((call): call is Confirmed => isConfirmedWrite(call) && clients.has(call.from))
     .filter(({ answered }) => answered.record <= until.record);
-  return [...groupBy(writes, ({ to }) => to)].flatMap(([node, own]) => {
+  return [...Map.groupBy(writes, ({ to }) => to)].flatMap(([node, own]) => {
     const peers = run.topology.listPeers(node);
     const listCutPeers = ({ answered }: Confirmed): string[] =>
       peers.filter((peer) => run.findCut(node, peer, answered));

@@ -2,7 +2,6 @@
 import { readServer } from "../../topology/leadership.ts";
 import type { AccountStep, EventMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { CompleteRecord, InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
@@ -52,7 +51,7 @@ export function describeUnreadable(run: ClusterRun): Unreadable | undefined {
 
   const readError = (one: (typeof errors)[number]): string =>
     readText(one.kind === "point" ? one.fields : one.value, "error");
-  const [commonest] = [...groupBy(errors, (one) => readError(one).replace(/\d+/g, "#")).values()].sort(
+  const [commonest] = [...Map.groupBy(errors, (one) => readError(one).replace(/\d+/g, "#")).values()].sort(
     (a, b) => b.length - a.length,
   );
   const quote = `"${truncateWords(maskSecrets(readError(commonest?.at(-1) ?? last)), ERROR_MAX)}"`;

@@ -3,7 +3,6 @@
 // The 5 of a write also occurs as a term, an index or a length. So the search looks at the *field*: the few characters before
 // the value. A field counts only if the other writes of the run appear there too, and each of them only after its call.
 import type { RecordId, SentRecord } from "../../trace/record.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Transfer } from "./cluster-run.ts";
 
 /** A write whose value is one word or number. */
@@ -57,7 +56,7 @@ export function findCarriers(
     for (const { 0: token, index } of text.matchAll(TOKEN)) {
       if (!tokens.has(token)) continue;
       const field = readField(text, index);
-      const ofField = getOrAdd(firsts, field, () => new Map<string, RecordId>());
+      const ofField = firsts.getOrInsertComputed(field, () => new Map<string, RecordId>());
       if (token !== write.token) routes.push({ field, token, sent: transfer.sent });
       if (!ofField.has(token)) ofField.set(token, transfer.sent.id);
       if (token === write.token && transfer.sent.id > write.call) sightings.push({ transfer, field, text });
@@ -81,7 +80,7 @@ export function findCarriers(
   const listUsual = (endsOf: (sent: SentRecord) => string[]): Set<string> => {
     const reached = new Map<string, Set<string>>();
     for (const { token, sent } of known)
-      for (const node of endsOf(sent)) getOrAdd(reached, node, () => new Set<string>()).add(token);
+      for (const node of endsOf(sent)) reached.getOrInsertComputed(node, () => new Set<string>()).add(token);
     return new Set([...reached].flatMap(([node, own]) => (own.size >= USUAL_SHARE * alike.size ? node : [])));
   };
   const holders = listUsual(({ node, to }) => [node, to]);

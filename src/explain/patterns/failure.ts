@@ -4,7 +4,6 @@ import type { Micros } from "../../trace/record.ts";
 import { isSameLine } from "../code-locations.ts";
 import type { CallStep, LoggedRequest } from "../request-log.ts";
 import { findBest, hasFailed, listCalls } from "../requests.ts";
-import { groupBy } from "../../data/maps.ts";
 import { RELEVANCE } from "../relevance.ts";
 import { formatLength, REQUESTS_MAX, type RunEvidence, type CodeEvent, type Diagnosis } from "../diagnosis.ts";
 import { diagnoseBusyLock } from "./busy-lock.ts";
@@ -164,7 +163,7 @@ export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
 
 /** Leases by the code that took them, the largest group first. */
 function groupByLine(leases: readonly LeaseOrigin[]): LeaseOrigin[][] {
-  const groups = groupBy(leases, ({ stack }) => JSON.stringify(stack.slice(0, 2)));
+  const groups = Map.groupBy(leases, ({ stack }) => JSON.stringify(stack.slice(0, 2)));
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 

@@ -4,7 +4,6 @@ import type { LoggedRequest } from "../request-log.ts";
 import { highestOf, lowerOf, RELEVANCE, type Relevance } from "../relevance.ts";
 import { isAimedAt } from "../faults.ts";
 import { addPoints, findBest, readWhole } from "../requests.ts";
-import { groupBy } from "../../data/maps.ts";
 import { requestOf, type RunEvidence } from "../diagnosis.ts";
 import { findIn, tookEffect, listChanged, type DataAccess } from "../accesses.ts";
 
@@ -51,7 +50,7 @@ export function findRace(evidence: RunEvidence): RatedRace | undefined {
     );
   const own = search((request) => accesses.of(request));
   if (evidence.damage.kind !== "data" || (own?.pattern !== undefined && own.otherRead !== undefined)) return own;
-  const byClient = groupBy(requests, ({ inbound }) => inbound?.node);
+  const byClient = Map.groupBy(requests, ({ inbound }) => inbound?.node);
   const spanning = search((request) => {
     const ofClient = request.inbound && byClient.get(request.inbound.node);
     return joinWork(ofClient?.[ofClient.indexOf(request) - 1], request, evidence);

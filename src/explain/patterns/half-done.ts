@@ -3,7 +3,6 @@ import type { CallStep, LoggedRequest } from "../request-log.ts";
 import { highestOf, RELEVANCE, type Relevance } from "../relevance.ts";
 import { isAimedAt, isDuring, type FaultHit } from "../faults.ts";
 import { findBest, findEffect, findEnd, hasFailed, isRetry, listCalls, listIds, nameRoute } from "../requests.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { RunEvidence, CodeEvent, Diagnosis } from "../diagnosis.ts";
 import { listAccesses } from "../accesses.ts";
 
@@ -26,7 +25,7 @@ export function diagnoseHalfDone(
 ): Diagnosis | undefined {
   const { requests, ratings, damage, hits } = evidence;
   if (damage.kind !== "data") return undefined;
-  const routes = groupBy([...evidence.calmRequests, ...requests], nameRoute);
+  const routes = Map.groupBy([...evidence.calmRequests, ...requests], nameRoute);
   const isStruck = (request: LoggedRequest): boolean => hits.some((hit) => isAimedAt(hit, request));
   const rate = (request: LoggedRequest): number => 2 * ratings.ofRequest(request) + Number(isStruck(request));
   const candidates = requests

@@ -2,7 +2,6 @@ import { assert } from "../../ports/errors.ts";
 import type { CallStep, LoggedRequest, RequestStep } from "../request-log.ts";
 import { RELEVANCE, type Relevance } from "../relevance.ts";
 import { findBest, findEffect, hasFailed, isRetry, listCalls, listIds, readWhole } from "../requests.ts";
-import { groupBy } from "../../data/maps.ts";
 import { requestOf, type RunEvidence, type Diagnosis } from "../diagnosis.ts";
 import { findIn, listChanged } from "../accesses.ts";
 
@@ -87,15 +86,16 @@ function findRepetition({ requests, accesses, ratings, damage }: RunEvidence): R
       return isAdding && call.request.idempotencyKey === undefined && findEffect(call) !== undefined;
     })
     .sort((a, b) => a.at - b.at);
-  const pairs = [...groupBy(adding, ({ step: { call } }) => `${call.to} ${readWhole(call)}`).values()].flatMap((same) =>
-    same.slice(1).flatMap((second, i) => {
-      const first = same
-        .slice(Math.max(0, i - 10), i + 1)
-        .findLast(({ step }) => isSameWork(step, second.step, ratings.hasId(step)));
-      return first === undefined
-        ? []
-        : { pair: [first.step, second.step] as const, relevance: ratings.ofAccess(second) };
-    }),
+  const pairs = [...Map.groupBy(adding, ({ step: { call } }) => `${call.to} ${readWhole(call)}`).values()].flatMap(
+    (same) =>
+      same.slice(1).flatMap((second, i) => {
+        const first = same
+          .slice(Math.max(0, i - 10), i + 1)
+          .findLast(({ step }) => isSameWork(step, second.step, ratings.hasId(step)));
+        return first === undefined
+          ? []
+          : { pair: [first.step, second.step] as const, relevance: ratings.ofAccess(second) };
+      }),
   );
   return findBest(pairs, ({ relevance }) => relevance);
 }

@@ -2,7 +2,6 @@
 import type { LoggedRequest, RequestStep } from "../request-log.ts";
 import { isAimedAt, isDuring } from "../faults.ts";
 import { hasFailed, listIds, nameRoute } from "../requests.ts";
-import { groupBy } from "../../data/maps.ts";
 import { formatCount } from "../../text/words.ts";
 import { highestOf, lowerOf, RELEVANCE } from "../relevance.ts";
 import { REQUESTS_MAX, type RunEvidence, type Diagnosis, type Wording } from "../diagnosis.ts";
@@ -28,7 +27,7 @@ export function diagnoseTrail(evidence: RunEvidence): Diagnosis | undefined {
     [...relevant, ...followed.keys()].map((request) => [request, listSteps(evidence, request, followed.get(request))]),
   );
   // One request of each route comes before a second one.
-  const firsts = [...groupBy(steps.keys(), nameRoute).values()].map(
+  const firsts = [...Map.groupBy(steps.keys(), nameRoute).values()].map(
     (same) => same.findLast((one) => evidence.accesses.of(one).some(tookEffect)) ?? (same.at(-1) as LoggedRequest),
   );
   const ranked = [
@@ -103,7 +102,7 @@ function follow(
     ),
   );
   if (ids.size === 0) return found;
-  const holders = groupBy(
+  const holders = Map.groupBy(
     requests.flatMap((request) =>
       [...new Set(request.steps.flatMap(listIds))].filter((id) => ids.has(id)).map((id) => ({ id, request })),
     ),

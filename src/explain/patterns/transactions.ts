@@ -3,7 +3,6 @@ import { nameSession, type Call } from "../../trace/calls/call.ts";
 import type { CallStep, LoggedRequest } from "../request-log.ts";
 import { highestOf, RELEVANCE } from "../relevance.ts";
 import { findBest, findEffect, listCalls, readWhole } from "../requests.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { RunEvidence, Diagnosis } from "../diagnosis.ts";
 import { tookEffect } from "../accesses.ts";
 
@@ -115,8 +114,8 @@ function listTransactions(request: LoggedRequest): { readonly begin: CallStep; r
 
 /** A transaction that its request did not end, or whose statements went to another connection. */
 export function diagnoseTransaction(evidence: RunEvidence): Diagnosis | undefined {
-  const byConnection = groupBy(evidence.log.calls, ({ call }) => nameSession(call));
-  const waiters = groupBy(
+  const byConnection = Map.groupBy(evidence.log.calls, ({ call }) => nameSession(call));
+  const waiters = Map.groupBy(
     evidence.log.calls.filter(({ call }) => call.waited?.holder),
     ({ call }) => nameSession(call.waited?.holder as Call),
   );

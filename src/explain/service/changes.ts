@@ -2,7 +2,6 @@
 import { isRecent } from "../../service/regular/normal.ts";
 import { maskIds } from "../../trace/calls/call.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
-import { groupBy } from "../../data/maps.ts";
 import { describeEnd, isOwnEnd } from "../../trace/process-ends.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
@@ -89,11 +88,11 @@ function findKeptLock(stall: Stall): Change[] {
     ({ node, from, to, isBlocked }) => nodes.includes(node) && from < until && to >= (isBlocked ? until : healedAt),
   );
   const holds = new Map(activity.holds.map((hold) => [hold.lease, hold]));
-  const released = groupBy(
+  const released = Map.groupBy(
     [...activity.holds, ...(control?.holds ?? [])].filter(({ lease }) => lease.released),
     ({ lease }) => lease.family,
   );
-  for (const [granted, waits] of groupBy(lasting, ({ lease }) => lease)) {
+  for (const [granted, waits] of Map.groupBy(lasting, ({ lease }) => lease)) {
     const [first] = waits as [LockWait];
     if (granted === undefined) {
       if (!isRecent({ last: first.from }, 0, until)) return [describeWaits([first], undefined, stall)];
@@ -228,7 +227,7 @@ function listNewErrors({ activity, control, nodes, since, until }: Stall): Error
 
 function findRepeatedLine(stall: Stall): Change | undefined {
   const { healedAt, until } = stall;
-  for (const lines of groupBy(listNewErrors(stall), ({ node, shape }) => `${node} ${shape}`).values()) {
+  for (const lines of Map.groupBy(listNewErrors(stall), ({ node, shape }) => `${node} ${shape}`).values()) {
     const [first] = lines as [ErrorLine];
     const last = lines.at(-1) as ErrorLine;
     if (lines.length < REPEATS_MIN || last.time < (healedAt + until) / 2) continue;

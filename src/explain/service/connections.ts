@@ -2,7 +2,6 @@
 // client that no longer connects.
 import { nameConnection, type CallEnds } from "../../trace/calls/call.ts";
 import { replayTrace } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { DeliveredRecord, RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listCausingFaults } from "../../results/why/fault-effects.ts";
@@ -198,7 +197,7 @@ export class ConnectionChanges {
     if (isSent && type === "tcp.connect") {
       const connection = { ...ends, opened: record };
       this.#all.push(connection);
-      getOrAdd(this.#byName, nameConnection(ends), () => []).push(connection);
+      this.#byName.getOrInsertComputed(nameConnection(ends), () => []).push(connection);
       return;
     }
     const own = this.#find(ends, record.id);

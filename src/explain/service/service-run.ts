@@ -4,7 +4,6 @@ import type { Span } from "../../service/regular/tally.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import { isErrorLine, summarizeLine } from "../../trace/log-lines.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { FaultOutcome, RunResult } from "../../results/result.ts";
@@ -105,7 +104,7 @@ function readLifetimes({ result, trace }: RecordedRun): Map<string, Lifetime[]> 
   const changes = new Map<string, StateRecord[]>();
   const on = (record: TraceRecord): void => {
     if (isProcessRecord(record) && (isStart(record) || record.value === "down"))
-      getOrAdd(changes, record.node, () => []).push(record);
+      changes.getOrInsertComputed(record.node, () => []).push(record);
   };
   replayTrace(trace, [{ triggers: ["state:process"], on }]);
   const readyTimes = new Map(Object.entries(result.readyTimes ?? {}));

@@ -5,7 +5,6 @@ import { formatLine } from "../code-locations.ts";
 import type { CallStep } from "../request-log.ts";
 import { livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
 import { describeAnswer } from "./work-series.ts";
-import { groupBy } from "../../data/maps.ts";
 
 /** A call that failed under the faults and that its process never made again, while that process goes on failing its requests. */
 export function findKeptFailure(stall: Stall): Change | undefined {
@@ -31,7 +30,7 @@ export function findKeptFailure(stall: Stall): Change | undefined {
     attempt: undefined,
   }));
   const calls = [...sent, ...unsent].filter((call) => call.time <= until && livesOn(call, stall));
-  for (const [call, another] of groupBy(calls, ({ node, kind }) => `${node} ${kind}`).values()) {
+  for (const [call, another] of Map.groupBy(calls, ({ node, kind }) => `${node} ${kind}`).values()) {
     if (call?.stack[0] === undefined || another !== undefined) continue;
     const { node, peer, kind, time, end, record, stack, attempt } = call;
     if (end < since || time > healedAt || (attempt && attempt.outcome !== "failed") || !isFailing(node)) continue;

@@ -5,7 +5,6 @@ import { CLIENTS, hasSucceeded } from "../../service/regular/success-log.ts";
 import type { Sighting, Span } from "../../service/regular/tally.ts";
 import { findClusterName } from "../../topology/clusters.ts";
 import { isErrorAnswer, type Call } from "../../trace/calls/call.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import type { CallStep } from "../request-log.ts";
@@ -58,7 +57,7 @@ export function listWorkSeries(run: ServiceRun): WorkSeries[] {
     const isInCluster = attempt.step === undefined && clusters.get(attempt.node) === clusters.get(attempt.peer);
     const key = isInCluster ? `${id} ${groups.get(attempt.peer)}` : id;
     if (services.includes(attempt.node))
-      getOrAdd(kinds, key, () => ({ id, operation, attempts: [] })).attempts.push(attempt);
+      kinds.getOrInsertComputed(key, () => ({ id, operation, attempts: [] })).attempts.push(attempt);
   };
   for (const step of log.calls) {
     const { id, from, to, request, sent, returned, closed } = step.call;

@@ -1,5 +1,4 @@
 // Infers the order of one key's versions from its reads, and with it the dependencies between transactions.
-import { groupBy } from "../../data/maps.ts";
 import { identityOf, invalidValue, isList, type Datum } from "../client-operation.ts";
 import { Edge, type Dependencies } from "./dependencies.ts";
 import type { IsolationReport } from "./report.ts";
@@ -137,7 +136,7 @@ export function analyzeRegister(key: KeySteps, analysis: Analysis, initial: Datu
 
   const bystandersOf = (version: Write | undefined): Read[] =>
     readers.get(version)?.filter(({ txn }) => !key.lastWrites.has(txn)) ?? [];
-  const updaters = groupBy([...readers.values()].flat(), ({ txn }) => txn);
+  const updaters = Map.groupBy([...readers.values()].flat(), ({ txn }) => txn);
   const successors = new Map<Write | undefined, Write>();
   for (const [version, reads] of readers) {
     const updater = findUpdater(reads, key, report);

@@ -5,7 +5,6 @@
 //
 // Jepsen and Maelstrom write `[[:send k 7]]` and `[[:poll {k [[2 5]]}]]`, with several steps in a transaction, and without `from`.
 // `readLogs` turns both forms into the sends and polls of each topic.
-import { groupBy } from "../../data/maps.ts";
 import { Findings, type Citation, type HistoryVerdict } from "../anomaly.ts";
 import {
   identityOf,
@@ -227,7 +226,7 @@ function nameTopic({ key }: ClientOperation): string {
 
 /** Each offset has one value, and each value one offset and a send. @returns the known records, in the order of their offsets. */
 function judgeOffsets({ sends, polls }: Log, findings: Findings): Sighting[] {
-  const sendsByValue = groupBy(sends, ({ value }) => identityOf(value));
+  const sendsByValue = Map.groupBy(sends, ({ value }) => identityOf(value));
   const byOffset = new Map<number, Sighting[]>();
   const byValue = new Map<Identity, Sighting[]>();
   const add = (sighting: Sighting): void => {
@@ -294,7 +293,7 @@ function reportDuplicate(first: Sighting, second: Sighting, findings: Findings):
 /** Only the sends of one client to one node have an order, as in Jepsen. */
 function judgeSendOrder(sends: readonly Send[], findings: Findings): void {
   const placed = sends.filter(({ offset }) => offset !== undefined);
-  for (const own of groupBy(placed, ({ process, node }) => JSON.stringify([process, node])).values())
+  for (const own of Map.groupBy(placed, ({ process, node }) => JSON.stringify([process, node])).values())
     for (const [index, send] of own.entries()) {
       const previous = own[index - 1];
       if (previous === undefined || (previous.offset as number) <= (send.offset as number)) continue;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../data/maps.ts";
 import { Findings, type HistoryVerdict } from "../anomaly.ts";
 import {
   identityOf,
@@ -50,7 +49,7 @@ function judgeQueues(history: ClientHistory, options: QueueOptions): HistoryVerd
   requireFunctions(history, "queue", ["enqueue", "dequeue", "drain"]);
   const findings = new Findings(["lost-write", "unexpected-value", "failed-write-visible", "duplicate"]);
   for (const operations of splitByKey(history)) {
-    const enqueues = groupBy(
+    const enqueues = Map.groupBy(
       operations.filter(({ f }) => f === "enqueue"),
       ({ value }) => identityOf(value),
     );

@@ -1,4 +1,3 @@
-import { groupBy } from "../../data/maps.ts";
 import { Findings, type Citation, type HistoryVerdict } from "../anomaly.ts";
 import {
   acknowledgedAt,
@@ -62,7 +61,7 @@ function judgeSets(history: ClientHistory, options: SetOptions): HistoryVerdict 
   const marksFinalReads = history.some(({ isFinal }) => isFinal === true);
   for (const operations of splitByKey(history)) {
     const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
-    const changes = groupBy(
+    const changes = Map.groupBy(
       operations.filter(({ f }) => f !== "read"),
       ({ value }) => identityOf(value),
     );

@@ -1,5 +1,4 @@
 // Compares the last answers of the members to one read.
-import { groupBy } from "../../data/maps.ts";
 import { isAnswered, isSuccess, nameSubject, type Audit, type Exchange, type Write } from "./audit.ts";
 import { readNumber, type CounterModel } from "./counters.ts";
 import { Registers, type RegisterModel } from "./registers.ts";
@@ -39,7 +38,7 @@ export function namePart(step: number, path: string): string {
 /** @param groups  The reads of each thing at all members. */
 export function listDifferences(groups: readonly (readonly Exchange[])[], options: ComparisonOptions): Difference[] {
   const registers = new Map(
-    [...groupBy(options.registers, ({ step }) => step)].map(([step, models]) => [
+    [...Map.groupBy(options.registers, ({ step }) => step)].map(([step, models]) => [
       step,
       { models, view: new Registers(models, options.writes, "none") },
     ]),
@@ -114,8 +113,8 @@ export function readParts(read: Exchange): Exchange["leaves"] {
 /** The parts that plainly belong to the member or to the moment: they name the member, or change at every final read. */
 export function listPassingParts({ exchanges }: Audit): string[] {
   const finals = exchanges.filter((read) => read.phase === "final" && isSuccess(read));
-  return [...groupBy(finals, nameSubject).values()].flatMap((reads) => {
-    const byMember = [...groupBy(reads, ({ node }) => node).values()].map((own) => own.slice(-3));
+  return [...Map.groupBy(finals, nameSubject).values()].flatMap((reads) => {
+    const byMember = [...Map.groupBy(reads, ({ node }) => node).values()].map((own) => own.slice(-3));
     const { step, leaves } = reads[0] as Exchange;
     const namesMember = (path: string): boolean => reads.every((read) => String(read.leaves[path]).includes(read.node));
     const keepsChanging = (path: string): boolean =>

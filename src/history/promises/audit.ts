@@ -8,7 +8,6 @@
 //    came later. `counters.ts` finds numbers that are the sum of earlier writes.
 // 3. `learn.ts` keeps the *promises* that held in the controls. Together with the meanings, they are the *lesson*.
 // 4. `breaches.ts` judges the audit of any other run by that lesson, and `agreement.ts` compares the members' last answers.
-import { groupBy } from "../../data/maps.ts";
 import { byCodeUnit } from "../../data/plain.ts";
 
 export const PROMISES = ["agree", "kept", "counted", "durable", "fresh"] as const;
@@ -107,7 +106,7 @@ export function listEarlyReads({ exchanges }: Audit, step: number): Exchange[] {
 /** For each thing that was read after the load: the latest attempt at each member, whether or not that got an answer. */
 export function listLastReads({ exchanges }: Audit, phase: "final" | "later" = "final"): Exchange[][] {
   const reads = exchanges.filter((read) => read.phase === phase);
-  return [...groupBy(reads, nameSubject).values()].map((own) =>
+  return [...Map.groupBy(reads, nameSubject).values()].map((own) =>
     [...new Map(own.map((read) => [read.node, read])).values()].sort((a, b) => byCodeUnit(a.node, b.node)),
   );
 }

@@ -1,5 +1,4 @@
 // Judges the audit of a run by the promises of its cluster.
-import { groupBy } from "../../data/maps.ts";
 import { listDifferences, type Difference } from "./agreement.ts";
 import {
   isAnswered,
@@ -33,7 +32,7 @@ export function listBreaches(audit: Audit, reading: Reading, promises: readonly 
   const writes = all.map((write) => (mayBeForgotten(write) ? { ...write, isAcknowledged: false } : write));
   const run = { audit, writes };
   const order = chooseOrder(audit, promises.includes("fresh"));
-  const models = [...groupBy(reading.registers, ({ step }) => step)];
+  const models = [...Map.groupBy(reading.registers, ({ step }) => step)];
   const views = new Map(models.map(([step, own]) => [step, new Registers(own, writes, order)]));
   const isUnexplained = ({ shown }: Miss): boolean => shown !== undefined || !reading.expires;
   const nameLoss = (write: Write | undefined): PromiseName => (write && precedesRestart(write) ? "durable" : "kept");
@@ -76,7 +75,7 @@ function listStale(run: Evidence, { registers, counters }: Reading): Breach[] {
 /** Which member serves may change in a cluster with a leader, so there one member is enough. */
 function listSilences(audit: Audit, { served, servedByAll }: Reading): Breach[] {
   const lastRound = audit.exchanges.filter(({ phase, step }) => phase === "again" && audit.steps[step]?.isWrite);
-  const lastWrites = [...groupBy(lastRound, ({ step }) => step).values()].map((own) => [
+  const lastWrites = [...Map.groupBy(lastRound, ({ step }) => step).values()].map((own) => [
     ...new Map(own.map((write) => [write.node, write])).values(),
   ]);
   const hasFailed = (one: Exchange): boolean => one.status === 0 || one.status >= 500;

@@ -1,5 +1,4 @@
 // A number in an answer as a counter. It must have every acknowledged addition, and no addition more often than it was sent.
-import { groupBy } from "../../data/maps.ts";
 import { listEarlyReads, listLastAnswers, type AuditedStep, type Exchange, type Write } from "./audit.ts";
 import type { Evidence } from "./registers.ts";
 
@@ -48,7 +47,7 @@ export class Counters {
     const own = writes.filter(({ step }) => model.addends.some((addend) => addend.step === step));
     this.#model = model;
     this.#steps = audit.steps;
-    this.#byKey = groupBy(own, ({ key }) => (model.isPerKey ? key : ""));
+    this.#byKey = Map.groupBy(own, ({ key }) => (model.isPerKey ? key : ""));
   }
 
   list(read: Exchange): Count[] {
@@ -96,7 +95,7 @@ export function listMiscounts(model: CounterModel, run: Evidence, phase?: "later
   const counters = new Counters(model, run);
   return listLastAnswers(run.audit, model.step, phase).flatMap((answers) => {
     const all = answers.flatMap((read) => counters.list(read));
-    const byPath = [...groupBy(all, ({ path }) => path).values()];
+    const byPath = [...Map.groupBy(all, ({ path }) => path).values()];
     return byPath.flatMap((counts) => (counts.every(isWrong) ? counts.slice(0, 1) : []));
   });
 }
@@ -142,7 +141,7 @@ function findBase(
       own.find(({ read, path }) => readNumber(read.leaves[path]) !== undefined) ?? own[0];
     return answers.flatMap((reads) => {
       const all = reads.flatMap((read) => counters.list(read));
-      return [...groupBy(all, ({ path }) => path).values()].flatMap((own) => pick(own) ?? []);
+      return [...Map.groupBy(all, ({ path }) => path).values()].flatMap((own) => pick(own) ?? []);
     });
   });
   const fits = (base: number): boolean => {
@@ -157,7 +156,7 @@ function findBase(
 
 function listAddends(runs: readonly Evidence[], setters: readonly number[]): Addend[] {
   const writes = runs.flatMap((run) => run.writes);
-  return [...groupBy(writes, ({ step }) => step)].flatMap(([step, own]) => {
+  return [...Map.groupBy(writes, ({ step }) => step)].flatMap(([step, own]) => {
     const paths = [...new Set(own.flatMap(({ amounts }) => Object.keys(amounts)))];
     const amounts = [...paths.map((amount) => ({ amount })), ...(setters.includes(step) ? [] : [{}])];
     return amounts.flatMap((amount) => ([1, -1] as const).map((sign) => ({ step, sign, ...amount })));

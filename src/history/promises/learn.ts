@@ -1,5 +1,4 @@
 // What the control runs teach about a cluster: the meaning of its steps, and the promises that it keeps.
-import { groupBy } from "../../data/maps.ts";
 import { listDifferences, listPassingParts, namePart, readParts, type Difference, type Meanings } from "./agreement.ts";
 import {
   isAnswered,
@@ -190,7 +189,7 @@ function holdsMarks(audits: readonly Audit[], step: number, path = ""): boolean 
 /** The parts that change while nobody writes, even if all members happen to agree on them. */
 function listChangedParts(calm: Audit): string[] {
   const reads = [...listLastReads(calm), ...listLastReads(calm, "later")].flat().filter(isSuccess);
-  const pairs = groupBy(reads, ({ request, node }) => `${request} ${node}`).values();
+  const pairs = Map.groupBy(reads, ({ request, node }) => `${request} ${node}`).values();
   return [...pairs].flatMap(([before, after]) => {
     if (before === undefined || after === undefined || before.marks.join() !== after.marks.join()) return [];
     const paths = Object.keys({ ...before.leaves, ...after.leaves });
@@ -207,7 +206,7 @@ function listRestartedParts(calm: Audit, restart: Audit): string[] {
       .flatMap((read) =>
         Object.entries(readParts(read)).map(([path, value]) => ({ part: namePart(read.step, path), value })),
       );
-    const constants = [...groupBy(leaves, ({ part }) => part)].filter(
+    const constants = [...Map.groupBy(leaves, ({ part }) => part)].filter(
       ([, own]) => new Set(own.map(({ value }) => value)).size === 1,
     );
     return new Map(constants.map(([part, own]) => [part, own[0]?.value]));

@@ -1,7 +1,6 @@
 // A read as a set of registers. Each must show the mark of a write that no acknowledged write has replaced.
 //
 // `GET /kv/{key}` is one register for its key. `GET /notes`, which lists what each round has posted, is one register for each round.
-import { groupBy } from "../../data/maps.ts";
 import {
   findCell,
   listEarlyReads,
@@ -55,12 +54,12 @@ export class Registers {
     const { scope } = models[0] as RegisterModel;
     const cells = models.flatMap(({ cell, effects }) => {
       const own = writes.filter(({ step }) => effects[step] !== "none");
-      return [...groupBy(own, (write) => `${findCell(write, scope)} ${findCell(write, cell)}`).values()];
+      return [...Map.groupBy(own, (write) => `${findCell(write, scope)} ${findCell(write, cell)}`).values()];
     });
     this.#scope = scope;
     this.#setters = new Set(models.flatMap(listSettingSteps));
     this.#order = order;
-    this.#cells = groupBy(cells, ([first]) => findCell(first as Write, scope));
+    this.#cells = Map.groupBy(cells, ([first]) => findCell(first as Write, scope));
   }
 
   /** The writes whose marks a read may show. */

@@ -2,7 +2,6 @@
 import { createHash } from "node:crypto";
 import vm from "node:vm";
 import { findTestGlobal } from "../../sim/node/patches/main-realm.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { formatJudgingFlags, shellWord } from "../../results/replay-line.ts";
 import { isStrictEnv } from "./settings.ts";
 
@@ -49,7 +48,7 @@ const instances = new Map<string, unknown[]>();
 /** The name of a test's report folder, without the seed. No other test has it. @param words  Its readable part. */
 export function nameReportFolder({ file, parents = [], name, instance }: TestIdentity, words: string): string {
   const key = JSON.stringify([file.replaceAll("\\", "/"), ...parents, name]);
-  const namesakes = getOrAdd(instances, key, () => []);
+  const namesakes = instances.getOrInsertComputed(key, () => []);
   if (!namesakes.includes(instance)) namesakes.push(instance);
   const hash = createHash("sha256")
     .update(`${key} ${namesakes.indexOf(instance)}`)

@@ -1,7 +1,6 @@
 // Turns what the simulator has noted beside the records into warnings and notes.
 import { posix } from "node:path";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd, groupBy } from "../../data/maps.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
@@ -52,7 +51,7 @@ export class StandIns implements TraceListener, RunHooks {
     const isQuoted = (subject: string): boolean =>
       findings.verdicts.some(({ violation }) => violation?.message.includes(subject));
     const felt = [...this.#suspects.values()].filter(({ isFelt, subject }) => isFelt || isQuoted(subject));
-    const warnings = [...groupBy(felt, ({ text }) => text)].map(([text, suspects]): Warning => ({
+    const warnings = [...Map.groupBy(felt, ({ text }) => text)].map(([text, suspects]): Warning => ({
       kind: "not-simulated",
       text,
       nodes: suspects.map(({ node }) => node),
@@ -61,7 +60,7 @@ export class StandIns implements TraceListener, RunHooks {
   }
 
   #add(suspect: Suspect): void {
-    getOrAdd(this.#suspects, `${suspect.node} ${suspect.subject}`, () => suspect).isFelt ||= suspect.isFelt;
+    this.#suspects.getOrInsertComputed(`${suspect.node} ${suspect.subject}`, () => suspect).isFelt ||= suspect.isFelt;
   }
 }
 

@@ -1,6 +1,5 @@
 import type { RunResult } from "../../results/result.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
 import type { SimWorld } from "../../sim/world.ts";
@@ -223,7 +222,7 @@ export async function assemble(
 function noteListenTimes(cluster: SimWorld, times: Map<string, Micros[]>): void {
   const { onListen } = cluster;
   cluster.onListen = (id, port) => {
-    getOrAdd(times, id, () => []).push(cluster.kernel.now);
+    times.getOrInsertComputed(id, () => []).push(cluster.kernel.now);
     onListen?.(id, port);
   };
 }

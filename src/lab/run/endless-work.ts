@@ -2,7 +2,6 @@
 // are a majority, but it shows as a line or a message that is new since the faults, and repeats after the clients have stopped.
 import { CRASH_RULES } from "../../results/findings.ts";
 import { fitLine } from "../../trace/log-lines.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { formatCount, listWords, shorten, shortSeconds } from "../../text/words.ts";
 import type { Scenario } from "../scenario/model.ts";
@@ -92,7 +91,7 @@ class EndlessWork implements RunHooks {
     const words = all.filter((word) => !this.#members.has(word)).slice(0, isLine ? undefined : HEAD.words);
     const shape = `${String(isLine)} ${words.join(" ")}`;
     if (words.length === 0 || (this.#shapes.size >= SHAPES_MAX && !this.#shapes.has(shape))) return;
-    const repeats = getOrAdd(this.#shapes, shape, (): Repeats => ({ isLine, early: [] }));
+    const repeats = this.#shapes.getOrInsertComputed(shape, (): Repeats => ({ isLine, early: [] }));
     if (repeats.early.length <= EARLY_MAX) repeats.early.push(time);
     if (this.#idleFrom === undefined) return;
     const shown = isLine ? text : words.join(" ");

@@ -1,6 +1,5 @@
 import { CRASH_RULES } from "../../results/findings.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { describeEnd, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../results/result.ts";
@@ -41,7 +40,7 @@ export class RestartLoops implements TraceListener, RunHooks {
     if (isStart(record)) this.#upSince.set(node, time);
     if (record.value !== "down") return;
     const life = { from: this.#upSince.get(node) ?? time, to: time, end: describeEnd(record) };
-    if (isOwnEnd(record)) getOrAdd(this.#lives, node, () => []).push(life);
+    if (isOwnEnd(record)) this.#lives.getOrInsertComputed(node, () => []).push(life);
     this.#upSince.delete(node);
   }
 

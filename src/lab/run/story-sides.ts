@@ -1,6 +1,5 @@
 // Says which sides several partitions leave together, since the sentence of each partition names only its own sides.
 import type { RecordedFault } from "../../sim/faults/words.ts";
-import { groupBy } from "../../data/maps.ts";
 
 /** The map of the page shows larger sides better than a sentence. */
 const NAMED_NODES_MAX = 12;
@@ -18,7 +17,7 @@ export function describeJointSides(active: readonly RecordedFault[]): string {
     const side = groups.findIndex((group) => group.includes(node));
     return spec["shape"] === "isolate" && side === 0 ? node : side;
   };
-  const sides = [...groupBy(nodes, (node) => splits.map((split) => findPlace(split, node)).join()).values()];
+  const sides = [...Map.groupBy(nodes, (node) => splits.map((split) => findPlace(split, node)).join()).values()];
   if (splits.some(({ groups }) => groups.length >= sides.length)) return "";
   const names = nodes.length > NAMED_NODES_MAX ? "" : `: ${sides.map((side) => side.join(" ")).join(" | ")}`;
   const hasMajority = sides.some(({ length }) => 2 * length > nodes.length);

@@ -1,5 +1,4 @@
 // A deposed leader shows its stale data only to a client that asks it. With few clients, all may have moved on to its successor.
-import { getOrAdd } from "../../data/maps.ts";
 import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { findWorkload } from "../pack/lookups.ts";
@@ -64,7 +63,7 @@ class UnaskedLeaders implements RunHooks {
         continue;
       }
       const start = (): Absence => ({ node: other, successor: node, from: time, to: time, isAsked: false });
-      const absence = getOrAdd(this.#current, other, start);
+      const absence = this.#current.getOrInsertComputed(other, start);
       absence.to = time;
       this.#all.add(absence);
     }

@@ -1,5 +1,4 @@
 // The lines of a table of incidents. It says each thing once: the work that all rows affect, a failure that many share, a remedy.
-import { groupBy } from "../../data/maps.ts";
 import {
   listMetricColumns,
   WORK_COLUMN,
@@ -107,7 +106,7 @@ function groupFailures(rows: readonly SuiteIncident[]): SuiteIncident[][] {
   const failures = rows.filter(
     ({ state, reason }) => (state === "failed" || state === "known") && reason !== undefined,
   );
-  return [...groupBy(failures, ({ reason }) => reason).values()].filter(({ length }) => length > 1);
+  return [...Map.groupBy(failures, ({ reason }) => reason).values()].filter(({ length }) => length > 1);
 }
 
 /** The first sentence of a reason is about its own row. The others explain it, and are often the same in the next row. */

@@ -1,6 +1,5 @@
 // The simulations of a command in words: the one that is under way, and the list of `--reporter verbose`.
 import { watchSimulations, type EndedSimulation, type Purpose, type Simulation } from "../../lab/run/simulations.ts";
-import { groupBy } from "../../data/maps.ts";
 import { formatCount, plural, shortSeconds } from "../../text/words.ts";
 import type { ReporterChoice } from "../names.ts";
 import { stderr } from "./output.ts";
@@ -32,7 +31,7 @@ export function formatSimulations(all: readonly EndedSimulation[]): string {
   const lines =
     all.length <= LISTED_MAX
       ? all.map((simulation) => ({ name: `${simulation.purpose}, seed ${simulation.seed}`, own: [simulation] }))
-      : [...groupBy(all, ({ purpose }) => purpose)].map(([purpose, own]) => ({
+      : [...Map.groupBy(all, ({ purpose }) => purpose)].map(([purpose, own]) => ({
           name: `${purpose} × ${formatCount(own.length)}`,
           own,
         }));

@@ -9,7 +9,6 @@ import {
 import { formatBlame } from "../../results/regression.ts";
 import { isUnfinished, nameTest, type SuiteResult } from "../../suite/suite.ts";
 import type { EndedSuite } from "../../suite/tests.ts";
-import { groupBy } from "../../data/maps.ts";
 import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { plural } from "../../text/words.ts";
 import { describeChecked } from "./checked.ts";
@@ -140,7 +139,7 @@ function formatStory({ run }: SuiteIncident, { explained, table }: EndedSuite): 
 function formatAcceptedFailures({ update, rows }: SuiteResult): string[] {
   const failures = rows.flatMap(({ name, cost }) => cost?.fails.map((id) => ({ id, name })) ?? []);
   if (update === undefined || failures.length === 0) return [];
-  const lines = [...groupBy(failures, ({ id }) => id)].map(
+  const lines = [...Map.groupBy(failures, ({ id }) => id)].map(
     ([id, own]) => `  ${id}  ${pc.dim(`in: ${own.map(({ name }) => name).join(", ")}`)}`,
   );
   return [`${MARKS.known()} ${pc.bold(`Accepted ${plural(lines.length, "failure")}:`)}`, ...lines];

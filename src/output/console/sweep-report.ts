@@ -21,7 +21,6 @@ import { formatRuleLines, formatWarningLine, type RuleRow } from "./rule-lines.t
 import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
 import { listComparisons } from "../../search/sweep/comparisons.ts";
 import { formatComparison } from "./metric-lines.ts";
-import { groupBy } from "../../data/maps.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
 export interface ReportedSweep extends SweepEnding {
@@ -206,7 +205,7 @@ export function formatHeadlines(runs: readonly Failure[]): string[] {
 
 /** The variants of a matrix that some failed runs belong to, as one text or none. */
 function describeVariants(result: SweepResult, runs: readonly Failure[]): string[] {
-  const byVariant = groupBy(runs, (run) => result.plan.scenarios[scenarioAt(result, run)]?.variant?.name);
+  const byVariant = Map.groupBy(runs, (run) => result.plan.scenarios[scenarioAt(result, run)]?.variant?.name);
   const texts = [...byVariant].flatMap(([name, { length }]) =>
     name === undefined ? [] : `${name} (${plural(length, "run")})`,
   );

@@ -5,7 +5,6 @@ import type { RunLink } from "../../report/suite/suite-model.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import { countRun } from "../../search/sweep/statistics.ts";
 import { hasJudged, isInconclusive } from "../../results/findings.ts";
-import { groupBy } from "../../data/maps.ts";
 import { commandLine, formatRepeatLine, replayLine, shellWord } from "../../results/replay-line.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
@@ -97,7 +96,7 @@ function createFailure(result: RunResult, run: RunLink): TestFailure {
 /** One for each kind of warning, and one for the reason why the run is inconclusive. */
 function listNotes(result: RunResult, run: RunLink): TestNote[] {
   const common = { scenario: result.scenarioName, count: 1, run };
-  const warned = [...groupBy(listWarnings(result), labelWarning)].flatMap(([label, [first]]): TestNote[] => {
+  const warned = [...Map.groupBy(listWarnings(result), labelWarning)].flatMap(([label, [first]]): TestNote[] => {
     if (first === undefined) return [];
     return [{ ...common, id: identify(result, ["warned", label]), verdict: "warned", message: formatWarning(first) }];
   });

@@ -7,7 +7,6 @@ import { RunIndex } from "../../search/sweep/plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "../../search/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows } from "../../search/sweep/statistics.ts";
 import { isInconclusive } from "../../results/findings.ts";
-import { groupBy } from "../../data/maps.ts";
 import { join } from "../../text/paths.ts";
 import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { listShrunkRuns, type KeptRun } from "../console/explore-incidents.ts";
@@ -53,7 +52,7 @@ export class SweptRuns {
     const causes = listCauses(result, listKeptRuns(sweep));
     this.#failed = causes.filter(({ shown }) => !isInconclusive(shown.outcome));
     this.#inconclusive = causes.filter(({ shown }) => isInconclusive(shown.outcome));
-    this.#openCells = groupBy(this.#listOpenCells(), ([place]) => this.#places.resolveScenario(place));
+    this.#openCells = Map.groupBy(this.#listOpenCells(), ([place]) => this.#places.resolveScenario(place));
   }
 
   count(scenario: number): VerdictCounts {
@@ -186,7 +185,7 @@ function listKeptRuns(sweep: ReportedSweep): KeptRun[] {
 
 /** A rule that only failed after another one is no cause of its own, unless it has a finding. */
 function listCauses(result: SweepResult, kept: readonly KeptRun[]): Cause[] {
-  const bySignature = groupBy(result.failures, ({ fingerprint }) => fingerprint);
+  const bySignature = Map.groupBy(result.failures, ({ fingerprint }) => fingerprint);
   return result.groups.flatMap((group) => {
     const [first, ...others] = kept.filter(({ failure }) => failure.fingerprint === group.fingerprint);
     if (group.isSecondary === true && first === undefined) return [];

@@ -1,6 +1,5 @@
 // The leases that nodes announce: the states of our locks, fences and elections, and those that adapters publish.
 import { intOf, textOf } from "../../lab/checkers/views/fields.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { LeaseEvent, LeaseSource, LeaseStep, LeaseTerms } from "../../trace/tasks/lease.ts";
 
@@ -54,7 +53,7 @@ export class AnnouncedLeases implements LeaseSource {
     const key = component === "role" ? textOf(fields["election"]) : name;
     const owner = `${node} ${record.key} ${intOf(fields["client"])}`;
     const step = { server: "", key, owner, node, at: { time, record: id } };
-    const current = getOrAdd(this.#current, node, () => new Map<string, Announced>());
+    const current = this.#current.getOrInsertComputed(node, () => new Map<string, Announced>());
     const old = current.get(owner);
     const terms = readTerms(component, record);
     const deadline = time + Number(fields["leftMs"] ?? Infinity) * 1_000;

@@ -5,7 +5,6 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ComponentRow } from "../../lab/pack/page.ts";
 import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
-import { groupBy } from "../../data/maps.ts";
 import {
   findOverlap,
   formatMeasurement,
@@ -160,7 +159,7 @@ function toBands(intervals: readonly Interval[]): GlanceBand[] {
 /** Many faults share a row for each kind, and the last row takes the kinds that are left. */
 function faultRows(result: RunResult, model: ReportModel): GlanceRow[] {
   const { faults } = model;
-  const groups = [...groupBy(faults, ({ id, kind }) => (faults.length > FAULT_ROWS_MAX ? kind : id)).values()];
+  const groups = [...Map.groupBy(faults, ({ id, kind }) => (faults.length > FAULT_ROWS_MAX ? kind : id)).values()];
   if (groups.length > FAULT_ROWS_MAX) groups.push(groups.splice(FAULT_ROWS_MAX - 1).flat());
   return groups.map((group) => {
     const kinds = [...new Set(group.map(({ kind }) => kind))];
@@ -222,7 +221,7 @@ function leaderRows({ nodes }: ReportModel): GlanceRow[] {
         : [],
     ),
   );
-  const clusters = groupBy(terms, ({ cluster }) => cluster);
+  const clusters = Map.groupBy(terms, ({ cluster }) => cluster);
   return [...clusters].map(([name, bands]) => ({
     kind: "leader",
     name: clusters.size > 1 ? `Leader of ${name}` : "Leader",
@@ -267,7 +266,7 @@ function componentRow(
 function countRepeats(bands: readonly GlanceBand[], state: ComponentRow["state"]): GlanceRow["repeats"] {
   const { value = "", verb } = state?.repeated ?? {};
   const entered = bands.filter(({ words }) => verb !== undefined && words === state?.words[value]);
-  return [...groupBy(entered, ({ node }) => node)].flatMap(([node, { length }]) =>
+  return [...Map.groupBy(entered, ({ node }) => node)].flatMap(([node, { length }]) =>
     length < REPEATS_MIN ? [] : { node, words: `${verb ?? ""} ${formatCount(length)} times` },
   );
 }
@@ -300,7 +299,7 @@ function lockRows(activity: Activity, shown: readonly GlanceRow[], isBare: boole
         (targets.length === 0 || server === "" || targets.includes(node) || targets.includes(server))
       );
     });
-  return [...groupBy(activity.holds, ({ lease }) => lease.family).values()]
+  return [...Map.groupBy(activity.holds, ({ lease }) => lease.family).values()]
     .filter((holds) => holds.some(isHit) && !holds.some(({ lease }) => grants.has(lease.granted.record)))
     .slice(0, LOCK_ROWS_MAX)
     .map((holds) => {

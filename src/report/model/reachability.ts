@@ -3,7 +3,6 @@
 // An example. A partition cuts n1 and n2 from n4 and n5, and n3 bridges them. Nodes whose links have the same states form a *side*,
 // so there are three, and that of n3 reaches everybody. If n1 leads, it still has a majority, and only n4 and n5 count as *cut off*.
 import { LINK_STATES, type Interval, type LinkState } from "../../trace/annotations.ts";
-import { getOrAdd, groupBy } from "../../data/maps.ts";
 import type { LinkPeriods, NodeLane, ReportModel } from "./model.ts";
 import { bandAt, firstAfter, joinIntervals } from "./state-at.ts";
 
@@ -33,7 +32,7 @@ export function findSidesAt(model: NetworkModel, at: number): readonly number[][
   const nodes = [...model.nodes.keys()];
   const describeLinks = (node: number): string =>
     nodes.map((peer) => Number(isBlocked(stateOf(node, peer))) + 2 * Number(isBlocked(stateOf(peer, node)))).join("");
-  return [...groupBy(nodes, describeLinks).values()];
+  return [...Map.groupBy(nodes, describeLinks).values()];
 }
 
 /** For each name of the model, the times in which its lane is marked. */
@@ -57,7 +56,7 @@ export function findLaneMarks(model: NetworkModel): LaneMarks {
 function listMarks(model: NetworkModel, isMeant: (state: LinkState) => boolean): Interval[][] {
   const { links, names } = model;
   const rows = Array.from(links.state).flatMap((state, row) => (isMeant(LINK_STATES[state] as LinkState) ? row : []));
-  const starting = groupBy(rows, (row) => links.from[row] as number);
+  const starting = Map.groupBy(rows, (row) => links.from[row] as number);
   const edges = [...new Set([...starting.keys(), ...rows.map((row) => links.to[row] as number)])].sort((a, b) => a - b);
   const marks = names.map((): Interval[] => []);
   let active: number[] = [];
@@ -78,8 +77,8 @@ function listLosers({ links, nodes }: NetworkModel, rows: readonly number[], at:
   for (const row of rows) {
     const sender = links.sender[row] as number;
     const receiver = links.receiver[row] as number;
-    getOrAdd(lost, sender, () => new Set<number>()).add(receiver);
-    getOrAdd(lost, receiver, () => new Set<number>()).add(sender);
+    lost.set(sender, (lost.get(sender) ?? new Set<number>()).add(receiver));
+    lost.set(receiver, (lost.get(receiver) ?? new Set<number>()).add(sender));
   }
   const leadsMajority = (lane: NodeLane, node: number): boolean => {
     if (bandAt(lane, lane.mainKey, at)?.tone !== "leader") return false;

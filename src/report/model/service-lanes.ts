@@ -5,7 +5,6 @@ import type { Hold, LockWait } from "../../explain/service/lock-periods.ts";
 import { describeAnswer, isSlow, listPauses, type WorkSeries } from "../../explain/service/work-series.ts";
 import { maskKey } from "../../service/leases.ts";
 import { isRecent } from "../../service/regular/normal.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { Disclosure } from "../../text/secrets/masks.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
 import { plural } from "../../text/words.ts";
@@ -116,7 +115,9 @@ function listWorkRows(node: string, activity: Activity): Row[] {
   const own = activity.work.filter(isOwn);
   const main = own.find(({ type, isOfLock, gapMax }) => type !== "request" && !isOfLock && gapMax !== undefined);
   const rest = main === undefined ? "Calls" : "Other calls";
-  const rows = groupBy(own, (work): string => (work.type === "request" ? "Requests" : work === main ? "Work" : rest));
+  const rows = Map.groupBy(own, (work): string =>
+    work.type === "request" ? "Requests" : work === main ? "Work" : rest,
+  );
   return ["Requests", "Work", rest].map((name) => {
     const kinds = rows.get(name) ?? [];
     const count = kinds.filter(({ isOfLock }) => !isOfLock).length;

@@ -1,5 +1,4 @@
 // The variables that get a lane before the reader has chosen any. The guess reads no names, and prefers no lane to a useless one.
-import { groupBy } from "../../data/maps.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Micros } from "../../trace/record.ts";
 import {
@@ -39,7 +38,7 @@ function printChanges(changes: readonly VariableChange[]): string {
 }
 
 function rateLane(path: string, changes: readonly VariableChange[], { faults, endTime }: RunResult): number {
-  const byNode = [...groupBy(changes, ({ node }) => node).values()];
+  const byNode = [...Map.groupBy(changes, ({ node }) => node).values()];
   const later = changes.filter(({ isInitial }) => isInitial !== true);
   const values = [...new Set(changes.map(({ value }) => value))];
   const perNode = later.length / byNode.length;

@@ -1,6 +1,5 @@
 // The chart under the headline. It is HTML and not a picture, so that its words keep their size on a narrow page.
 import type { Interval } from "../../trace/annotations.ts";
-import { groupBy } from "../../data/maps.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { formatCount, shorten } from "../../text/words.ts";
 import type { WorkRow } from "../model/glance-work.ts";
@@ -103,7 +102,7 @@ function toPercent(bands: readonly GlanceBand[], scale: RunScale): GlanceBand[] 
 
 /** Joins like bands that would touch on the screen, so the size of the chart does not grow with the run. Wide bands keep their gaps. */
 function joinClose(bands: readonly GlanceBand[]): GlanceBand[] {
-  return [...groupBy(bands, ({ node, words }) => `${node} ${words}`).values()].flatMap((alike) => {
+  return [...Map.groupBy(bands, ({ node, words }) => `${node} ${words}`).values()].flatMap((alike) => {
     const isThin = ({ from, to }: Interval): boolean => to - from < BAND_MIN;
     return joinIntervals([...joinIntervals(alike.filter(isThin), BAND_MIN), ...alike.filter((band) => !isThin(band))]);
   });
@@ -174,7 +173,7 @@ function linesHtml({ kind, bands, repeats = [] }: GlanceRow): string {
     const boxes = line.map((band) => bandHtml({ ...band, node: "", words: "" }));
     return boxes.join("") + countHtml(counted.map(({ node, words }) => `${node} ${words}`).join(", "), line);
   };
-  const nodes = groupBy(bands, ({ node }) => node);
+  const nodes = Map.groupBy(bands, ({ node }) => node);
   if (kind === "component" && nodes.size > 1 && nodes.size <= LINES_MAX)
     return [...nodes]
       .map(

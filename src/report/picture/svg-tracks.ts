@@ -1,5 +1,4 @@
 // The tracks below the nodes in the picture of the whole run. They come from the same list as those of the timeline.
-import { groupBy } from "../../data/maps.ts";
 import { shorten } from "../../text/words.ts";
 import { listLaneTracks } from "../model/lane-bands.ts";
 import type { Band, NodeLane, Track } from "../model/model.ts";
@@ -61,8 +60,8 @@ export function drawTrack(
   const outline = (some: typeof boxes): string =>
     some.map(({ left, width }) => boxPath(left, top, width, HEIGHT)).join("");
   const shown = boxes.filter(({ isShown }) => isShown).sort((a, b) => b.width - a.width);
-  for (const [ink, some] of groupBy(shown, ({ fill }) => fill)) pen.area(outline(some), ink);
-  for (const [ink, some] of groupBy(shown, ({ dashedEdge }) => dashedEdge))
+  for (const [ink, some] of Map.groupBy(shown, ({ fill }) => fill)) pen.area(outline(some), ink);
+  for (const [ink, some] of Map.groupBy(shown, ({ dashedEdge }) => dashedEdge))
     if (ink !== undefined) pen.path(outline(some), ink, 1, "3 2");
   let previous = "";
   for (const { words, value, left, width, text, isShown } of boxes) {

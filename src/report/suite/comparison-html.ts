@@ -1,5 +1,4 @@
 // The metrics on the page of a sweep: plots or heat maps for a matrix, and a table of the distributions.
-import { groupBy } from "../../data/maps.ts";
 import { listWords, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { describeGaps, formatPoint, listCautions, type ComparedCell, type Comparison } from "./comparison-model.ts";
@@ -65,7 +64,7 @@ function remarksHtml(comparison: Comparison): string {
   const failing = comparison.rows.flatMap(({ failure, values }) =>
     failure === undefined ? [] : { ...failure, values },
   );
-  const failures = [...groupBy(failing, ({ name }) => name)].slice(0, FAILURES_SHOWN).map(([name, rows]) => {
+  const failures = [...Map.groupBy(failing, ({ name }) => name)].slice(0, FAILURES_SHOWN).map(([name, rows]) => {
     const where =
       comparison.settings.length === 1 && rows.length <= FAILURES_SHOWN
         ? listWords(rows.map(({ values }) => values.join()))

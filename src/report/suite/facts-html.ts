@@ -1,5 +1,4 @@
 // The last section of the suite page: folded tables of the rules, the faults and the coverage of each scenario.
-import { groupBy } from "../../data/maps.ts";
 import { formatCount, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import type { SuiteFact, SuiteModel } from "./suite-model.ts";
@@ -75,7 +74,7 @@ function summarizeFaults(facts: readonly SuiteFact[]): string {
 function summarizeCoverage(facts: readonly SuiteFact[]): string {
   // An event that every sweep counts is reached if any scenario had it. The others belong to their scenario.
   const key = ({ kind, name }: SuiteFact, index: number): string | number => (kind === undefined ? name : index);
-  const situations = [...groupBy(facts.entries(), ([index, fact]) => key(fact, index)).values()];
+  const situations = [...Map.groupBy(facts.entries(), ([index, fact]) => key(fact, index)).values()];
   const missed = situations.filter((rows) => rows.every(([, { state }]) => state === "untested"));
   const reached = `${formatCount(situations.length - missed.length)} of ${plural(situations.length, "situation")} reached`;
   const names = [...new Set(missed.flat().map(([, { name }]) => name))];

@@ -1,6 +1,5 @@
 // One metric against several settings. The last setting gives the columns, and the others give the lines.
 import { scaleLinear } from "d3-scale";
-import { groupBy } from "../../data/maps.ts";
 import { shorten } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import {
@@ -26,7 +25,7 @@ export function heatMapHtml({ settings, rows, metrics }: Comparison, index: numb
   const columns = [...new Set(rows.map(({ values }) => values.at(-1) ?? ""))];
   const heading = (text: string, scope: string): string =>
     `<th scope="${scope}">${escapeHtml(shorten(text, VALUE_LENGTH_MAX))}</th>`;
-  const lines = [...groupBy(rows, ({ values }) => JSON.stringify(values.slice(0, -1))).values()].map((own) => {
+  const lines = [...Map.groupBy(rows, ({ values }) => JSON.stringify(values.slice(0, -1))).values()].map((own) => {
     const cells = columns.map((column) => {
       const row = own.find(({ values }) => values.at(-1) === column);
       const cell = row?.cells[index];

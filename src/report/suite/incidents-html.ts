@@ -1,5 +1,4 @@
 // The sections of a page that say which incidents a service survives, what each costs, and which have changed.
-import { groupBy } from "../../data/maps.ts";
 import { escapeHtml, formatHref, sentenceHtml } from "../page/escape.ts";
 import { chartHtml } from "./chart-html.ts";
 import {
@@ -94,7 +93,7 @@ function scenarioHtml(
   const hasCharts = rows.some(({ chart }) => chart !== undefined);
   const chartTitle = kind === "suite" ? "Worst timing" : "Outage";
   const failed = rows.filter(({ state }) => state === "failed");
-  const byTarget = groupBy(
+  const byTarget = Map.groupBy(
     rows.filter((row) => !failed.includes(row)),
     ({ target }) => target,
   );

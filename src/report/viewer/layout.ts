@@ -7,7 +7,6 @@ import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup } from "../m
 import { findLaneMarks } from "../model/reachability.ts";
 import { listTestRows } from "../model/test-rows.ts";
 import { createVariableTrack } from "./variable-tracks.ts";
-import { groupBy } from "../../data/maps.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
 export const AXIS_HEIGHT = 38;
@@ -163,7 +162,7 @@ export class LanePlanner {
     const rest = [...nodes.keys()].filter((node) => !pinned.has(node));
     const { cutOff } = findLaneMarks(this.#model);
     // Nodes share a lane only if it is amber for all of them or for none.
-    const groups = groupBy(rest, (node) => JSON.stringify([nodes[node]?.cluster, cutOff[node]]));
+    const groups = Map.groupBy(rest, (node) => JSON.stringify([nodes[node]?.cluster, cutOff[node]]));
     return [...groups.values()].map((members) => {
       const { cluster } = nodes[members[0] as number] as NodeLane;
       if (members.length === 1) return this.#nodes[members[0] as number] as Content;

@@ -1,5 +1,4 @@
 // Finds the fault behind a record: the one that dropped or delayed a message, cut a link, or stopped a process.
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { parseDuration } from "../../text/units.ts";
@@ -43,7 +42,7 @@ export class FaultEffects {
     const trace = this.#trace;
     const kind = kindAt(trace, id);
     if (kind === FAULT) return ownName(trace, id);
-    if (kind === DELIVERED) return getOrAdd(this.#delays, id, () => this.#findDelay(id));
+    if (kind === DELIVERED) return this.#delays.getOrInsertComputed(id, () => this.#findDelay(id));
     if (kind === DROPPED)
       return faultOf(trace, id) || (dropReason(trace, id) === "crashed" ? this.#findOutage(id) : "");
     const record = trace.record(id);

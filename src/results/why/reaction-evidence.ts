@@ -3,7 +3,6 @@
 // An example. A breaker opens, and the cause of that record is only a timer. The breaker's pack knows that this timer waited for the
 // answer to one call. It asks here what became of the messages between those two nodes in that time, and gets the dropped request and
 // the fault that dropped it. A fault that was merely active at the time is never named.
-import { getOrAdd } from "../../data/maps.ts";
 import type { PointRecord, RecordId, StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { findTrigger } from "./causal-chain.ts";
@@ -78,7 +77,7 @@ export class TraceEvidence implements ReactionEvidence {
     this.#ends = new Int32Array(trace.count);
     for (let id = trace.count - 1; id >= 0; id--) {
       const kind = kindAt(trace, id);
-      if (kind === STATE || kind === POINT) getOrAdd(this.#named, ownName(trace, id), () => []).push(id);
+      if (kind === STATE || kind === POINT) this.#named.getOrInsertComputed(ownName(trace, id), () => []).push(id);
       else if (kind === DELIVERED || kind === DROPPED) this.#ends[linkedAt(trace, id)] = id;
     }
   }

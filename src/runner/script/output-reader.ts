@@ -1,6 +1,5 @@
 // The lines that nodes print, as a script reads them and waits for them.
 import type { SimWorld } from "../../sim/world.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { PointRecord, RecordId } from "../../trace/record.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
 
@@ -55,7 +54,7 @@ export class OutputReader {
   }
 
   #onLine({ id, node, time, name, fields }: PointRecord): void {
-    const lines = getOrAdd(this.#lines, node, () => []);
+    const lines = this.#lines.getOrInsertComputed(node, () => []);
     if (lines.length === KEPT_MAX) lines.splice(0, KEPT_MAX / 4);
     const line = { id, node, time, text: String(fields["text"] ?? ""), isError: name === "stderr" };
     lines.push(line);

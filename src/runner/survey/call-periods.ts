@@ -1,6 +1,5 @@
 // The timers of a command are hidden in its process. The pauses between its calls stand in for them: a worker that renews its lease
 // every 20 s has a timer of about that length.
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 
 export class CallPeriods {
@@ -8,7 +7,7 @@ export class CallPeriods {
   readonly #calls = new Map<string, { last: Micros; longestPauses: Micros[] }>();
 
   onCall({ node, site }: { readonly node: string; readonly site: string }, time: Micros): void {
-    const calls = getOrAdd(this.#calls, `${node} ${site}`, () => ({ last: time, longestPauses: [] }));
+    const calls = this.#calls.getOrInsertComputed(`${node} ${site}`, () => ({ last: time, longestPauses: [] }));
     calls.longestPauses = [...calls.longestPauses, time - calls.last].sort((a, b) => b - a).slice(0, 2);
     calls.last = time;
   }

@@ -5,7 +5,6 @@ import type { LoadFacts } from "../../lab/checkers/facts.ts";
 import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { listClusterNodes, type NodeGroup } from "../../lab/scenario/nodes.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { findHub, isWrite, RECENT } from "../../topology/leadership.ts";
 import { Topology } from "../../topology/topology.ts";
 import { isProjectProgram } from "./fault-permissions.ts";
@@ -82,7 +81,7 @@ export class ClusterSurveyor {
   on(record: TraceRecord): void {
     if (!this.#clients.has(record.node)) return;
     this.#successes.on(record);
-    const request = getOrAdd(this.#requests, record.node, (): ClientRequest => ({ isWrite: false }));
+    const request = this.#requests.getOrInsertComputed(record.node, (): ClientRequest => ({ isWrite: false }));
     if (record.kind === "complete") {
       const { isRead = !request.isWrite } = this.#readers.get(record.node)?.(record.outcome, record.value) ?? {};
       if (!isRead && request.to !== undefined) this.#writers.add(request.to);

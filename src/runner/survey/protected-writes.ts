@@ -7,7 +7,6 @@ import { workView } from "../../service/work.ts";
 import type { Call } from "../../trace/calls/call.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
 import type { NodeSurvey } from "./survey.ts";
 import type { TraceRecord } from "../../trace/record.ts";
@@ -48,7 +47,7 @@ export class ProtectedWrites implements TraceListener {
     const sites = new Map(
       profile.writes.map(({ from, to, kind, protection }) => [`${from} ${to} ${kind}`, protection]),
     );
-    const families = groupBy(work.leases, ({ family }) => family);
+    const families = Map.groupBy(work.leases, ({ family }) => family);
     return ({ from, to, kind }) => {
       const protection = sites.get(`${findGroup(run, from)} ${findGroup(run, to)} ${kind}`);
       return protection && findLongestMs(protection.leases.flatMap(({ family }) => families.get(family) ?? []));

@@ -1,7 +1,6 @@
 // Finds the services of a stack, and the dependencies that each connects to.
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Step } from "../../trace/calls/step.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { labelWarning, listWarnings } from "../../results/warnings.ts";
@@ -78,6 +77,6 @@ export class ServiceSurveyor {
 
   #open(node: string): Traffic {
     const head = this.#heads.get(node) ?? node;
-    return getOrAdd(this.#traffic, head, () => ({ dependencies: new Map(), writes: new Set() }));
+    return this.#traffic.getOrInsertComputed(head, () => ({ dependencies: new Map(), writes: new Set() }));
   }
 }

@@ -3,7 +3,6 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import { listClusterNodes } from "../../lab/scenario/nodes.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { Step } from "../../trace/calls/step.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { isProjectProgram } from "./fault-permissions.ts";
 import type { SessionSurvey } from "./survey.ts";
 
@@ -37,7 +36,11 @@ export class SessionSurveyor {
     this.#storing.add(client);
     if (type === "call") this.#requests.add(`${client} ${server}`);
     if (type !== "write") return;
-    const stream = getOrAdd(this.#streams, `${client} ${server}`, () => ({ client, server, isDecoded: false }));
+    const stream = this.#streams.getOrInsertComputed(`${client} ${server}`, () => ({
+      client,
+      server,
+      isDecoded: false,
+    }));
     stream.isDecoded ||= message !== undefined;
   }
 

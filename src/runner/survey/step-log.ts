@@ -5,7 +5,6 @@ import type { Secrets } from "../../text/secrets/secrets.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
-import { getOrAdd } from "../../data/maps.ts";
 
 /** Steps count as a part of a process's start for so long. */
 const STARTING: Micros = 1_000_000;
@@ -89,8 +88,8 @@ export class StepLog {
 
   #findTally(step: Step): Tally {
     const { type, from, to, kind } = step;
-    const byReceiver = getOrAdd(this.#tallies, from, () => new Map<string, Map<string, Tally>>());
-    const byKind = getOrAdd(byReceiver, to, () => new Map<string, Tally>());
+    const byReceiver = this.#tallies.getOrInsertComputed(from, () => new Map<string, Map<string, Tally>>());
+    const byKind = byReceiver.getOrInsertComputed(to, () => new Map<string, Tally>());
     const key = step.site === undefined ? kind : `${kind}\n${step.site}`;
     let tally = byKind.get(key);
     if (tally !== undefined) return tally;

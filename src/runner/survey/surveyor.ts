@@ -10,7 +10,6 @@ import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import { findWindow, type ClientAction } from "./survey-window.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { RunResult } from "../../results/result.ts";
 import { createImportance } from "./importance.ts";
 import { ServiceSurveyor } from "./service-surveyor.ts";
@@ -211,7 +210,7 @@ export class Surveyor {
     if (type === "disk") this.#note(from, "disk", time);
     if (type === "call" && this.#commands.has(from)) this.#periods.onCall({ node: from, site }, time);
     for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
-    const seen = getOrAdd(this.#sites, site, (): SiteLog => ({
+    const seen = this.#sites.getOrInsertComputed(site, (): SiteLog => ({
       step,
       times: [],
       marks: [],
@@ -266,7 +265,7 @@ export class Surveyor {
   }
 
   #note(node: string, activity: Activity, time: Micros): void {
-    const own = getOrAdd(this.#activities, node, (): ActivityTimes => ({}));
+    const own = this.#activities.getOrInsertComputed(node, (): ActivityTimes => ({}));
     own[activity] ??= [];
     const times = own[activity];
     if (times.at(-1) !== time) times.push(time);

@@ -1,5 +1,4 @@
 import { maskNumbers, type Failure } from "../../runner/failures/failure.ts";
-import { groupBy } from "../../data/maps.ts";
 import { plural } from "../../text/words.ts";
 
 /** Failures of one fingerprint. */
@@ -45,7 +44,7 @@ export function listHeadlines(failures: readonly Failure[]): Headline[] {
     maskNumbers(headline)
       .replace(/#(?:(?:\W+| and )#)+(?: more)?/g, "#")
       .replace(/\b(?:is|are|was|were)\b|s\b/g, "");
-  const headlines = [...groupBy(titled, findShape).values()].map((same) => {
+  const headlines = [...Map.groupBy(titled, findShape).values()].map((same) => {
     const [{ headline: text = "", seed }] = same as [Failure];
     return { text, count: same.length, seed };
   });
@@ -54,12 +53,12 @@ export function listHeadlines(failures: readonly Failure[]): Headline[] {
 
 /** The values of `plan.vary` that some failed runs had, one text for each setting: `electionTimeout 1s (8 runs), 300ms (1 run)`. */
 export function describeDrawn(failures: readonly Failure[]): string[] {
-  const settings = groupBy(
+  const settings = Map.groupBy(
     failures.flatMap(({ drawn = [] }) => drawn),
     ({ name }) => name,
   );
   return [...settings].map(([name, drawn]) => {
-    const values = [...groupBy(drawn, ({ value }) => value)].sort(([, a], [, b]) => b.length - a.length);
+    const values = [...Map.groupBy(drawn, ({ value }) => value)].sort(([, a], [, b]) => b.length - a.length);
     const shown = values.slice(0, DRAWN_SHOWN).map(([value, { length }]) => `${value} (${plural(length, "run")})`);
     return `${name} ${shown.join(", ")}${values.length > DRAWN_SHOWN ? ", …" : ""}`;
   });
@@ -82,7 +81,7 @@ function nameSecondary(rule: string): string {
 }
 
 function collect(failures: readonly Failure[]): FailureGroup[] {
-  return [...groupBy(failures, ({ fingerprint }) => fingerprint)]
+  return [...Map.groupBy(failures, ({ fingerprint }) => fingerprint)]
     .map(([fingerprint, members]) => {
       const first = members.reduce((a, b) => (b.place < a.place ? b : a));
       const quickest = members.reduce((a, b) =>

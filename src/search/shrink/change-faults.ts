@@ -2,7 +2,6 @@
 import type { FaultInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { Plain } from "../../data/plain.ts";
 import { inheritGenerated } from "../../runner/failures/generated-faults.ts";
 import {
@@ -28,7 +27,7 @@ const FIRST_CALLS = [
 /** A leak needs many equal faults at one site. Tries those of each site alone, and then only the first of them. @returns true if that many remain. */
 export async function keepOneSite(shrinker: Reducer): Promise<boolean> {
   const whole = shrinker.best;
-  for (const [site, faults] of groupBy(whole.faults ?? [], nameRepeatable)) {
+  for (const [site, faults] of Map.groupBy(whole.faults ?? [], nameRepeatable)) {
     if (site === "" || faults.length < REPEATS_MIN) continue;
     const failsWith = (count: number): Promise<boolean> =>
       shrinker.tryChanged(withOnlyFaults(whole, faults.slice(0, count)), "one injection point");

@@ -1,6 +1,5 @@
 // The strategies of a search. A seed goes to the first row that takes it.
 import { hashText } from "../../data/hash.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
 import type { Strategy } from "../../runner/failures/trial.ts";
@@ -78,7 +77,7 @@ export function createSearch(given: Search): Strategy {
     // The row of an incident must not depend on what else this process has run.
     const own =
       parseTimingSeed(options.seed) === undefined ? { ...options, confirmedCounts: [...proven.values()] } : options;
-    const trial = await trySeed(await getOrAdd(created, name, () => create(search)), own, seed.number);
+    const trial = await trySeed(await created.getOrInsertComputed(name, () => create(search)), own, seed.number);
     for (const count of trial.result.workCounts ?? []) {
       const key = `${count.metric} ${count.work ?? ""}`;
       if (proven.get(key)?.hasLateUnit !== true) proven.set(key, count);

@@ -1,6 +1,5 @@
 // Turns the rows of a sweep into the comparisons that its console and its page show.
 import type { ComparedCell, ComparedRow, Comparison, RunPoint } from "../../report/suite/comparison-model.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { Failure } from "../../runner/failures/failure.ts";
 import { countSampledRuns, findQuantile, type Distribution, type Sample } from "./distribution.ts";
 import { RunIndex } from "./plan.ts";
@@ -27,7 +26,7 @@ export function listComparisons(result: SweepResult, { commandOf, metrics: chose
   };
   const identify = ({ row, index }: SourcedRow): string =>
     row.variant === undefined ? String(index) : `${result.plan.scenarios[index]?.path} ${row.scenario}`;
-  const groups = [...groupBy(listRows(result), identify).values()].filter((rows) =>
+  const groups = [...Map.groupBy(listRows(result), identify).values()].filter((rows) =>
     rows.some(({ row }) => row.runs > 0),
   );
   return groups.map((rows) => {
@@ -95,7 +94,7 @@ function findCommonFailure(
   failures: readonly Failure[],
   commandOf: ComparisonOptions["commandOf"],
 ): ComparedRow["failure"] {
-  const [runs = []] = [...groupBy(failures, ({ fingerprint }) => fingerprint).values()].sort(
+  const [runs = []] = [...Map.groupBy(failures, ({ fingerprint }) => fingerprint).values()].sort(
     (a, b) => b.length - a.length,
   );
   const [first] = runs;
@@ -110,7 +109,7 @@ function listInertSettings(rows: readonly SourcedRow[], { tallies }: SweepResult
   const identify = (sourced: SourcedRow): string =>
     canonicalJson([digestOf(sourced), sourced.row.passed, sourced.row.metrics]);
   return (rows[0]?.row.settings ?? []).flatMap(({ name }, at) => {
-    const alike = [...groupBy(rows, ({ row }) => JSON.stringify(row.settings.toSpliced(at, 1))).values()];
+    const alike = [...Map.groupBy(rows, ({ row }) => JSON.stringify(row.settings.toSpliced(at, 1))).values()];
     return alike.every((same) => same.length > 1 && new Set(same.map(identify)).size === 1) ? name : [];
   });
 }

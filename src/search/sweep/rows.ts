@@ -1,7 +1,6 @@
 // The figures of a sweep: one row for each scenario, variant of a matrix, or drawn value. JSON, CSV, the console and the page read these.
 import type { ShownSetting } from "../../lab/scenario/model.ts";
 import { isInconclusive } from "../../results/findings.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { MetricUnit } from "../../results/metrics.ts";
 import { byCodeUnit } from "../../data/plain.ts";
 import type { Failure } from "../../runner/failures/failure.ts";
@@ -61,7 +60,7 @@ interface Source {
 export function listRows({ plan, tallies, failures: all }: Source): SourcedRow[] {
   if (plan.plans === "search") return [];
   const places = new RunIndex(plan);
-  const byScenario = groupBy(all, ({ place }) => places.resolveScenario(place));
+  const byScenario = Map.groupBy(all, ({ place }) => places.resolveScenario(place));
   return plan.scenarios.flatMap(({ name, variant }, index): SourcedRow[] => {
     const { runs, metrics: distributions = {}, drawn } = tallies[index] ?? EMPTY_STATISTICS;
     const failures = byScenario.get(index) ?? [];

@@ -9,7 +9,6 @@ import type { Budget } from "../../runner/plans/budget.ts";
 import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../../runner/failures/judges.ts";
 import { keepFailedRuns, type FailedRun } from "../findings/failed-runs.ts";
 import { judgeSeed, SeenFailures } from "./judge-seed.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 import { createStrategy } from "../strategies/strategies.ts";
 import { createRerun, type Judge, type Strategy, type Trial } from "../../runner/failures/trial.ts";
@@ -249,7 +248,7 @@ function findSeenFailures(source: SweepSource, loaded: LoadedScenario): SeenFail
   if (loaded.scenario.catalog.code.program.size > 0) return undefined;
   const ofSource = seenFailures.get(source) ?? new Map<LoadedScenario, SeenFailures>();
   seenFailures.set(source, ofSource);
-  return getOrAdd(ofSource, loaded, () => new SeenFailures());
+  return ofSource.getOrInsertComputed(loaded, () => new SeenFailures());
 }
 
 function countCoverage(

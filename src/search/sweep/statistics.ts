@@ -6,7 +6,6 @@ import type { VerdictKind } from "../../results/verdict.ts";
 import { writtenExpect, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
 import type { RunRange } from "./plan.ts";
 import type { PairReport } from "../../races/pair-model.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { labelWarning, listWarnings } from "../../results/warnings.ts";
 import { compareVerdicts, type IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
 import type { ShownSetting } from "../../lab/scenario/model.ts";
@@ -157,7 +156,8 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
   }
   const noteRun = (note: string): NotedRuns => ({ runs: 1, place, seed: result.seed, note: maskSecrets(note) });
   const warnings = new Map<string, NotedRuns>();
-  for (const warning of listWarnings(result)) getOrAdd(warnings, labelWarning(warning), () => noteRun(warning.text));
+  for (const warning of listWarnings(result))
+    warnings.getOrInsertComputed(labelWarning(warning), () => noteRun(warning.text));
   const unchecked = result.verdicts.flatMap(({ checker, unchecked: [part] = [] }) =>
     part === undefined ? [] : [[checker, noteRun(part)] as const],
   );

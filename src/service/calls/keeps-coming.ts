@@ -3,7 +3,6 @@
 // The first one starts the clock, so a long start-up is no gap. The baseline answers what the run itself cannot: whether a pattern that
 // never matched is right, and whether the work ends with the clients.
 import type { RhythmRule } from "../../trace/calls/rhythm-rule.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { faultLog, findCalmEnd } from "../../lab/checkers/faults/fault-log.ts";
@@ -25,7 +24,7 @@ interface Usual {
 const readings = new Map<string, Reading<Occurrences, Usual>>();
 
 function findReading(rule: RhythmRule): Reading<Occurrences, Usual> {
-  return getOrAdd(readings, rule.name, () => ({
+  return readings.getOrInsertComputed(rule.name, () => ({
     view: defineView((views) => new Occurrences(views, rule)),
     read: ({ first, last, loadEnd }, endTime) => ({
       first,

@@ -4,7 +4,6 @@
 // until every unit is done, or has missed its deadline.
 import type { Ending, LeadsRule } from "../../trace/calls/leads-rule.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { formatCount, plural } from "../../text/words.ts";
@@ -28,7 +27,7 @@ interface Parts {
 const partsOfRules = new Map<string, Parts>();
 
 function findParts(rule: LeadsRule): Parts {
-  return getOrAdd(partsOfRules, JSON.stringify(rule), () => {
+  return partsOfRules.getOrInsertComputed(JSON.stringify(rule), () => {
     const view = defineView((views) => new Promises(views, rule));
     const read = (promises: Promises): boolean => [...promises.follow().units.values()].some(({ ending }) => ending);
     return { view, reading: { view, read } };

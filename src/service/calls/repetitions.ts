@@ -1,7 +1,6 @@
 // Finds the keys for which a call took effect more often than it may.
 import type { Call, CallEvent, CallRequest } from "../../trace/calls/call.ts";
 import { readField } from "../../trace/calls/fields.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Attempt, Effects } from "./effects.ts";
 
 export interface KeyedAttempts {
@@ -41,7 +40,8 @@ export function groupByKey(attempts: readonly Attempt[], by: readonly string[]):
       const values = columns.map((column) => column[column.length === 1 ? 0 : item]);
       const missing = by[values.indexOf(undefined)];
       const key = values.map((value) => JSON.stringify(value)).join(", ");
-      if (missing === undefined) getOrAdd(byKey, key, () => []).push(size === 1 ? attempt : { ...attempt, item });
+      if (missing === undefined)
+        byKey.getOrInsertComputed(key, () => []).push(size === 1 ? attempt : { ...attempt, item });
       else withoutKey ??= { ...attempt, missing };
     }
   }

@@ -2,7 +2,6 @@
 // limits such a loop, to some hundred calls a second, so each simulated minute of it costs seconds of CPU time.
 import { isErrorAnswer } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
@@ -29,7 +28,12 @@ export class Spinning implements TraceListener {
       // The errors of a service follow the rate of its clients.
       if (phase !== "answered" || answered === undefined || decoder.isForServices === true || !isErrorAnswer(answered))
         return;
-      const link = getOrAdd(this.#links, `${from} ${to}`, () => ({ client: from, server: to, lastAt: 0, errors: 0 }));
+      const link = this.#links.getOrInsertComputed(`${from} ${to}`, () => ({
+        client: from,
+        server: to,
+        lastAt: 0,
+        errors: 0,
+      }));
       const gap = answered.time - link.lastAt;
       link.errors = gap > QUIET ? 0 : link.errors + Number(gap <= SPIN.gapMax);
       link.lastAt = answered.time;

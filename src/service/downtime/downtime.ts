@@ -12,7 +12,6 @@
 //    meanwhile, the outage would have ended with the first of them.
 //
 // `step-log.ts` does the same for the steps of a workload, which have one route each.
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Span } from "../regular/tally.ts";
 import { findPauseMax } from "../times.ts";
@@ -116,7 +115,7 @@ export function listStepOutages(
   const outages = new Map(steps.map(({ step }): [string, Outage[]] => [step, []]));
   for (const history of steps) {
     const usual = findUsual(history);
-    const own = getOrAdd(outages, history.step, () => []);
+    const own = outages.getOrInsertComputed(history.step, () => []);
     if (!usual.isRefused) for (const span of history.refusals) own.push({ isOpen: false, ...span });
     for (const interruption of history.interruptions) {
       const { to, isOpen, others } = interruption;

@@ -1,5 +1,4 @@
 // Follows the steps of one workload, and keeps only the gaps between two good answers in which something went wrong.
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { isFailure, type Attempt } from "../outages/attempt.ts";
 import type { Span } from "../regular/tally.ts";
@@ -201,7 +200,7 @@ export class StepLog {
   }
 
   #findStep(name: string): Step {
-    return getOrAdd(this.#steps, name, () => new Step());
+    return this.#steps.getOrInsertComputed(name, () => new Step());
   }
 }
 

@@ -2,7 +2,6 @@
 //
 // A *route* is one kind of work from one caller to one server. A *link* has all routes of such a pair. What is usual is known only
 // after the run, from its baseline, so `downtime.ts` decides then how much of each gap counts.
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { findPauseMax } from "../times.ts";
 import { Backlog, findOnset, PATIENCE_US, type Begun, type Trouble } from "./backlog.ts";
@@ -146,12 +145,12 @@ export class WorkLog {
   #hasFaults = false;
 
   findRoute(name: string, ends: Ends): Route {
-    const links = getOrAdd(this.#links, ends.caller, () => new Map<string, Link>());
-    const link = getOrAdd(links, ends.server, () => new Link(ends));
+    const links = this.#links.getOrInsertComputed(ends.caller, () => new Map<string, Link>());
+    const link = links.getOrInsertComputed(ends.server, () => new Link(ends));
     let route = link.routes.get(name);
     if (route === undefined) {
       route = new Route(
-        getOrAdd(this.#kinds, name, () => new Kind()),
+        this.#kinds.getOrInsertComputed(name, () => new Kind()),
         link,
       );
       link.routes.set(name, route);

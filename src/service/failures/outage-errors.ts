@@ -1,7 +1,6 @@
 // The failed requests or exits that one rule has counted for an outage. Two kinds of them are the program's own errors all the same:
 // those that follow a conflict in a store, and those that the run without faults has too.
 import type { Call } from "../../trace/calls/call.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, PointRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Violation } from "../../results/verdict.ts";
@@ -48,10 +47,12 @@ export class OutageErrors {
     const faults = this.#outages.addFailure(node, time);
     if (faults.length === 0) return faults;
     const name = this.#log.name(record);
-    if (name !== undefined) getOrAdd(this.#byName, name, () => violation);
+    if (name !== undefined) this.#byName.getOrInsertComputed(name, () => violation);
     const conflict = this.#conflicts.findBehind(node, { begunAt, now: time });
     if (conflict !== undefined)
-      getOrAdd(this.#byConflict, conflict.request.kind, () => withReason(violation, describeConflict(conflict)));
+      this.#byConflict.getOrInsertComputed(conflict.request.kind, () =>
+        withReason(violation, describeConflict(conflict)),
+      );
     return faults;
   }
 

@@ -2,7 +2,6 @@
 import { findClusterName } from "../../topology/clusters.ts";
 import { nameConnection, type CallEnds } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { DeliveredRecord, Micros, SentRecord, TraceRecord } from "../../trace/record.ts";
 import { PROMPT } from "../calls/handlers-view.ts";
 import { callsView, findGroup } from "../../lab/checkers/views/calls-view.ts";
@@ -94,7 +93,7 @@ export class ConnectionLog implements TraceListener {
         : { from: node, port: dport, to: record.from };
     const id = `${findGroup(this.#run, node)} to ${findGroup(this.#run, ends.to)}`;
     if (type === "tcp.end" || type === "tcp.reset") return this.#close(this.#links.get(id), ends, record.time);
-    const link = getOrAdd(this.#links, id, (): Link => ({
+    const link = this.#links.getOrInsertComputed(id, (): Link => ({
       kind: `${this.#services.get(node)} to ${findGroup(this.#run, ends.to)}`,
       open: new Map(),
       servers: new Set(),
@@ -102,7 +101,7 @@ export class ConnectionLog implements TraceListener {
       attempts: 0,
       recentAttempts: 0,
     }));
-    const own = getOrAdd(link.open, node, () => new Set<string>());
+    const own = link.open.getOrInsertComputed(node, () => new Set<string>());
     link.servers.add(ends.to);
     if (type === "tcp.accept") link.openMax = Math.max(link.openMax, own.add(nameConnection(ends)).size);
     else {

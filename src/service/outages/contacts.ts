@@ -1,7 +1,6 @@
 // How the latest process of each node has fared with its servers. It is a summary for the whole process, and knows no tasks.
 import { isErrorAnswer, type Call, type CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { DeliveredRecord, Micros, TraceRecord } from "../../trace/record.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
@@ -75,7 +74,7 @@ export class Contacts implements TraceListener {
   }
 
   of(node: string): Caller {
-    return getOrAdd(this.callers, node, () => new Caller());
+    return this.callers.getOrInsertComputed(node, () => new Caller());
   }
 
   on(record: TraceRecord): void {
@@ -89,7 +88,7 @@ export class Contacts implements TraceListener {
         hasCalls: false,
         connectingSince: time,
       };
-      const known = getOrAdd(this.of(node).servers, record.to, () => contact);
+      const known = this.of(node).servers.getOrInsertComputed(record.to, () => contact);
       if ((known.connectingSince ?? -Infinity) < time - TIMES.patience) known.connectingSince = time;
     } else if (isProcessRecord(record) && isStart(record)) this.callers.delete(node);
     else if (isProcessRecord(record) && record.value === "down") this.of(node).isDown = true;

@@ -5,7 +5,6 @@
 //
 // An example. At 10 requests a second with a timeout of 10 s, a server is paused for 37 s. Three requests time out, and the fourth is
 // answered at 37 s. The turns of the first 27 s are unserved. Later ones would have had their answers before their own timeouts.
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { LoadFacts } from "../../lab/checkers/facts.ts";
 import { isFailure, type Attempt } from "./attempt.ts";
@@ -88,7 +87,7 @@ export class Demand {
 
   add(attempt: Attempt): void {
     const { client, step, grade, time } = attempt;
-    const turn = getOrAdd(this.#turns, client, (): Turn => ({
+    const turn = this.#turns.getOrInsertComputed(client, (): Turn => ({
       begunAt: attempt.begunAt,
       servedSteps: [],
       failedAt: [],

@@ -1,5 +1,4 @@
 // What the clients of one workload have got.
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { LoadFacts } from "../../lab/checkers/facts.ts";
 import { StepLog, type BegunOperation, type LoadHistory } from "../downtime/step-log.ts";
@@ -65,7 +64,7 @@ export class Load {
 
   #addFailure(last: Attempt): void {
     this.failedAttempts.push({ begunAt: last.begunAt, time: last.time });
-    const series = getOrAdd(this.failures, nameReply(last), () => ({
+    const series = this.failures.getOrInsertComputed(nameReply(last), () => ({
       first: last,
       last,
       count: 0,

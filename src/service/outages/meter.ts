@@ -1,6 +1,5 @@
 // Collects what the metrics of a run need: its own records, its baseline, and what a long run has shown of an outage that was still open.
 import type { TraceListener } from "../../trace/listeners.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { Metrics } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import { faultLog, type StartedFault } from "../../lab/checkers/faults/fault-log.ts";
@@ -212,6 +211,6 @@ function selectWork(all: readonly RegularWork[], hasSteps: boolean): RegularWork
     ...(hasSteps ? [] : [whole.filter(({ type }) => type === "message"), whole]),
   ];
   // Several services may do the same.
-  const byName = groupBy(tiers.find(({ length }) => length > 0) ?? [], ({ name }) => name);
+  const byName = Map.groupBy(tiers.find(({ length }) => length > 0) ?? [], ({ name }) => name);
   return [...byName.values()].flatMap(([first]) => first ?? []);
 }

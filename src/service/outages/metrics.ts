@@ -1,6 +1,5 @@
 // The metrics of an outage, as functions of plain data. Each has a value for each kind of work.
 import type { Interval, OutagePeriods, UnservedPeriod } from "../../trace/annotations.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { measureByWork, METRIC_UNITS } from "../../results/metrics.ts";
 import type { Measurement, Metrics, WorkMeasurement } from "../../results/metrics.ts";
 import { byCodeUnit } from "../../data/plain.ts";
@@ -65,7 +64,7 @@ export function listUnserved(
       const count = requests + skipped;
       const end = begunAt + Math.round((count / requests) * demand.period);
       const steps = allSteps.filter((step) => step === attempt.step || (requests > 1 && !servedSteps.includes(step)));
-      getOrAdd(lost, name, () => []).push({ from: begunAt, to: end, count, failedAt: attempt.time, steps });
+      lost.getOrInsertComputed(name, () => []).push({ from: begunAt, to: end, count, failedAt: attempt.time, steps });
     }
   }
   return [...lost].flatMap(([name, periods]) => {

@@ -1,6 +1,5 @@
 // Follows the operations of the workloads' clients. Unlike calls, these include refused connections and requests to a balancer.
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { OpenCalls } from "../../trace/open-calls.ts";
 import { isStart } from "../../trace/process-ends.ts";
 import type { CompleteRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
@@ -109,7 +108,7 @@ export class ClientDoubts implements TraceListener {
 
   on(record: TraceRecord): void {
     if (record.kind === "state")
-      getOrAdd(this.#reasons, record.key, () => new Map<string, string>()).set(record.node, record.value);
+      this.#reasons.getOrInsertComputed(record.key, () => new Map<string, string>()).set(record.node, record.value);
   }
 
   /** One client without a doubt settles it for all that have the same steps. */

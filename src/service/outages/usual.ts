@@ -1,7 +1,6 @@
 // What goes wrong in a scenario without any fault. An outage neither excuses such errors, nor is it charged with them.
 import { maskIds } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, type LastLines } from "../../trace/process-ends.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { findGroup } from "../../lab/checkers/views/calls-view.ts";
@@ -44,7 +43,7 @@ export function readUsualReplies({ loads }: RequestLog, until: Micros): UsualRep
     const from = firstSuccessAt === Infinity ? 0 : firstSuccessAt;
     const length = Math.max(demand.period, Math.min(until, lastAttemptAt) - from);
     for (const [name, { last }] of failures)
-      if (last.begunAt > from && last.time < until) getOrAdd(lossRates, name, () => 0);
+      if (last.begunAt > from && last.time < until) lossRates.getOrInsertComputed(name, () => 0);
     for (const { attempt, begunAt, requests, skipped } of demand.listLosses(until)) {
       if (begunAt < from || attempt.time >= until) continue;
       const name = nameReply(attempt);
@@ -80,7 +79,7 @@ export class ErrorLog implements TraceListener {
     const name = this.name(record);
     if (name === undefined) return;
     const { node, time } = record;
-    getOrAdd(this.#errors, name, () => ({ node, first: time, last: time })).last = time;
+    this.#errors.getOrInsertComputed(name, () => ({ node, first: time, last: time })).last = time;
   }
 
   /** Call it at that record. @returns `undefined` for a process that gave up on a server, as it may while the stack starts. */

@@ -1,5 +1,4 @@
 // Words a broken promise: the write, the member that acknowledged it, and what each member showed in the end.
-import { groupBy } from "../../data/maps.ts";
 import { readParts, type Difference } from "../../history/promises/agreement.ts";
 import {
   isAnswered,
@@ -35,7 +34,9 @@ interface Finding {
 export function describeBreach(breach: Breach, audit: Audit): Violation {
   const { read, wrong, expected, writes, show } = toFinding(breach, audit);
   const lastReads = listLastReads(audit).find(([first]) => first && nameSubject(first) === nameSubject(read));
-  const ends = groupBy(lastReads ?? listReadsOf(breach), (own) => (isAnswered(own) ? show(own) : describeFailure(own)));
+  const ends = Map.groupBy(lastReads ?? listReadsOf(breach), (own) =>
+    isAnswered(own) ? show(own) : describeFailure(own),
+  );
   const observed = [...ends]
     .map(([text, own]) => `${nameMembers(own)} ${own.length > 1 ? "show" : "shows"} ${text}`)
     .join("; ");
@@ -152,7 +153,7 @@ function describeDifference({ answers, path, writes }: Difference): Finding {
     const value = readParts(read)[path];
     return value === undefined ? showMarks(read.marks) : shorten(String(value), VALUE_MAX);
   };
-  const [smallest] = [...groupBy(answers, show).values()].sort((a, b) => a.length - b.length);
+  const [smallest] = [...Map.groupBy(answers, show).values()].sort((a, b) => a.length - b.length);
   const read = (smallest?.[0] ?? answers[0]) as Exchange;
   const shownWrites = writes.slice(-2);
   const origins = shownWrites.map(

@@ -1,7 +1,6 @@
 // Follows kinds of calls that have not succeeded since the faults, for the rule `recovers`.
 import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { TIMES } from "../times.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
@@ -38,7 +37,7 @@ class CallEnds implements TraceListener {
       if (!isGivenUp && (phase !== "answered" || call.lost !== undefined)) return;
       const end = isGivenUp || call.answered?.outcome === "failed" ? FAILED : findRefusal(call);
       const { time } = call.answered ?? call.lost ?? call.sent;
-      if (end !== undefined) getOrAdd(this.kinds, nameKind(call), () => new Map()).set(end, time);
+      if (end !== undefined) this.kinds.getOrInsertComputed(nameKind(call), () => new Map()).set(end, time);
       else if (this.kinds.size > 0) this.kinds.get(nameKind(call))?.set("ok", time);
     });
   }

@@ -1,6 +1,5 @@
 // Which calls a received message leads to, by the causes of records. It reads nearly every record, so only a suspicion pays for it.
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { RecordId, TraceRecord } from "../../trace/record.ts";
 import { PROMPT } from "../calls/handlers-view.ts";
 import type { Reading } from "../../lab/checkers/other-runs.ts";
@@ -17,7 +16,8 @@ class Followers implements TraceListener {
     views.of(successLog).onSuccess = (kind, { record }) => {
       const origin = this.#origins.get(record);
       if (kind.operation === "messages from") this.#origins.set(record, kind);
-      else if (origin?.cluster === kind.cluster) getOrAdd(this.byMessage, origin.id, () => new Set()).add(kind.id);
+      else if (origin?.cluster === kind.cluster)
+        this.byMessage.getOrInsertComputed(origin.id, () => new Set()).add(kind.id);
     };
   }
 

@@ -1,5 +1,4 @@
 // Whether a service is back to normal: its regular work goes on since the last fault, no write is multiplied, and no request fails.
-import { getOrAdd } from "../../data/maps.ts";
 import { hasAuditor } from "../../lab/checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RegularWork } from "./regular-work.ts";
@@ -127,7 +126,7 @@ export class Recovery {
     if (kinds.length === 0 || !kinds.every(isUnclear)) return false;
     const last = Math.max(...kinds.map(({ successes }) => successes.last));
     if (isRecent({ last }, work.gapMax, now))
-      return last - getOrAdd(this.#steadySince, work.id, () => last) < PROOF_MIN;
+      return last - this.#steadySince.getOrInsertComputed(work.id, () => last) < PROOF_MIN;
     this.#steadySince.delete(work.id);
     return true;
   }

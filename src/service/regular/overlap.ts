@@ -12,7 +12,6 @@ import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd, groupBy } from "../../data/maps.ts";
 import { METRIC_UNITS, type Measurement } from "../../results/metrics.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { LeaderWrite, Rivalry } from "../serving/rivalry.ts";
@@ -106,7 +105,7 @@ export class OverlapLog implements TraceListener {
     const { from: node, to, request, sent } = call;
     if (phase === "sent") {
       const isRequest = this.#services.has(to) && this.#log.findCluster(node) !== this.#log.findCluster(to);
-      if (isRequest) getOrAdd(this.#serving, to, () => new Set<Call>()).add(call);
+      if (isRequest) this.#serving.getOrInsertComputed(to, () => new Set<Call>()).add(call);
       // A write for a request is made by whichever replica the client has reached.
       const isOwn = this.#services.has(node) && (this.#serving.get(node)?.size ?? 0) === 0;
       if (!isOwn || request.isRead === true || this.#count >= WRITES_MAX) return;
@@ -120,7 +119,7 @@ export class OverlapLog implements TraceListener {
       if (write === undefined || phase === "lost" || !hasSucceeded(call)) return;
       const name = `${this.#log.findCluster(to)} ${request.kind}`;
       if (!this.#log.kinds.has(name)) return;
-      const writes = getOrAdd(this.#writes, name, () => []);
+      const writes = this.#writes.getOrInsertComputed(name, () => []);
       if (this.#faults.started.length === 0) writes.length = 0;
       else this.#count++;
       writes.push(write);
@@ -165,7 +164,7 @@ function listPeriods(crossings: readonly Crossing[]): Crossing[] {
 /** True if two nodes have sent an equal request, and the rate has risen. Work may come in bursts, so a period gets one more gap. */
 function isDoubled(writes: readonly Write[], { rate, gapMax }: RegularWork, { from, to }: Span): boolean {
   const within = writes.filter(({ time }) => time >= from && time <= to);
-  const equals = [...groupBy(within, ({ text }) => text).values()];
+  const equals = [...Map.groupBy(within, ({ text }) => text).values()];
   const isRepeated = equals.some((same) => same.some(({ node }) => node !== same[0]?.node));
   return isRepeated && within.length > SHARED_RATE_MAX * rate * (to - from + gapMax);
 }

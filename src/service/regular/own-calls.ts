@@ -5,7 +5,6 @@
 import type { OtherRuns, Reading } from "../../lab/checkers/other-runs.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Call } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { foldSteps, type FollowedTasks, type TaskStep } from "../../trace/tasks/steps.ts";
@@ -29,7 +28,7 @@ class CallOwners implements TraceListener {
     views.of(callsView).listen((call, phase) => {
       if (phase === "returned" && this.#services.has(call.from)) this.#sent.push(call);
       else if (phase === "received" && this.#services.has(call.to))
-        getOrAdd(this.#received, call.to, () => []).push(call);
+        this.#received.getOrInsertComputed(call.to, () => []).push(call);
     });
   }
 

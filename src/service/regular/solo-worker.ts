@@ -3,7 +3,6 @@ import { groupByCluster, type ClusterNode } from "../../topology/clusters.ts";
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
 import type { CallTracker } from "../../trace/calls/tracker.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import { defineView } from "../../lab/checkers/views/views.ts";
@@ -87,7 +86,7 @@ export class SoloWorkers implements TraceListener {
       isShared: false,
       gapMax: 0,
     });
-    const write = getOrAdd(this.#writes, `${cluster} ${request.kind}`, create);
+    const write = this.#writes.getOrInsertComputed(`${cluster} ${request.kind}`, create);
     if (!this.#isDisturbed && write.latest !== undefined) {
       write.isShared ||= write.latest.node !== node;
       write.gapMax = Math.max(write.gapMax, sent.time - write.latest.to);

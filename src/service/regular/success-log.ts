@@ -12,7 +12,6 @@ import { createCallMatcher, parseCallPattern, type CallMatcher, type CallPattern
 import type { Delivery } from "../../trace/calls/tracker.ts";
 import { listAccessedIds } from "../../trace/calls/use.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { PROBE_NODE, SCRIPT_NODE } from "../../trace/script-records.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
@@ -191,7 +190,7 @@ export class SuccessLog implements TraceListener {
     if (isClient) (this.load ??= { from: sent.time, to: sent.time }).to = sent.time;
     if (!isClient && !this.#services.has(from) && this.#services.has(to)) this.#gateways.add(from);
     if (this.#services.has(to) && !this.#services.has(from))
-      getOrAdd(this.#serving, to, () => new Set<Call>()).add(call);
+      this.#serving.getOrInsertComputed(to, () => new Set<Call>()).add(call);
     const isWork = isClient ? this.#services.has(to) || this.#gateways.has(to) : this.#services.has(from);
     if (!isWork || request.isHandshake === true) return;
     const { kind: operation } = request;
@@ -205,7 +204,7 @@ export class SuccessLog implements TraceListener {
     if ((this.#serving.get(from)?.size ?? 0) === 0) kind.hasOwnCalls = true;
     kind.callsByNode.set(from, (kind.callsByNode.get(from) ?? 0) + 1);
     const sighting = { time: sent.time, record: sent.record, node: from, peer: to };
-    getOrAdd(this.callers, from, () => new Tally()).add(sent.time, sighting);
+    this.callers.getOrInsertComputed(from, () => new Tally()).add(sent.time, sighting);
     this.#open.set(call, { kind, attempt: this.work.begin(kind.name, call) });
   }
 
@@ -223,7 +222,7 @@ export class SuccessLog implements TraceListener {
 
   #countSuccess(kind: WorkKind, time: Micros, sighting: Sighting): void {
     kind.successes.add(time, sighting);
-    getOrAdd(kind.byNode, sighting.node, () => new Tally()).add(time, sighting);
+    kind.byNode.getOrInsertComputed(sighting.node, () => new Tally()).add(time, sighting);
     kind.attempts = 0;
     kind.refusal = undefined;
     this.onSuccess?.(kind, sighting);
@@ -234,7 +233,7 @@ export class SuccessLog implements TraceListener {
     const name = `${this.findCluster(peer)} ${operation}`;
     if (this.isFull && !this.kinds.has(name)) return undefined;
     const cluster = this.findCluster(node);
-    const alike = getOrAdd(this.kinds, name, () => []);
+    const alike = this.kinds.getOrInsertComputed(name, () => []);
     const known = alike.find((kind) => kind.cluster === cluster);
     if (known !== undefined) return known;
     const counts = {
@@ -278,9 +277,9 @@ function mayHaveIds({ fields, successes }: WorkKind): boolean {
 function countIds({ fields, successes }: WorkKind, ids: readonly CallId[]): void {
   for (const { name, value, isPayload = false } of ids) {
     if (fields.size >= FIELDS_MAX && !fields.has(name)) continue;
-    const field = getOrAdd(fields, name, (): IdField => ({ isPayload, values: new Map() }));
+    const field = fields.getOrInsertComputed(name, (): IdField => ({ isPayload, values: new Map() }));
     if (field.values === undefined) continue;
-    getOrAdd(field.values, value, () => new Tally()).add(successes.last, successes.latest as Sighting);
+    field.values.getOrInsertComputed(value, () => new Tally()).add(successes.last, successes.latest as Sighting);
     if (field.values.size > IDS_MAX) field.values = undefined;
   }
 }

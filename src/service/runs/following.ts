@@ -7,7 +7,6 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { asInterrupted, canStartAgain, runReliably, type ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import type { Catalog, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import type { FollowingHooks, FollowOptions } from "../tasks/origin-log.ts";
-import { getOrAdd } from "../../data/maps.ts";
 
 /**
  * Following adds a third to a run. Not following costs over two runs where a rule asks, since the long run is then repeated too. So it
@@ -28,7 +27,7 @@ function listDemands({ catalog, nodes, workload, finally: finals }: Scenario): D
   const byFile = demands.get(catalog) ?? new Map<string, Demand>();
   demands.set(catalog, byFile);
   const files = new Set([...nodes, ...workload, ...finals].flatMap(({ run }) => run ?? []));
-  return [...files].map((file) => getOrAdd(byFile, file, () => ({ runsLeft: 0, isExposed: false })));
+  return [...files].map((file) => byFile.getOrInsertComputed(file, () => ({ runsLeft: 0, isExposed: false })));
 }
 
 /** A rule has asked for the tasks of a run, so it is likely to do that in the next ones. */

@@ -1,7 +1,6 @@
 // What further runs have shown, so that no distinct simulation is made twice.
 import { isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
-import { getOrAdd } from "../../data/maps.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { Catalog } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -68,7 +67,7 @@ export class RunCache {
 
   #findValues(subject: Subject): Values {
     const { values, shared } = this.#store;
-    if (subject.sharedAs !== undefined) return getOrAdd(shared, subject.sharedAs, (): Values => new Map());
+    if (subject.sharedAs !== undefined) return shared.getOrInsertComputed(subject.sharedAs, (): Values => new Map());
     const own = values.get(subject) ?? new Map<string, unknown>();
     values.set(subject, own);
     return own;
@@ -119,7 +118,7 @@ export function importSharedRuns(catalog: Catalog, text: string): void {
   const store = stores.get(catalog) ?? createStore();
   stores.set(catalog, store);
   for (const [subject, key, value] of deserialize(Buffer.from(text, "base64")) as SharedEntry[]) {
-    const values = getOrAdd(store.shared, subject, (): Values => new Map());
+    const values = store.shared.getOrInsertComputed(subject, (): Values => new Map());
     if (!values.has(key)) keep(values, key, value);
   }
 }

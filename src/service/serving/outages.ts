@@ -3,7 +3,6 @@
 // Each node that clients ask is followed by itself. It *stops* at a request that fails or hangs after one that it has served, and it
 // *starts* at an answer after none or after a failure. An outage lasts from a stop to the next answer of any node, if that is a start.
 // The answer of a node that never stopped shows that the work was not down, but only out of reach for some clients.
-import { groupBy } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { forgiveDelay } from "../downtime/backlog.ts";
 import type { Outage } from "../downtime/downtime.ts";
@@ -53,7 +52,7 @@ export function listServingOutages(answers: readonly Answer[], circumstances: Se
 
 /** A timeout ends after later requests have, so the order is that of their beginnings. */
 function groupByNode(answers: readonly Answer[]): Map<string, Answer[]> {
-  return groupBy(
+  return Map.groupBy(
     answers.toSorted((a, b) => a.begunAt - b.begunAt),
     ({ asked }) => asked,
   );
@@ -85,7 +84,7 @@ function learnUsual(calm: readonly Answer[]): { readonly latency: Micros; readon
   const served = calm.filter(({ isServed }) => isServed);
   const later = served.slice(Math.ceil(served.length / 2));
   const breaks = calm.filter(({ isServed }, i) => !isServed && calm[i - 1]?.isServed === true);
-  const recurring = [...groupBy(breaks, ({ text }) => text)].filter(([, { length }]) => length > 1);
+  const recurring = [...Map.groupBy(breaks, ({ text }) => text)].filter(([, { length }]) => length > 1);
   return {
     latency: later.reduce((longest, { begunAt, time }) => Math.max(longest, time - begunAt), 0),
     errors: new Set(recurring.map(([text]) => text)),

@@ -2,7 +2,6 @@
 //
 // That any two nodes acknowledge writes is normal where standbys forward them. It shows two leaders only if no path joined the two
 // nodes, or if one node alone acknowledges writes without faults.
-import { groupBy } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Span } from "../regular/tally.ts";
 import type { Sides } from "./cuts.ts";
@@ -43,7 +42,7 @@ export function listOverlaps(writes: readonly Answer[], { sides, hasSoleServer }
 
 function listSpells(writes: readonly Answer[]): Spell[] {
   const known = writes.filter(({ server, isServed, isAcknowledged }) => server !== "" && isServed === isAcknowledged);
-  return [...groupBy(known, ({ server }) => server)].flatMap(([server, own]) => {
+  return [...Map.groupBy(known, ({ server }) => server)].flatMap(([server, own]) => {
     const rows: Answer[][] = [[]];
     for (const write of own) {
       if (write.isAcknowledged) rows.at(-1)?.push(write);

@@ -1,5 +1,4 @@
 // Keeps the answers to the requests of each workload whose clients have several nodes to ask.
-import { getOrAdd, groupBy } from "../../data/maps.ts";
 import { needsWritableSystem } from "../../lab/checkers/history/writes.ts";
 import type { LoadFacts } from "../../lab/checkers/facts.ts";
 import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
@@ -90,7 +89,9 @@ export class ServedLoad {
     // A node may refuse writes while it starts.
     const later = writes.filter(({ begunAt }) => begunAt >= (acknowledged[0]?.begunAt ?? Infinity));
     const servers = new Set(acknowledged.map(({ server }) => server));
-    const asked = [...groupBy(later, (answer) => answer.asked)].filter(([node]) => node !== "" && !servers.has(node));
+    const asked = [...Map.groupBy(later, (answer) => answer.asked)].filter(
+      ([node]) => node !== "" && !servers.has(node),
+    );
     this.hasSoleServer = servers.size === 1 && asked.length > 0;
     this.#hasSoleLeader = this.leaders.findSoleLeader() !== undefined;
   }
@@ -214,7 +215,7 @@ export class ServingLog implements TraceListener {
     if (asked !== "" && !facts.nodes.includes(asked)) return;
     const { grade, text, step = invoke.name, isRead = false } = facts.readReply(outcome, value);
     const isWrite = invoke.name === "write" || (!isRead && needsWritableSystem(invoke.name, readValue(invoke)));
-    getOrAdd(this.#steps, invoke.name, () => ({ step, isWrite }));
+    this.#steps.getOrInsertComputed(invoke.name, () => ({ step, isWrite }));
     const { from = "", time: heardAt = -1 } = client.lastMessage ?? {};
     const { error = text } = Object(value) as { readonly error?: string };
     const answer: Answer = {

@@ -13,7 +13,6 @@
 // 4. `standbys.ts` confirms that n2 refuses writes without faults, and was not just still starting. `no-split-brain.ts` then fails the run.
 //
 // A thin load would see little of this, so incidents add *probes*: a write to each node every 250 ms.
-import { groupBy } from "../../data/maps.ts";
 import { METRIC_UNITS, type Measurement, type Metrics } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outage } from "../downtime/downtime.ts";
@@ -84,7 +83,7 @@ function readCluster(load: ServedLoad, log: ServingLog, span: Span): Cluster {
   const answers = log.listAnswers(load, span.to);
   const circumstances = { calmUntil: log.firstFaultAt, from: span.from };
   const probes = answers.filter(({ isProbe, isWrite }) => isProbe && isWrite);
-  const steps = [...groupBy(answers, ({ step }) => step)].map(([step, own]) => {
+  const steps = [...Map.groupBy(answers, ({ step }) => step)].map(([step, own]) => {
     const standIns = own.some(({ isWrite, isProbe }) => isWrite && isProbe) ? [] : probes;
     return [step, listServingOutages(own, { ...circumstances, standIns })] as const;
   });

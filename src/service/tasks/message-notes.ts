@@ -3,7 +3,6 @@ import type { Shim } from "../../sim/node/api/shim.ts";
 import type { ProcessShims } from "../../sim/node/api/shims.ts";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { MessageOrigin, SourceLine } from "../../trace/origins.ts";
 import type { RecordId, SentRecord } from "../../trace/record.ts";
 import { flow } from "./flow.ts";
@@ -35,7 +34,7 @@ export class MessageNotes {
   onSent(sent: SentRecord): void {
     const stack = this.#findStack(sent);
     if (stack.length > 0)
-      getOrAdd(this.#byStack, nameStack(stack), () => ({ stack, records: [] })).records.push(sent.id);
+      this.#byStack.getOrInsertComputed(nameStack(stack), () => ({ stack, records: [] })).records.push(sent.id);
   }
 
   #findStack({ node, to, type, message }: SentRecord): SourceLine[] {

@@ -4,7 +4,6 @@ import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { RunHooks } from "../../lab/run/extension.ts";
 import { captureFrames, toPath } from "../../sim/node/loader/caller-file.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { ORIGINS_VERSION, type SourceLine } from "../../trace/origins.ts";
 import type { RecordId, TraceRecord } from "../../trace/record.ts";
 
@@ -23,7 +22,11 @@ export function notePortLines(): RunHooks {
     const frame = captureFrames(on, FRAMES_MAX).find((site) => !site.isAsync() && isOfProject(site.getFileName()));
     if (frame === undefined) return;
     const place = { file: frame.getFileName() ?? "", line: frame.getLineNumber() ?? 1 };
-    const { sent, states } = getOrAdd(lines, `${place.line} ${place.file}`, () => ({ place, sent: [], states: [] }));
+    const { sent, states } = lines.getOrInsertComputed(`${place.line} ${place.file}`, () => ({
+      place,
+      sent: [],
+      states: [],
+    }));
     (record.kind === "sent" ? sent : states).push(record.id);
   };
   return {

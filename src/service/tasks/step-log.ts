@@ -1,6 +1,5 @@
 // The steps of the tasks of one run.
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { isComponentLine } from "../../trace/component-lines.ts";
 import { type SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
@@ -129,7 +128,7 @@ export class StepLog implements Omit<FollowedTasks, "unsent"> {
   }
 
   #intern(lines: readonly SourceLine[]): readonly SourceLine[] {
-    return getOrAdd(this.#stacks, lines.map(({ file, line }) => `${line} ${file}`).join("\n"), () =>
+    return this.#stacks.getOrInsertComputed(lines.map(({ file, line }) => `${line} ${file}`).join("\n"), () =>
       lines.filter((line) => !isComponentLine(line)).slice(0, FRAMES_MAX),
     );
   }

@@ -4,7 +4,6 @@ import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { measureByWork, METRIC_UNITS, type Metrics, type WorkMeasurement } from "../../results/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
-import { groupBy } from "../../data/maps.ts";
 import { formatCount, plural } from "../../text/words.ts";
 import type { WorkCount } from "../../results/work-counts.ts";
 import { defineView } from "../../lab/checkers/views/views.ts";
@@ -97,7 +96,7 @@ export function measureCounts(counts: readonly Count[]): Metrics {
 function measureIds(metric: Count["metric"], all: readonly Count[]): Metrics {
   const counts = all.filter((count) => count.metric === metric);
   const countIds = (some: readonly Count[]): number => new Set(some.flatMap(({ ids }) => ids)).size;
-  const parts = [...groupBy(counts, ({ work }) => work)].map(([work, own]): [string, WorkMeasurement] => [
+  const parts = [...Map.groupBy(counts, ({ work }) => work)].map(([work, own]): [string, WorkMeasurement] => [
     work,
     { value: countIds(own), ...(own.some(({ isOpen }) => isOpen) && { isOpen: true }) },
   ]);

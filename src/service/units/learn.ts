@@ -6,7 +6,6 @@ import { isAnswerField, listFieldNames, readField } from "../../trace/calls/fiel
 import { findId, isDistinctive, isRandom, listDistinctive } from "../../trace/calls/id-words.ts";
 import { isBatchPath } from "../../trace/calls/json-path.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { isSecretName } from "../../text/secrets/names.ts";
 import { findGroup } from "../../lab/checkers/views/calls-view.ts";
@@ -116,14 +115,14 @@ class Learner {
     const sampled = new Set(sites.flatMap((writes) => writes.slice(0, SAMPLE_MAX)));
     for (const write of log.writes.toSorted((a, b) => a.call.sent.record - b.call.sent.record)) {
       const ids = new Set(listRequestIds(write.request));
-      for (const id of write.isFromClient ? [] : ids) getOrAdd(this.#mentions, id, () => []).push(write);
+      for (const id of write.isFromClient ? [] : ids) this.#mentions.getOrInsertComputed(id, () => []).push(write);
       const answered = sampled.has(write) ? listAnswerIds(write.call) : [];
-      for (const id of [...ids, ...answered]) getOrAdd(this.#origins, id, () => write);
+      for (const id of [...ids, ...answered]) this.#origins.getOrInsertComputed(id, () => write);
     }
     for (const { to, request } of successes.listKinds().flatMap(({ lastCall }) => lastCall ?? []))
       for (const { name, place = name, mode } of request.accesses ?? [])
         if (mode === "delete" || mode === "unknown")
-          getOrAdd(this.#takers, `${findGroup(log.run, to)} ${place}`, () => []).push(request);
+          this.#takers.getOrInsertComputed(`${findGroup(log.run, to)} ${place}`, () => []).push(request);
   }
 
   learn(): LearnedWork {

@@ -2,7 +2,6 @@
 import { listFieldNames, readField } from "../../trace/calls/fields.ts";
 import { isRandom, listDistinctive } from "../../trace/calls/id-words.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { groupBy } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Attempt } from "../calls/effects.ts";
 import { groupByKey, listRepetitions, type Repetition } from "../calls/repetitions.ts";
@@ -53,9 +52,9 @@ export class LearnedCounts {
       applyEffects(own, writes, { effects });
       return own;
     };
-    const byShape = groupBy(ofServices.get(flow.to) ?? [], (write) => hasShape(write, flow.shape));
+    const byShape = Map.groupBy(ofServices.get(flow.to) ?? [], (write) => hasShape(write, flow.shape));
     const alike = byShape.get(true) ?? [];
-    const byLateness = groupBy(alike, ({ call }) => call.sent.time > endTime + TIMES.outage);
+    const byLateness = Map.groupBy(alike, ({ call }) => call.sent.time > endTime + TIMES.outage);
     const late = byLateness.get(true) ?? [];
     const inTime = applyAll(byLateness.get(false) ?? []);
     // An hourly job may charge every customer at the same route, for another invoice.

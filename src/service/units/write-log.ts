@@ -6,7 +6,6 @@ import { listAnswerFields } from "../../trace/calls/fields.ts";
 import { listDistinctive } from "../../trace/calls/id-words.ts";
 import { createCallMatcher, parseCallPattern, type CallPattern } from "../../trace/calls/pattern.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { groupBy } from "../../data/maps.ts";
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import { attemptLog } from "../calls/attempts.ts";
 import { callsView, findGroup } from "../../lab/checkers/views/calls-view.ts";
@@ -89,7 +88,7 @@ export class WriteLog implements TraceListener {
 
   listBySite(): Record<"ofClients" | "ofServices", Map<string, Write[]>> {
     const list = (isFromClient: boolean): Map<string, Write[]> =>
-      groupBy(
+      Map.groupBy(
         this.writes.filter((write) => write.isFromClient === isFromClient),
         (write) => this.nameSite(write),
       );

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { RngStream } from "../kernel/rng.ts";
@@ -26,7 +25,7 @@ const durationSchemas = new Map<Micros, z.ZodCodec<z.ZodString, z.ZodNumber>>();
  */
 export function durationSchema(options: { readonly min?: Micros } = {}): z.ZodCodec<z.ZodString, z.ZodNumber> {
   const min = options.min ?? 0;
-  return getOrAdd(durationSchemas, min, () => createDurationSchema(min));
+  return durationSchemas.getOrInsertComputed(min, () => createDurationSchema(min));
 }
 
 function createDurationSchema(min: Micros): z.ZodCodec<z.ZodString, z.ZodNumber> {

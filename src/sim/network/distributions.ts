@@ -1,5 +1,4 @@
 import { FaultlineError } from "../../ports/errors.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { exactExp, exactLn, normalQuantile } from "./exact-math.ts";
 
@@ -54,7 +53,7 @@ export function compileLatency(spec: LatencySpec): LatencySampler {
     return heavyTail(min, median, max);
   }
   const [median, p99] = checked(spec, [spec.logNormal.median, spec.logNormal.p99]) as [number, number];
-  return getOrAdd(samplers, `${median}/${p99}`, () => logNormal(median, p99));
+  return samplers.getOrInsertComputed(`${median}/${p99}`, () => logNormal(median, p99));
 }
 
 function checked(spec: LatencySpec, ascending: readonly number[]): readonly number[] {

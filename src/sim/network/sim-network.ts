@@ -30,7 +30,6 @@ import { findLinkState, type LinkEffect, type NetworkConfig, type StaleName } fr
 import { LinkEffects } from "./link-effects.ts";
 import { PlainCheck } from "./plain-check.ts";
 import { ResolverFaults } from "./resolver-faults.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { LinkPeriod } from "../../trace/annotations.ts";
 
 /** A program may scan a whole subnet. */
@@ -245,7 +244,7 @@ export class SimNetwork {
 
   #countUnroutable(from: NodeId, toName: string): void {
     if (this.unroutable.size === UNROUTABLE_MAX && !this.unroutable.has(toName)) return;
-    const traffic = getOrAdd(this.unroutable, toName, () => ({ senders: new Set<NodeId>(), count: 0 }));
+    const traffic = this.unroutable.getOrInsertComputed(toName, () => ({ senders: new Set<NodeId>(), count: 0 }));
     traffic.senders.add(from);
     traffic.count++;
   }

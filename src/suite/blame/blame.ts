@@ -9,7 +9,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Blame, Regression } from "../../results/regression.ts";
 import { listWords, plural, withoutPeriod } from "../../text/words.ts";
 import { countNeededTimings, judgeRow } from "../judge-row.ts";
@@ -167,7 +166,7 @@ export class BlameSearch {
     const key = `${versions.name(hunks)} ${hunks.length > 0 && this.#space?.needsBuilds}`;
     const doJob: DoVersionJob = (type, job) =>
       versions.provide(hunks, this.#space ?? { needsBuilds: false }).then((folder) => jobsIn(folder)(type, job));
-    return getOrAdd(this.#rows, key, () => new VersionRow(doJob, this.#job));
+    return this.#rows.getOrInsertComputed(key, () => new VersionRow(doJob, this.#job));
   }
 
   get #hasSameScenario(): boolean {

@@ -3,7 +3,6 @@
 // One rule covers variables, exports, files and columns: a hunk that adds a use needs the hunk that adds the name, and a hunk that
 // removes a name needs the hunks that remove its uses. A rename does both, so its hunks stay together.
 import { posix } from "node:path";
-import { getOrAdd, groupBy } from "../../data/maps.ts";
 import { isCode, readFacts, type CodeFacts } from "./code-facts.ts";
 import { findPath, hasLine, SIDES, type Hunk, type Side } from "./hunks.ts";
 
@@ -25,7 +24,7 @@ export class HunkGraph {
 
   constructor(hunks: readonly Hunk[]) {
     this.hunks = hunks;
-    for (const own of groupBy(hunks, ({ file }) => file).values()) {
+    for (const own of Map.groupBy(hunks, ({ file }) => file).values()) {
       this.#linkVariables(own);
       this.#linkBrackets(own);
       this.#linkOwnImports(own);
@@ -68,8 +67,8 @@ export class HunkGraph {
   #link(side: Side, { user, provider }: { readonly user: Hunk; readonly provider: Hunk }): void {
     const from = side === "new" ? user : provider;
     const to = side === "new" ? provider : user;
-    getOrAdd(this.#needs, from, () => new Set()).add(to);
-    getOrAdd(this.#users, to, () => new Set()).add(from);
+    this.#needs.getOrInsertComputed(from, () => new Set()).add(to);
+    this.#users.getOrInsertComputed(to, () => new Set()).add(from);
   }
 
   #join(user: Hunk, provider: Hunk): void {
@@ -161,7 +160,8 @@ function listChanged(list: ListNames, hunk: Hunk, side: Side): string[] {
 
 function indexHunks(hunks: readonly Hunk[], listKeys: (hunk: Hunk) => readonly string[]): Map<string, Hunk[]> {
   const index = new Map<string, Hunk[]>();
-  for (const hunk of hunks) for (const key of new Set(listKeys(hunk))) getOrAdd(index, key, () => []).push(hunk);
+  for (const hunk of hunks)
+    for (const key of new Set(listKeys(hunk))) index.getOrInsertComputed(key, () => []).push(hunk);
   return index;
 }
 
@@ -170,7 +170,7 @@ function createOfferedNames(): ListNames {
   const byFile = new Map<object | undefined, Set<string>>();
   return (hunk, side) => {
     const other = hunk.file[OTHER[side]];
-    const offered = getOrAdd(byFile, other, () => new Set(readFacts(other)?.offers));
+    const offered = byFile.getOrInsertComputed(other, () => new Set(readFacts(other)?.offers));
     return factsOf(hunk, side)?.offers.filter((name) => !offered.has(name)) ?? [];
   };
 }

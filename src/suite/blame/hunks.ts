@@ -2,7 +2,6 @@
 import { isUtf8 } from "node:buffer";
 import { extname } from "node:path";
 import { diffArrays } from "diff";
-import { groupBy } from "../../data/maps.ts";
 import type { Contents } from "./trial-tree.ts";
 
 /** The time of a diff grows with the square of its edits. A file with more is one hunk. */
@@ -108,7 +107,7 @@ function diffFile(file: ChangedFile): Hunk[] {
 /** The files in which the base with these hunks differs from the base. */
 export function applyHunks(hunks: readonly Hunk[]): Contents {
   const contents = new Map<string, Buffer | undefined>();
-  for (const [file, own] of groupBy(hunks, (hunk) => hunk.file)) {
+  for (const [file, own] of Map.groupBy(hunks, (hunk) => hunk.file)) {
     if (file.old !== undefined) contents.set(file.old.path, undefined);
     const target = own.every(({ type }) => type === "lines") ? file.old : file.new;
     if (target === undefined) continue;

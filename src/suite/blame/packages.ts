@@ -1,6 +1,5 @@
 // Faultline installs nothing, so the base runs with the packages of the branch. This finds those that it would not have had.
 import { basename } from "node:path";
-import { getOrAdd } from "../../data/maps.ts";
 import { findPath, SIDES, type ChangedFile, type Hunk } from "./hunks.ts";
 import { readFile } from "./trial-tree.ts";
 
@@ -73,7 +72,7 @@ function readSides(file: ChangedFile, read: (text: string) => Entry[]): ChangedE
   const [before, after] = SIDES.map((side) => {
     const versions = new Map<string, string[]>();
     for (const [name, version] of read(file[side]?.bytes.toString() ?? "")) {
-      const known = getOrAdd(versions, name, () => []);
+      const known = versions.getOrInsertComputed(name, () => []);
       if (!known.includes(version)) known.push(version);
     }
     return versions;

@@ -1,5 +1,4 @@
 // Start here. `run --coverage` adds up what `count.ts` has seen in each process, and names the error handlers that never ran.
-import { getOrAdd } from "../../data/maps.ts";
 import { byCodeUnit } from "../../data/plain.ts";
 import { relative } from "../../text/paths.ts";
 import { plural } from "../../text/words.ts";
@@ -29,7 +28,7 @@ export class CoverageSum {
 
   add(coverage: Coverage): void {
     for (const file of coverage) {
-      const sum = getOrAdd(this.#files, relative(".", file.path), () => ({
+      const sum = this.#files.getOrInsertComputed(relative(".", file.path), () => ({
         lines: new Map<string, Place>(),
         handlers: new Map<string, Place>(),
       }));

@@ -1,6 +1,5 @@
 // Moves the coverage of a built file to the files from which it was built.
 import { fileURLToPath } from "node:url";
-import { getOrAdd } from "../../data/maps.ts";
 import { readSourceMap, type FoundSourceMap } from "../../sim/node/loader/source-map.ts";
 import type { FileCoverage, Place } from "./coverage.ts";
 
@@ -16,7 +15,7 @@ export function moveToSources(file: FileCoverage, code: string): FileCoverage[] 
       if (!("originalSource" in entry) || entry.generatedLine !== line - 1 || !entry.originalSource) continue;
       const path = resolveSource(entry.originalSource, map);
       if (path.includes("node_modules")) continue;
-      const source = getOrAdd(sources, path, () => ({ path, lines: [], handlers: [] }));
+      const source = sources.getOrInsertComputed(path, () => ({ path, lines: [], handlers: [] }));
       source[kind].push({ line: entry.originalLine + 1, column: entry.originalColumn, hasRun });
     }
   return [...sources.values()];

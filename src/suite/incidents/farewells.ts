@@ -6,7 +6,6 @@ import { runWritten } from "../../runner/run-scenario.ts";
 import { StepLog } from "../../runner/survey/step-log.ts";
 import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
 import { GRACE } from "../../sim/faults/process/outage.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import { formatDuration } from "../../text/units.ts";
 
 /** SIGTERM comes after this much of the load. */
@@ -35,7 +34,7 @@ export async function withFarewells(template: LoadedScenario, survey: Survey): P
         const site = log.count(step);
         const isFarewell = cluster.kernel.now >= time && step.from === node && step.to !== node && !usual.has(site);
         usual.add(site);
-        if (isFarewell && step.request?.isHandshake !== true) getOrAdd(farewells, node, () => []).push(site);
+        if (isFarewell && step.request?.isHandshake !== true) farewells.getOrInsertComputed(node, () => []).push(site);
       });
       cluster.at(time, () => cluster.node(node).awaitEnd(() => cluster.kernel.stop()));
       cluster.at(time + (spec.stopGrace ?? GRACE), () => cluster.kernel.stop());

@@ -16,7 +16,6 @@ import { StepLog } from "../../runner/survey/step-log.ts";
 import type { Site, Survey } from "../../runner/survey/survey.ts";
 import { LeaderWatch } from "../../topology/leadership.ts";
 import type { Step } from "../../trace/calls/step.ts";
-import { getOrAdd } from "../../data/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { FaultDraft, Incident, Prelude } from "./incident.ts";
 import { PROOF_MIN, TIMES } from "../../service/times.ts";
@@ -295,7 +294,7 @@ export class IncidentPlayer {
     if (first === undefined || !nodes.includes(to) || !first.isOnLink(from, to)) return;
     // The steps of the same moment were written to an old connection.
     if (this.#now === first.from || this.#now >= first.from + length) return;
-    const ports = getOrAdd(this.#resetPorts, from, () => new Set<number>());
+    const ports = this.#resetPorts.getOrInsertComputed(from, () => new Set<number>());
     if (ports.size >= reconnectResets || ports.has(connection.port)) return;
     const nth = this.#steps.findNth(site, step);
     if (nth === undefined) return;

@@ -1,7 +1,6 @@
 // The words of a row that the table of a search and that of a suite share.
 import { formatRoughly } from "../../service/recovery/words.ts";
 import { GAVE_UP, WORK_COLUMN, type SuiteIncident } from "../../report/suite/suite-model.ts";
-import { groupBy } from "../../data/maps.ts";
 import { truncate } from "../../trace/decoder.ts";
 import {
   INCIDENT_COUNTS,
@@ -129,7 +128,7 @@ export function describeCost({
 
 /** `2 failed, 14 survived` */
 export function countWords(words: readonly string[]): string {
-  const counts = [...groupBy(words, (word) => word)];
+  const counts = [...Map.groupBy(words, (word) => word)];
   return counts
     .map(([word, { length }]) => (/(?:failure|warning)$/.test(word) ? plural(length, word) : `${length} ${word}`))
     .join(", ");
@@ -143,12 +142,12 @@ export function arrangeRows(all: readonly SuiteIncident[]): {
   const untried = all.filter(
     ({ verdictText, change }) => verdictText === VERDICT_WORDS["not-tried"].verdictText && change === undefined,
   );
-  const shared = [...groupBy(untried, ({ reason = "" }) => reason)].filter(
+  const shared = [...Map.groupBy(untried, ({ reason = "" }) => reason)].filter(
     ([, { length }]) => length > UNTRIED_ROWS_MAX,
   );
   const rows = markUncounted(all).filter((_, i) => !shared.some(([, left]) => left.includes(all[i] as SuiteIncident)));
   return {
-    rows: [...groupBy(rows, ({ target }) => target).values()].flat(),
+    rows: [...Map.groupBy(rows, ({ target }) => target).values()].flat(),
     notes: shared.map(([reason, { length }]) => `${plural(length, "incident")} not tried: ${reason}.`),
   };
 }

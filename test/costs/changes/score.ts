@@ -1,6 +1,5 @@
 // Judges recorded timings as a team would: it accepts one variant of a program, and runs another one against that.
 import { readFileSync } from "node:fs";
-import { groupBy } from "../../../src/data/maps.ts";
 import { formatAccepted, parseAccepted } from "../../../src/suite/accepted-file.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "../../../src/suite/judge-row.ts";
 import { listNeverSeen } from "../../../src/suite/ranges.ts";
@@ -41,8 +40,8 @@ function hasGrown(before: readonly RecordedRow[], after: readonly RecordedRow[])
 
 /** Each harmless variant is accepted in turn, and every other variant is run against it. */
 export function scoreRecording(rows: readonly RecordedRow[]) {
-  const comparisons = [...groupBy(rows, ({ program }) => program)].flatMap(([program, own]) => {
-    const tables = [...groupBy(own, ({ shift }) => shift).values()];
+  const comparisons = [...Map.groupBy(rows, ({ program }) => program)].flatMap(([program, own]) => {
+    const tables = [...Map.groupBy(own, ({ shift }) => shift).values()];
     return tables
       .filter(([first]) => first?.factor === 1)
       .flatMap((before) => {

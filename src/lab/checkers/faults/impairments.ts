@@ -1,6 +1,5 @@
 // When the world was broken, and for whom. The metrics of components count from the start or the end of these spans.
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { RunFacts } from "../facts.ts";
 import { textOf } from "../views/fields.ts";
@@ -80,7 +79,7 @@ export class Impairments implements TraceListener {
     end(this.#faults, textOf(fields["fault"]), time);
     const link = `${sender} ${key}`;
     for (const node of [sender, key.slice(LINK.length)]) {
-      const cuts = getOrAdd(this.#cuts, node, () => ({ links: new Set<string>(), spans: [] }));
+      const cuts = this.#cuts.getOrInsertComputed(node, () => ({ links: new Set<string>(), spans: [] }));
       if (value === "cut") {
         cuts.links.add(link);
         if (cuts.spans.at(-1)?.from !== time) cuts.spans.push(this.#begin("link", node, time));

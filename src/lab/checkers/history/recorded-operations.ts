@@ -2,7 +2,6 @@
 import type { ClientOperation } from "../../../history/client-operation.ts";
 import type { Value } from "../../../history/linearizability/operation.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import { OpenCalls } from "../../../trace/open-calls.ts";
 import type { Plain } from "../../../data/plain.ts";
 import type { CompleteRecord, InvokeRecord, RecordId, TraceRecord } from "../../../trace/record.ts";
@@ -144,7 +143,7 @@ export class RecordedOperations implements TraceListener {
     const isRegister = access !== undefined || invoke.name === "read" || invoke.name === "write";
     const model = request.model ?? (isRegister ? "register" : undefined);
     if (model === undefined) return call;
-    const calls = getOrAdd(this.#byModel, model, createList);
+    const calls = this.#byModel.getOrInsertComputed(model, createList);
     if (access !== undefined && calls.length >= REGISTER_CALLS_MAX) this.#isCutShort = true;
     else calls.push(call);
     return call;

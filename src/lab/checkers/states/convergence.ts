@@ -2,7 +2,6 @@
 //
 // No record says that a program has made its last write. But a write shows as a value that no node has had before, while a node that
 // catches up only takes a value that another one has. So each new value starts the time limit again, unless that has already passed.
-import { getOrAdd } from "../../../data/maps.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { familyOf } from "../../../trace/state-table.ts";
@@ -122,7 +121,7 @@ function groupByValue(
   const groups = new Map<string | undefined, { holders: string[]; record: StateRecord | undefined }>();
   for (const node of nodes) {
     const record = values.get(node);
-    const group = getOrAdd(groups, record?.value, () => ({ holders: [], record }));
+    const group = groups.getOrInsertComputed(record?.value, () => ({ holders: [], record }));
     group.holders.push(node);
     if ((record?.id ?? -1) > (group.record?.id ?? -1)) group.record = record;
   }

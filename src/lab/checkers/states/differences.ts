@@ -1,4 +1,3 @@
-import { getOrAdd } from "../../../data/maps.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord } from "../../../trace/record.ts";
 import { familyOf } from "../../../trace/state-table.ts";
@@ -71,7 +70,7 @@ export class Differences {
     if (!this.#nodes.has(node)) return;
     if (name === "process") return this.#onProcess(record);
     if (familyOf(name) === this.#among?.key) return this.#onRole(record);
-    const key = getOrAdd(this.#keys, name, (): Key => ({ values: new Map(), seen: new Set() }));
+    const key = this.#keys.getOrInsertComputed(name, (): Key => ({ values: new Map(), seen: new Set() }));
     if (!key.seen.has(value)) this.#changedAt = time;
     key.seen.add(value);
     key.values.set(node, record);
@@ -80,7 +79,7 @@ export class Differences {
 
   /** A new holder gets time to catch up. */
   #onRole(record: StateRecord): void {
-    getOrAdd(this.#roles, record.node, () => new Map<string, string>()).set(record.key, record.value);
+    this.#roles.getOrInsertComputed(record.node, () => new Map<string, string>()).set(record.key, record.value);
     this.#changedAt = record.time;
     for (const [name, key] of this.#keys) this.#compare(name, key, record);
   }

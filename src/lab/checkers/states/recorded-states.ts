@@ -1,5 +1,4 @@
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
 import { familyOf } from "../../../trace/state-table.ts";
 import type { Reading } from "../other-runs.ts";
@@ -11,7 +10,8 @@ class RecordedStates implements TraceListener {
 
   on(record: TraceRecord): void {
     if (record.kind !== "state") return;
-    for (const key of [record.key, familyOf(record.key)]) getOrAdd(this.nodes, key, () => new Set()).add(record.node);
+    for (const key of [record.key, familyOf(record.key)])
+      this.nodes.getOrInsertComputed(key, () => new Set()).add(record.node);
   }
 }
 

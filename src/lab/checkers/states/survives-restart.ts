@@ -3,7 +3,6 @@
 // A process may end between a change in memory and its write, in either order. Suppose that it sets term to 5, starts to write that,
 // and loses its power. Both 4 and 5 are then right. And if it writes first, it may wake up with a 5 that it has never recorded.
 import { NO_VALUE } from "../../../data/state-data.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../text/units.ts";
@@ -72,8 +71,8 @@ export class SurvivesRestart extends ValueRule {
 
   protected judge(record: StateRecord): void {
     const { node, key, value, time } = record;
-    const tracks = getOrAdd(this.#tracks, node, () => new Map<string, Track>());
-    const track = getOrAdd(tracks, key, () => ({ recent: [], seen: new Set<string>(), debt: undefined }));
+    const tracks = this.#tracks.getOrInsertComputed(node, () => new Map<string, Track>());
+    const track = tracks.getOrInsertComputed(key, () => ({ recent: [], seen: new Set<string>(), debt: undefined }));
     const { debt } = track;
     if (debt !== undefined) {
       debt.found = record;

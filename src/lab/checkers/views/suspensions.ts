@@ -1,5 +1,4 @@
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
 import { defineView } from "./views.ts";
 
@@ -13,7 +12,7 @@ class Suspensions implements TraceListener {
     const { node, time, fields } = record;
     const last = this.#byNode.get(node)?.at(-1);
     if (last !== undefined) last.to ??= time;
-    if (fields["reason"] === "suspend") getOrAdd(this.#byNode, node, () => []).push({ from: time });
+    if (fields["reason"] === "suspend") this.#byNode.getOrInsertComputed(node, () => []).push({ from: time });
   }
 
   /** How long the node has been suspended since a time. A suspension counts once it has ended. */

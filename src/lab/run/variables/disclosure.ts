@@ -1,6 +1,5 @@
 // Decides what a page may show of variables that nobody has named. Masks can only hide what looks like a secret, and a variable may hold
 // anything. So this is a list of what is allowed, and everything else gets a label, which still shows whether two values are equal.
-import { getOrAdd } from "../../../data/maps.ts";
 import {
   AN_OBJECT,
   formatPath,
@@ -62,7 +61,7 @@ export class Disclosure {
   }
 
   #isSecret(path: PathStep): boolean {
-    return getOrAdd(this.#secretPaths, path, () => {
+    return this.#secretPaths.getOrInsertComputed(path, () => {
       const names = path.type === "entry" && !FIELD_NAME.test(path.name) ? [] : path.name.split(/[.:#]/);
       // `key` is the key of an entry in a store, and a fencing token is no secret.
       const isNamed = names.some(
@@ -73,6 +72,6 @@ export class Disclosure {
   }
 
   #label(text: string): string {
-    return getOrAdd(this.#labels, text, () => `‹${this.#labels.size + 1}›`);
+    return this.#labels.getOrInsertComputed(text, () => `‹${this.#labels.size + 1}›`);
   }
 }

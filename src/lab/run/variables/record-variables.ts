@@ -1,6 +1,5 @@
 // Collects the changes of all variables in a repeated run. The probes may change what a program prints, so the caller compares digests.
 import { relative } from "node:path";
-import { getOrAdd, groupBy } from "../../../data/maps.ts";
 import type {
   PathStep,
   SampledValue,
@@ -122,7 +121,7 @@ export class VariableRecorder {
     );
     const names = new Map<PathStep, string>();
     const lasting = this.#samples.filter(({ time, life, path }) => time <= life.endedAt && !isTransient(path));
-    const byPath = groupBy(lasting, ({ path }) => getOrAdd(names, path, () => disclosure.showPath(path)));
+    const byPath = Map.groupBy(lasting, ({ path }) => names.getOrInsertComputed(path, () => disclosure.showPath(path)));
     const changed = [...byPath].filter(([path, samples]) => hasChanged(samples) && !isNoise(path, samples));
     const chosen = chooseWithinSize(changed);
     if (chosen.length === 0) return undefined;
@@ -133,7 +132,7 @@ export class VariableRecorder {
       const changes = samples.map(({ time, record, node, path, value, site, isSent, isInitial }): VariableChange => {
         const shown = disclosure.showValue(path, value, earlier.get(path));
         earlier.set(path, value);
-        const line = site && getOrAdd(lines, site, () => lines.size);
+        const line = site && lines.getOrInsertComputed(site, () => lines.size);
         const flags = { ...(isSent && { isSent }), ...(isInitial && { isInitial }) };
         return { time, record, node, value: shown, ...(line !== undefined && { line }), ...flags };
       });
@@ -156,7 +155,7 @@ function isTransient({ parent, isTransient: isOwn = false }: PathStep): boolean 
 /** True if a variable has changed after the start of its process, or if a restart has given it another value. */
 function hasChanged(samples: readonly Sample[]): boolean {
   if (samples.some(({ isInitial }) => !isInitial)) return true;
-  return [...groupBy(samples, ({ node }) => node).values()].some((own) => {
+  return [...Map.groupBy(samples, ({ node }) => node).values()].some((own) => {
     const lastOfEachLife = new Map(own.map(({ life, value }) => [life, value]));
     return new Set(lastOfEachLife.values()).size > 1;
   });

@@ -5,7 +5,6 @@ import { findLargest, IDLE, type Meter, type MeterFold } from "../../../lab/chec
 import type { MetricValue, MetricValues } from "../../../lab/checkers/meter.ts";
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { BREAKER_TRIGGERS, breakerName } from "./breaker-view.ts";
 
@@ -38,7 +37,7 @@ class BreakerFold implements MeterFold {
   on(record: TraceRecord): void {
     if (record.kind !== "state" && record.kind !== "point") return;
     const { node } = record;
-    const breaker = getOrAdd(this.#breakers, `${node} ${breakerName(record)}`, (): Breaker => {
+    const breaker = this.#breakers.getOrInsertComputed(`${node} ${breakerName(record)}`, (): Breaker => {
       return { node, recoveryTimeout: Infinity, calls: new Map(), failedAt: 0, openings: [] };
     });
     if (record.kind === "state") this.#onChange(breaker, record);

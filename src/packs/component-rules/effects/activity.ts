@@ -19,7 +19,6 @@ import {
   type CallPhase,
 } from "../../../trace/calls/call.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type {
   DeliveredRecord,
   Micros,
@@ -199,7 +198,7 @@ export class Activity implements TraceListener {
     if (type !== "tcp.connect" || !this.#watched.has(node)) return;
     // TCP repeats its first segment.
     const name = nameConnection({ from: node, port: (message as unknown as Ports).sport, to });
-    getOrAdd(this.attempts, name, () => ({ node, to, sent: { time, record: id } }));
+    this.attempts.getOrInsertComputed(name, () => ({ node, to, sent: { time, record: id } }));
   }
 
   #onCall(call: Call): void {
@@ -225,7 +224,7 @@ export class Activity implements TraceListener {
     if (type === "tcp.accept")
       this.attempts.delete(nameConnection({ from: node, port: (record.message as unknown as Ports).dport, to: from }));
     else if (this.#watched.has(from) && (!type.startsWith("tcp.") || type === "tcp.data"))
-      getOrAdd(this.#arrivals, node, () => new Map<string, DeliveredRecord>()).set(from, record);
+      this.#arrivals.getOrInsertComputed(node, () => new Map<string, DeliveredRecord>()).set(from, record);
   }
 
   #onPhase(call: Call, phase: CallPhase): void {
@@ -234,7 +233,7 @@ export class Activity implements TraceListener {
     if (phase === "sent") this.#onCall(call);
     else if (phase === "received") {
       this.effects.onReceived(call);
-      if (action !== undefined) getOrAdd(this.#handled, call.to, () => new Set<Action>()).add(action);
+      if (action !== undefined) this.#handled.getOrInsertComputed(call.to, () => new Set<Action>()).add(action);
     } else if (phase === "answered") {
       this.effects.onAnswered(call);
       if (action !== undefined) this.#handled.get(call.to)?.delete(action);
@@ -276,7 +275,7 @@ export class Activity implements TraceListener {
 
   /** Other calls may carry the token too, such as the renewals of a lease that have queued up beside the writes at a paused server. */
   #narrowCarriers({ node, cause }: PointRecord, carrying: readonly Action[]): readonly Action[] {
-    const kinds = getOrAdd(this.#guardedKinds, node, () => new Set<string>());
+    const kinds = this.#guardedKinds.getOrInsertComputed(node, () => new Set<string>());
     const causing = carrying.filter(({ call }) => call?.received?.record === cause);
     const candidates = causing.length > 0 ? causing : carrying;
     const [only, another] = candidates;

@@ -2,7 +2,6 @@
 import type { OtherRuns, Reading } from "../../../lab/checkers/other-runs.ts";
 import { findCommon, learnProfile, OCCURRENCES_MIN, type Profile } from "../../../service/profile.ts";
 import { groupBySite, type Site } from "../../../service/sites.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { ACTIVITY, type Action, type Activity } from "./activity.ts";
 import { nameBreakerFamily } from "./breaker-log.ts";
@@ -88,7 +87,7 @@ function learnBreakers(service: Service, actions: readonly Action[]): CallSite[]
     findStack: (action) => service.stepOf(action).stack,
     areAlike: (calls) => listBreakers(calls).length > 0,
   });
-  return [...groupBy(sites, ({ site: { from, to, kind } }) => `${from} ${to} ${kind}`).values()]
+  return [...Map.groupBy(sites, ({ site: { from, to, kind } }) => `${from} ${to} ${kind}`).values()]
     .filter((own) => own.reduce((sum, { calls }) => sum + calls.length, 0) >= OCCURRENCES_MIN)
     .flatMap((own) => own.map(({ site, calls }) => ({ ...site, breakers: listBreakers(calls) })));
 }

@@ -1,7 +1,6 @@
 // When each breaker was open, and which calls it admitted.
 import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { maskIds, type CallEvent } from "../../../trace/calls/call.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type { PointRecord, RecordId, StateRecord } from "../../../trace/record.ts";
 
 /** A time in which a breaker is open, or waits for a call that it has let through. */
@@ -45,7 +44,7 @@ export class BreakerLog {
 
   #begin(slot: string, { node, time, id }: StateRecord | PointRecord, name: string): BreakerSpan {
     const span = { node, name, begin: { time, record: id } };
-    getOrAdd(this.#current, node, () => new Map<string, BreakerSpan>()).set(slot, span);
+    this.#current.getOrInsertComputed(node, () => new Map<string, BreakerSpan>()).set(slot, span);
     return span;
   }
 

@@ -1,6 +1,5 @@
 // Finds a resource that asks its `FencingGuard`, and seems to let a stale write through all the same. Only its answers show that, and
 // not its data, so these are warnings.
-import { groupBy } from "../../../data/maps.ts";
 import { formatSeconds } from "../../../text/units.ts";
 import type { Service } from "./service.ts";
 import { formatToken } from "../../../text/tokens.ts";
@@ -15,7 +14,10 @@ export function findIgnoredGuards({ actions }: Service): string[] {
   });
   successes.sort((a, b) => a.answered.record - b.answered.record);
   const warnings = new Map<string, string>();
-  for (const own of groupBy(successes, ({ to, kind, guard }) => `${to} ${kind} ${guard.name} ${guard.key}`).values()) {
+  for (const own of Map.groupBy(
+    successes,
+    ({ to, kind, guard }) => `${to} ${kind} ${guard.name} ${guard.key}`,
+  ).values()) {
     let newest: (typeof own)[number] | undefined;
     for (const write of own) {
       const { to, call, guard, answered, token } = write;

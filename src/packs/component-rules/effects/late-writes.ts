@@ -5,7 +5,6 @@ import { nameFamily } from "../../../service/leases.ts";
 import { findClaimEnd, findKnownEnd } from "../../../service/task-states.ts";
 import type { Owner } from "../../../service/work.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { foldSteps, type TaskStep } from "../../../trace/tasks/steps.ts";
@@ -75,7 +74,7 @@ export function findLateWrites(service: Service, permits: Permits, findQuietTime
   const nameSeries = ({ action: { node, to, guard }, kind, lost }: LateWrite): string =>
     `${node} ${lost?.granted.record ?? -1} ${lost?.key ?? ""} ${to} ${guard === undefined ? kind : `guard ${guard.name}`}`;
   const judge = new SeriesJudge(service, late.length === 0 ? [] : permits.writes);
-  const series = [...groupBy(late, nameSeries).values()].flatMap((writes) => judge.judge(writes) ?? []);
+  const series = [...Map.groupBy(late, nameSeries).values()].flatMap((writes) => judge.judge(writes) ?? []);
   return { series, undecided: [...undecided.values()] };
 }
 
@@ -87,7 +86,7 @@ class SeriesJudge {
 
   constructor(service: Service, writes: readonly ProtectedWrite[]) {
     this.#service = service;
-    this.#byCheck = groupBy(writes, (write) => this.#nameCheck(write));
+    this.#byCheck = Map.groupBy(writes, (write) => this.#nameCheck(write));
     const latest = new Map<string, Action>();
     for (const { action } of writes) {
       // The statement of a guard is the same before each write.
@@ -122,7 +121,7 @@ class SeriesJudge {
     const late = new Set(writes.map(({ action }) => action));
     const findEarliest = createEarliestFinder(writes);
     const findWait = this.#createWaitFinder(first);
-    const byWait = groupBy(writes, ({ owner }) => findWait(owner.step));
+    const byWait = Map.groupBy(writes, ({ owner }) => findWait(owner.step));
     const isExplained = (write: LateWrite): boolean => {
       const wait = findWait(write.owner.step);
       return this.#hasOwnCheck(write) || (wait !== undefined && byWait.get(wait)?.length === 1);
@@ -209,7 +208,7 @@ class SeriesJudge {
       const answered = (wait && service.listActionsOf(wait)[0]?.call?.returned) ?? findLoss(write);
       return lost !== undefined && owner.step.time > answered.time && service.findEffect(action) !== undefined;
     });
-    return [...groupBy(knowing, ({ owner }) => owner.step.time).values()].find(({ length }) => length > 1)?.[0];
+    return [...Map.groupBy(knowing, ({ owner }) => owner.step.time).values()].find(({ length }) => length > 1)?.[0];
   }
 
   /** Returns a function that finds the call or the pool for which the task of a step was waiting when the loss came. */
@@ -258,7 +257,7 @@ class SeriesJudge {
 
 /** Returns a function that finds the first of these writes that has led to a step. A wait in a pool is not the code's own. */
 function createEarliestFinder(writes: readonly LateWrite[]): (step: TaskStep) => LateWrite | undefined {
-  const byStep = groupBy(writes, ({ owner }) => owner.step);
+  const byStep = Map.groupBy(writes, ({ owner }) => owner.step);
   return foldSteps<LateWrite>(
     (step, previous, other) =>
       previous ?? (step.type === "wake" && step.previous?.type === "pool" ? undefined : other) ?? byStep.get(step)?.[0],

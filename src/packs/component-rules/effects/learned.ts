@@ -4,7 +4,6 @@ import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { maskKey } from "../../../service/leases.ts";
 import type { LeaseFamily } from "../../../service/profile.ts";
 import type { Site } from "../../../service/sites.ts";
-import { groupBy } from "../../../data/maps.ts";
 import { listWords } from "../../../text/words.ts";
 import { isGuardStatement } from "./activity.ts";
 import type { Baseline } from "./baseline.ts";
@@ -58,10 +57,10 @@ function describeSites<Known extends Site>(
   sites: readonly Known[],
   listComponents: (site: Known) => string[],
 ): string[] {
-  const kinds = [...groupBy(sites, ({ from, to, kind }) => `${from} ${to} ${kind}`).values()];
+  const kinds = [...Map.groupBy(sites, ({ from, to, kind }) => `${from} ${to} ${kind}`).values()];
   const describeOwner = (own: readonly Known[]): string =>
     `${listSorted(own.flatMap(listComponents)).slice(0, NAMES_SHOWN).join(" or ")} of ${own[0]?.from ?? ""}`;
-  return [...groupBy(kinds, describeOwner)].map(([owner, own]) => {
+  return [...Map.groupBy(kinds, describeOwner)].map(([owner, own]) => {
     const names = listSorted(own.flat().map(formatKind));
     const shown = names.length > NAMES_SHOWN ? names.slice(0, NAMES_SHOWN - 1) : names;
     const more = shown === names ? [] : [`${names.length - shown.length} more kinds of call`];

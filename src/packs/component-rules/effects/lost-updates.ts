@@ -4,7 +4,6 @@
 // warning, since the write may not depend on the read. It is a failure if the item is a counter, and both tasks wrote the same count.
 import { suggestExemption } from "../../../lab/checkers/views/calls-view.ts";
 import { isClaimedAt } from "../../../service/task-states.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import type { Action } from "./activity.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
@@ -34,13 +33,15 @@ interface Conflict {
 export function findLostUpdates(service: Service, actions: readonly Action[]): Finding[] {
   const updates = actions.flatMap((action) => readLockedUpdate(service, action) ?? []);
   updates.sort((a, b) => a.writtenAt.record - b.writtenAt.record);
-  const conflicts = [...groupBy(updates, ({ item }) => item).values()].flatMap((own) => listConflicts(service, own));
+  const conflicts = [...Map.groupBy(updates, ({ item }) => item).values()].flatMap((own) =>
+    listConflicts(service, own),
+  );
   const nameConflict = ({ cause, stale, other }: Conflict): string =>
     `${cause} ${[stale, other]
       .map(({ locks }) => nameKeySpace(locks[0]))
       .sort()
       .join()}`;
-  return [...groupBy(conflicts, nameConflict).values()].map((all) => {
+  return [...Map.groupBy(conflicts, nameConflict).values()].map((all) => {
     const conflict = (all.find(({ isLost }) => isLost) ?? all[0]) as Conflict;
     return describeConflict(service, conflict);
   });

@@ -1,6 +1,5 @@
 // Finds a breaker that counts answers of 5xx as successes. `fetch` does not throw for them, so such a breaker never opens.
 import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { Action } from "./activity.ts";
 import { nameBreakerFamily, type BreakerSpan } from "./breaker-log.ts";
 import type { Service } from "./service.ts";
@@ -26,7 +25,7 @@ export function findMissedFailures(service: Service): string[] {
   const successes = breakers.admissions.filter(({ end }) => end?.result === "success");
   const describeOwner = ({ node, name }: BreakerSpan): string =>
     `${describeComponent({ kind: "breaker", key: nameBreakerFamily(name) })} of ${findGroup(run, node)}`;
-  return [...groupBy(successes, describeOwner)].flatMap(([breaker, own]) => {
+  return [...Map.groupBy(successes, describeOwner)].flatMap(([breaker, own]) => {
     // After a retry or a fallback that succeeded, the success is right.
     const missed = own
       .map((admission) => service.listAwaited(admission))

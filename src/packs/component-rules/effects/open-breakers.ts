@@ -3,7 +3,6 @@ import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { SiteIndex } from "../../../service/sites.ts";
 import { nameConnection } from "../../../trace/calls/call.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { TaskStep } from "../../../trace/tasks/steps.ts";
 import { formatSeconds } from "../../../text/units.ts";
 import { plural } from "../../../text/words.ts";
@@ -33,7 +32,7 @@ export function findBypasses(service: Service, baseline: Baseline): Finding[] {
   const calls = service.actions
     .filter(({ call }) => call !== undefined && call.request.control === undefined)
     .map((action) => ({ action, step: service.stepOf(action) }));
-  const bySites = groupBy([...calls, ...listUnsent(service)], ({ action, step }) => index.find(action, step.stack));
+  const bySites = Map.groupBy([...calls, ...listUnsent(service)], ({ action, step }) => index.find(action, step.stack));
   const bypasses = [...bySites].flatMap(([sites, own]) => {
     // This seed may show, before its first fault, a path that the baseline did not take.
     const isRefuted = own.some(
@@ -49,7 +48,7 @@ export function findBypasses(service: Service, baseline: Baseline): Finding[] {
       return open === undefined ? [] : { action, open };
     });
   });
-  const byBreaker = groupBy(bypasses, ({ open }) => `${open.node} ${open.name}`);
+  const byBreaker = Map.groupBy(bypasses, ({ open }) => `${open.node} ${open.name}`);
   return [...byBreaker.values()].map((all) =>
     describeBypasses(
       activity,
@@ -68,7 +67,7 @@ export function listUnexplainedAttempts(service: Service, baseline: Baseline): A
 function listPastBreaker(service: Service, { calls }: Baseline, attempts: readonly Attempt[]): Attempt[] {
   const { declarations, run, breakers } = service.activity;
   if (breakers.openings.length === 0) return [];
-  const byServer = groupBy(calls, ({ to }) => to);
+  const byServer = Map.groupBy(calls, ({ to }) => to);
   const guards = new Map([...byServer].map(([to, sites]) => [to, new Set(sites.flatMap((site) => site.breakers))]));
   return attempts.filter((attempt) => {
     const { node, to } = attempt;

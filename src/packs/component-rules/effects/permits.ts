@@ -4,7 +4,6 @@ import type { LeaseFamily, Profile, Protection, WriteSite } from "../../../servi
 import { SiteIndex } from "../../../service/sites.ts";
 import { findClaimEnd, isClaimedAt, isLost } from "../../../service/task-states.ts";
 import { countWhile } from "../../../service/timeline.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { walkBack } from "../../../trace/tasks/steps.ts";
@@ -50,9 +49,9 @@ export class Permits {
     this.#service = service;
     this.#sites = new SiteIndex(profile.writes, run);
     const losses = work.leases.filter(isLost).sort((a, b) => findLossTime(a) - findLossTime(b));
-    this.#losses = groupBy(losses, ({ node }) => node);
+    this.#losses = Map.groupBy(losses, ({ node }) => node);
     const writes = actions.filter(({ isWrite, guard }) => isWrite || guard !== undefined);
-    const kinds = groupBy(writes, ({ node, to, kind }) => `${findGroup(run, node)} ${findGroup(run, to)} ${kind}`);
+    const kinds = Map.groupBy(writes, ({ node, to, kind }) => `${findGroup(run, node)} ${findGroup(run, to)} ${kind}`);
     this.writes = [...kinds.values()]
       .flatMap((own) => this.#listProtected(own))
       .sort(
@@ -87,7 +86,7 @@ export class Permits {
 
   /** True if the inferred tasks may hide a finding. A repetition is expensive, and one late write after a loss is no finding. */
   mayHideFinding(): boolean {
-    const afterLoss = groupBy(this.writes, (write) => this.#findUnfinishedLoss(write));
+    const afterLoss = Map.groupBy(this.writes, (write) => this.#findUnfinishedLoss(write));
     afterLoss.delete(undefined);
     return (
       [...afterLoss.values()].some(({ length }) => length > 1) ||
@@ -133,7 +132,7 @@ export class Permits {
   #listProtected(actions: readonly Action[]): ProtectedWrite[] {
     const service = this.#service;
     const { declarations, leases } = service.activity;
-    const writes = [...groupBy(actions, (action) => service.stepOf(action).stack)].flatMap(([stack, own]) => {
+    const writes = [...Map.groupBy(actions, (action) => service.stepOf(action).stack)].flatMap(([stack, own]) => {
       const sites = this.#sites.find(own[0] as Action, stack);
       const protection = this.#findProtection(sites, own);
       return own.flatMap((action) => {

@@ -2,7 +2,6 @@
 import { Timeline } from "../../../service/timeline.ts";
 import type { Work } from "../../../service/work.ts";
 import type { CallEvent } from "../../../trace/calls/call.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { Micros, RecordId } from "../../../trace/record.ts";
 import { foldSteps, walkBack, type FollowedTasks, type TaskStep } from "../../../trace/tasks/steps.ts";
 import type { Action, Activity, Check } from "./activity.ts";
@@ -41,7 +40,7 @@ export class Service {
   }
 
   listActionsOf(step: TaskStep): readonly Action[] {
-    this.#byStep ??= groupBy(this.actions, (action) => this.stepOf(action));
+    this.#byStep ??= Map.groupBy(this.actions, (action) => this.stepOf(action));
     return this.#byStep.get(step) ?? [];
   }
 

@@ -4,7 +4,6 @@ import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import { findClaimEnd, isClaimedAt } from "../../../service/task-states.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
 import { findIds } from "../../../trace/calls/overlap.ts";
-import { getOrAdd, groupBy } from "../../../data/maps.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { formatSeconds } from "../../../text/units.ts";
 import type { Action } from "./activity.ts";
@@ -38,7 +37,7 @@ export function findStaleEffects(service: Service): StaleEffects {
   const { run, leases } = service.activity;
   const result = { count: 0, findings: [] as Finding[], stubbed: [] as string[], isSuspect: false };
   const calls = service.actions.filter(({ call, isWrite }) => call !== undefined && isWrite);
-  for (const actions of groupBy(calls, ({ to, kind }) => `${findGroup(run, to)} ${kind}`).values()) {
+  for (const actions of Map.groupBy(calls, ({ to, kind }) => `${findGroup(run, to)} ${kind}`).values()) {
     const first = actions[0] as Action;
     if (actions.some(({ guard }) => guard !== undefined)) continue;
     const tokens = findTokens(actions, leases);
@@ -98,7 +97,10 @@ function findStale(writes: readonly Write[]): Finding | undefined {
   const byLock = new Map<string, { highest: bigint; readonly writes: Write[] }>();
   let weak: Finding | undefined;
   for (const write of writes) {
-    const lock = getOrAdd(byLock, `${write.source.kind} ${write.source.key}`, () => ({ highest: 0n, writes: [] }));
+    const lock = byLock.getOrInsertComputed(`${write.source.kind} ${write.source.key}`, () => ({
+      highest: 0n,
+      writes: [],
+    }));
     lock.writes.push(write);
     if (write.token > lock.highest) lock.highest = write.token;
     if (write.token === lock.highest) continue;

@@ -2,7 +2,6 @@
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { nameFamily } from "../../../service/leases.ts";
 import { SiteIndex } from "../../../service/sites.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { Micros, PointRecord, RecordId } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { formatDuration, formatSeconds } from "../../../text/units.ts";
@@ -103,7 +102,7 @@ function listElections(activity: Activity, { profile }: Baseline, endTime: Micro
       : { kind: "leader", key: textOf(fields["key"]) };
   const findCluster = (node: string): string => run.nodes.find(({ id }) => id === node)?.cluster ?? "";
   const points = announcements.filter(({ node, name }) => /^(election|fence)\./.test(name) && electing.has(node));
-  const subjects = groupBy(points, (point) => JSON.stringify([readSubject(point), findCluster(point.node)]));
+  const subjects = Map.groupBy(points, (point) => JSON.stringify([readSubject(point), findCluster(point.node)]));
   const leaderFirst = [...subjects].sort(([a], [b]) => Number(a.includes('"fence"')) - Number(b.includes('"fence"')));
   return leaderFirst.flatMap(([id, own]) => {
     const first = own[0] as PointRecord;

@@ -2,7 +2,6 @@
 import type { Leases } from "../../../service/leases.ts";
 import type { SiteCall } from "../../../service/sites.ts";
 import type { Call } from "../../../trace/calls/call.ts";
-import { groupBy } from "../../../data/maps.ts";
 
 const CONTENT_MAX = 4_000;
 const TOKEN_WORDS = /token|fenc|epoch|term\b/i;
@@ -64,7 +63,7 @@ export function findTokens<Write extends SiteCall>(actions: readonly Write[], le
 
 function isUnmistakable(tokens: ReadonlyMap<SiteCall, string>): boolean {
   if ([...tokens.values()].every((token) => token.length >= UNMISTAKABLE_DIGITS)) return true;
-  const byNode = groupBy(tokens, ([{ node }]) => node);
+  const byNode = Map.groupBy(tokens, ([{ node }]) => node);
   return byNode.size > 1 && [...byNode.values()].some((own) => new Set(own.map(([, token]) => token)).size > 1);
 }
 

@@ -1,5 +1,4 @@
 // Finds work that begins under a lock and writes after its release, as with a missing `await`. It needs no fault.
-import { groupBy } from "../../../data/maps.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { plural } from "../../../text/words.ts";
 import type { Action } from "./activity.ts";
@@ -16,7 +15,7 @@ export function findUnawaitedWrites(service: Service, actions: readonly Action[]
     const lease = action.isWrite ? findOutlivedLock(service, action) : undefined;
     return lease === undefined || service.findEffect(action) === undefined ? [] : { action, lease };
   });
-  return [...groupBy(late, ({ lease }) => nameKeySpace(lease)).values()].map((all) => {
+  return [...Map.groupBy(late, ({ lease }) => nameKeySpace(lease)).values()].map((all) => {
     const { action, lease } = all[0] as (typeof late)[number];
     const { node, to, sent } = action;
     const lock = describeComponent(lease);

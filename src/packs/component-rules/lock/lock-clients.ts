@@ -3,7 +3,6 @@ import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
 import { findClusterName } from "../../../topology/clusters.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
 
 /** The nodes that use a lock of this package, and the servers that they name in `lock.config`. */
@@ -25,8 +24,8 @@ export class LockClients implements TraceListener {
     const host = textOf(record.fields["server"]);
     // A host that is no built-in server may be a pooler, which keeps no lock. The server behind it is not known.
     const mayBePooler = kind === "postgres" && !this.#findNodes(host).some(({ id }) => this.#run.servers?.includes(id));
-    getOrAdd(this.#hosts, record.node, () => new Set<string>()).add(mayBePooler ? "" : host);
-    getOrAdd(this.#kinds, record.node, () => new Set<string>()).add(kind);
+    this.#hosts.getOrInsertComputed(record.node, () => new Set<string>()).add(mayBePooler ? "" : host);
+    this.#kinds.getOrInsertComputed(record.node, () => new Set<string>()).add(kind);
   }
 
   /** True if each lock of the node is a `PostgresLock`. */

@@ -7,7 +7,6 @@ import { defineView } from "../../../lab/checkers/views/views.ts";
 import { leasesView, type Leases } from "../../../service/leases.ts";
 import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 
 class LockFold implements MeterFold {
   readonly triggers = ["state:lock>*", "point:lock.expire"];
@@ -26,7 +25,7 @@ class LockFold implements MeterFold {
   on(record: TraceRecord): void {
     if (record.kind === "point") this.#expired.add(this.#grants.get(record.fields["token"]));
     else if (record.kind === "state" && record.value === "held")
-      getOrAdd(this.#grants, record.fields["token"], () => record.id);
+      this.#grants.getOrInsertComputed(record.fields["token"], () => record.id);
   }
 
   read(now: Micros): MetricValues {

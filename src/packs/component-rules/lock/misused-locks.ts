@@ -2,7 +2,6 @@
 import type { CheckerContext } from "../../../lab/checkers/checker.ts";
 import type { Reading } from "../../../lab/checkers/other-runs.ts";
 import { leasesView, type Leases } from "../../../service/leases.ts";
-import { groupBy } from "../../../data/maps.ts";
 import type { HeldLease, LeaseMisuse } from "../../../trace/tasks/lease.ts";
 import { formatSeconds } from "../../../text/units.ts";
 import type { Violation } from "../../../results/verdict.ts";
@@ -38,7 +37,7 @@ export function judgeRecognisedLocks(
   const misused = locks.filter(
     ({ misuse, released }) => misuse !== undefined && (misuse.how !== "wrong-connection" || released === undefined),
   );
-  for (const [family, own] of groupBy(misused, (lease) => lease.family)) {
+  for (const [family, own] of Map.groupBy(misused, (lease) => lease.family)) {
     const lease = own.find(isDeleted) ?? own[0];
     if (lease?.misuse === undefined) continue;
     const { how, call, time } = lease.misuse;

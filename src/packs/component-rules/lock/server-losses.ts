@@ -2,7 +2,6 @@ import { disturbanceLog, type DisturbanceLog } from "../../../lab/checkers/views
 import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
 import type { DisturbanceSpan } from "../../../results/verdict.ts";
 
@@ -33,7 +32,7 @@ class ServerLosses implements TraceListener {
     if (record.kind === "state" && record.value === "down") this.#endSplit(node, time);
     if (record.kind !== "point") return;
     if (record.name === "lock.grant")
-      getOrAdd(this.#servers, textOf(record.fields["key"]), () => new Set<string>()).add(node);
+      this.#servers.getOrInsertComputed(textOf(record.fields["key"]), () => new Set<string>()).add(node);
     else if (record.name === "lock.forget")
       this.#log.add({
         kind: "lost-writes",

@@ -1,5 +1,4 @@
 // Sends the auditor's requests to chosen members, finds their marks, and records them.
-import { getOrAdd } from "../../../data/maps.ts";
 import type { AuditedStep, Exchange } from "../../../history/promises/audit.ts";
 import { toExchange } from "../../../lab/checkers/history/audit-log.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
@@ -46,7 +45,7 @@ export class MemberClient {
 
   /** Sends a request that is no part of the audit. */
   async run(member: string, step: Step, names: KeptNames): Promise<StepEnd> {
-    const idle = getOrAdd(this.#idle, member, () => []);
+    const idle = this.#idle.getOrInsertComputed(member, () => []);
     const runner = idle.pop() ?? this.#connect(member);
     if (this.members !== undefined) runner.follow(this.members);
     const end = await new Promise<StepEnd>((resolve) =>

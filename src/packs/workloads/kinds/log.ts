@@ -1,4 +1,3 @@
-import { groupBy } from "../../../data/maps.ts";
 import { type ClientHistory, type ClientOperation } from "../../../history/client-operation.ts";
 import { checkLog } from "../../../history/models/log.ts";
 import type { Random } from "../../../ports/random.ts";
@@ -136,7 +135,7 @@ function toReplicaReads(history: ClientHistory): ClientHistory {
     .filter(({ f }) => f === "send")
     .map((send) => ({ ...send, f: "add", value: send.outcome === "ok" ? (send.value as LogRecord)[1] : send.value }));
   const finalPolls = history.filter(({ f, isFinal }) => f === "poll" && isFinal === true);
-  const reads = [...groupBy(finalPolls, ({ node, key }) => JSON.stringify([node, key])).values()]
+  const reads = [...Map.groupBy(finalPolls, ({ node, key }) => JSON.stringify([node, key])).values()]
     .filter((polls) => polls.every(({ outcome }) => outcome === "ok"))
     .map((polls) => {
       const records = polls.flatMap(({ value }) => (value as { readonly records: readonly LogRecord[] }).records);

@@ -1,5 +1,4 @@
 // Pushed data. Half of the clients publish numbers. The others subscribe once, and Faultline holds an inbox for each of them.
-import { getOrAdd } from "../../../data/maps.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
 import {
   historyView,
@@ -62,7 +61,7 @@ class PubSubGenerator implements Generator {
   }
 
   subscribe(client: number, observer: Observer): Request {
-    const inbox = getOrAdd(this.#inboxes, client, () => ({ arrived: new Set<unknown>(), after: Infinity }));
+    const inbox = this.#inboxes.getOrInsertComputed(client, () => ({ arrived: new Set<unknown>(), after: Infinity }));
     const deliver = (delivered: unknown): void => {
       const message = toScalar(delivered) ?? `a value of the type ${typeof delivered}`;
       inbox.arrived.add(message);
@@ -111,8 +110,8 @@ class Inboxes implements CheckerFold {
   on(record: TraceRecord): void {
     if (record.kind !== "point") return;
     if (record.name === DELIVERED) {
-      const inbox = getOrAdd(this.#inboxes, record.node, () => new Map<unknown, PointRecord>());
-      getOrAdd(inbox, record.fields["message"], () => record);
+      const inbox = this.#inboxes.getOrInsertComputed(record.node, () => new Map<unknown, PointRecord>());
+      inbox.getOrInsertComputed(record.fields["message"], () => record);
     } else if (record.fields["model"] === NAME) this.#end = record;
   }
 

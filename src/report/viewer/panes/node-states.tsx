@@ -6,7 +6,6 @@ import { momentWords, stateTable } from "../../model/state-table.ts";
 import type { Store } from "../store.ts";
 import { formatOffset } from "../../model/lane-bands.ts";
 import { Line } from "./parts.tsx";
-import { groupBy } from "../../../data/maps.ts";
 import { findLinksAt, type NetworkModel } from "../../model/reachability.ts";
 
 /** Every state of one node at the cursor. */
@@ -55,7 +54,7 @@ function listFaultyLinks(model: NetworkModel, node: number, at: number): [string
     { name, state: stateOf(node, peer), direction: "to" },
     { name, state: stateOf(peer, node), direction: "from" },
   ]);
-  const rows = groupBy(
+  const rows = Map.groupBy(
     links.filter(({ state }) => state !== "up"),
     ({ state, direction }) => `links ${state} ${direction}`,
   );

@@ -5,7 +5,6 @@ import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { isSession } from "../../../runner/survey/survey.ts";
-import { getOrAdd } from "../../../data/maps.ts";
 import { HANG_DISK, HOLD_CALLER, RESET_ALL, type SearchAction } from "../../../runner/faults/actions.ts";
 import type { FamilyRun } from "./families.ts";
 import { drawLongestPause, drawLongFault, type LongFault } from "./fault-lengths.ts";
@@ -166,7 +165,7 @@ function drawReconnects(
   const targets = new Map<string, Map<number, SearchAction>>();
   for (let i = 0; i < RECONNECTS; i++) {
     const { site, action } = cycle(fitting, turn * RECONNECTS + i);
-    getOrAdd(targets, site.name, () => new Map()).set(random.integer(1, site.count), action);
+    targets.getOrInsertComputed(site.name, () => new Map()).set(random.integer(1, site.count), action);
   }
   const actions = [...new Set(fitting.map(({ action }) => action))];
   return { ...createEmptyStrategy(space, family), actions, targets, next: [{ when: "reconnect" }] };

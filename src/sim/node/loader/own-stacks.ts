@@ -3,7 +3,6 @@
 
 import { relative } from "node:path/posix";
 import { fileURLToPath } from "node:url";
-import { getOrAdd } from "../../../data/maps.ts";
 import { isNearProject, toFileUrl } from "../api/border.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 import type { Shims } from "../patches/calls.ts";
@@ -66,7 +65,7 @@ export class StackFiles {
   #find(script: string): string | undefined {
     if (!script.startsWith("file:")) return this.#loaded.get(script);
     // Most frames of a stack are the simulator's, in a few scripts.
-    return this.#loaded.get(getOrAdd(this.#paths, script, () => fileURLToPath(script)));
+    return this.#loaded.get(this.#paths.getOrInsertComputed(script, () => fileURLToPath(script)));
   }
 }
 

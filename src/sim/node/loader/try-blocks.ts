@@ -5,7 +5,6 @@
 //   try { serve(require(controller)); } catch (error) { report(error); }        none: a framework catches the errors of all files
 import { existsSync } from "node:fs";
 import { getLineInfo, tokenizer, tokTypes } from "acorn";
-import { getOrAdd } from "../../../data/maps.ts";
 import { sandbox } from "../patches/sandbox.ts";
 import { captureFrames, toPath } from "./caller-file.ts";
 import { codeFile } from "./code-file.ts";
@@ -40,7 +39,7 @@ export function findFallback(isOwnFile: (path: string) => boolean): string | und
     if (!isOwnFile(file)) continue;
     if (!file.includes("node_modules")) asker ??= file;
     const isNear = asker === undefined || asker === file;
-    const blocks = getOrAdd(known, file, () => findTryBlocks(existsSync(file) ? codeFile(file).text : ""));
+    const blocks = known.getOrInsertComputed(file, () => findTryBlocks(existsSync(file) ? codeFile(file).text : ""));
     const at = toPosition(frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0);
     if (blocks.some(({ from, to, keepsModule }) => from <= at && at <= to && (isNear || keepsModule))) return file;
   }

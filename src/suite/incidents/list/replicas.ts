@@ -3,7 +3,6 @@ import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { listFirstIds } from "../../../lab/scenario/nodes.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
-import { groupBy } from "../../../data/maps.ts";
 import { isService } from "../../../lab/scenario/services.ts";
 
 /** Nodes that replace each other. */
@@ -18,7 +17,7 @@ export function listReplicas(scenario: Scenario, { sites }: Survey): Replicas[] 
     sites
       .filter(({ from, to, type }) => from !== to && type === "call" && (ids.includes(from) || ids.includes(to)))
       .map(({ name, from, to }) => `${ids.includes(from) ? `to ${to}` : "from"} ${name.split(" ").slice(3).join(" ")}`);
-  const alike = groupBy(scenario.nodeList.groups, ({ spec, ids, index }) => {
+  const alike = Map.groupBy(scenario.nodeList.groups, ({ spec, ids, index }) => {
     const calls = [...new Set(describeCalls(ids))].sort();
     const code = [spec.run, spec.args, spec.image, spec.command];
     return isService(spec) && calls.length > 0 ? JSON.stringify([code, calls]) : String(index);

@@ -9,7 +9,6 @@ import { impairmentsView, type Impairments } from "../../../../lab/checkers/faul
 import { findLargest, type Meter, type MeterFold, type MetricValues } from "../../../../lab/checkers/meter.ts";
 import { defineView } from "../../../../lab/checkers/views/views.ts";
 import { groupByCluster } from "../../../../topology/clusters.ts";
-import { getOrAdd } from "../../../../data/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { Writers, type WriterKind } from "./writers.ts";
 
@@ -75,7 +74,7 @@ export class LeadershipFold implements MeterFold {
     // A server without replicas is always the primary, and its restart is no failover.
     if (kind === "role" && this.#loners.has(node)) return;
     if (kind === "role" && value !== "follower") for (const writers of cluster.values()) writers.challenge(node, time);
-    const own = getOrAdd(cluster, key, () => new Writers(kind, this.#impairments, time));
+    const own = cluster.getOrInsertComputed(key, () => new Writers(kind, this.#impairments, time));
     own.setClaim(node, mayWrite(kind, record), time);
   }
 

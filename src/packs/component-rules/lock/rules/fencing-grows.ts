@@ -1,5 +1,4 @@
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../../trace/record.ts";
-import { groupBy } from "../../../../data/maps.ts";
 import { isClockToken } from "../../../../text/tokens.ts";
 import { formatSeconds } from "../../../../text/units.ts";
 import type { DisturbanceSpan, Violation } from "../../../../results/verdict.ts";
@@ -69,7 +68,7 @@ function mayUseTokens(activity: Activity, holder: string): boolean {
   const { leases, steps } = activity;
   if (!steps.watched.has(holder) || leases.all.some(({ kind }) => kind === "fence")) return true;
   const calls = activity.listActions().filter(({ call }) => call !== undefined);
-  return [...groupBy(calls, ({ to, kind }) => `${to} ${kind}`).values()].some(
+  return [...Map.groupBy(calls, ({ to, kind }) => `${to} ${kind}`).values()].some(
     (own) => findTokens(own, leases).size > 0,
   );
 }

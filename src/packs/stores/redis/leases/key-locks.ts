@@ -5,7 +5,6 @@
 //
 // Omits: counting semaphores, locks in hashes, and functions. A lock with a quorum of servers has holders, but no rule judges it.
 import { maskIds, type Call, type CallEvent, type CallPhase } from "../../../../trace/calls/call.ts";
-import { getOrAdd } from "../../../../data/maps.ts";
 import type { Micros, TraceRecord } from "../../../../trace/record.ts";
 import type { LeaseEvent, LeaseSource, LeaseStep } from "../../../../trace/tasks/lease.ts";
 import { Command, decodeUtf8 } from "../call-reader.ts";
@@ -93,7 +92,7 @@ export class KeyLocks implements LeaseSource {
     if (phase === "sent") return this.#onSent(call, request);
     if (answered === undefined) return NONE;
     if (phase === "answered" && request.name === "GET" && answered.text === "nil")
-      getOrAdd(this.#misses, call.from, () => new Set<string>()).add(request.field("key") ?? "");
+      this.#misses.getOrInsertComputed(call.from, () => new Set<string>()).add(request.field("key") ?? "");
     const uses = this.#uses.get(call);
     const isDone = uses && readSuccess(call, request);
     if (uses === undefined || isDone === undefined) return NONE;
@@ -117,7 +116,9 @@ export class KeyLocks implements LeaseSource {
       const name = decodeUtf8(bytes);
       const id = `${call.to} ${name}`;
       const key =
-        command.action === "take" ? getOrAdd(this.#keys, id, () => this.#createKey(name)) : this.#keys.get(id);
+        command.action === "take"
+          ? this.#keys.getOrInsertComputed(id, () => this.#createKey(name))
+          : this.#keys.get(id);
       if (key !== undefined) uses.push({ call, command, key, own: this.#findOwn(call, key, command) });
     }
     if (uses.length > 0) this.#uses.set(call, uses);
@@ -135,7 +136,7 @@ export class KeyLocks implements LeaseSource {
 
   #createKey(name: string): Key {
     const create = (): Usage => ({ claims: 0, ownUses: 0, dataUses: 0, isOwnerChecked: false, hasQuorum: false });
-    const usage = getOrAdd(this.#usages, maskIds(name), create);
+    const usage = this.#usages.getOrInsertComputed(maskIds(name), create);
     return { name, usage, current: undefined, claims: new Map(), byNode: new Map() };
   }
 
@@ -212,7 +213,7 @@ export class KeyLocks implements LeaseSource {
     if (isHidden) usage.dataUses++;
     key.current = { step, value, expiresAt: at.time + (ttl ?? Infinity), isReleased: false, isHidden };
     key.claims.set(step.owner, key.current);
-    const own = getOrAdd(key.byNode, node, () => []);
+    const own = key.byNode.getOrInsertComputed(node, () => []);
     if (own.push(key.current) > CLAIMS_KEPT) own.shift();
     return isHidden ? ended : [...ended, createGrant(step, ttl)];
   }

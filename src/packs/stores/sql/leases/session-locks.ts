@@ -1,6 +1,5 @@
 // The named locks of an SQL server. Each belongs to a connection, which may take it several times, and ends with that connection.
 import { nameConnection, type Call, type CallEvent, type CallPhase } from "../../../../trace/calls/call.ts";
-import { getOrAdd } from "../../../../data/maps.ts";
 import type { DeliveredRecord, SentRecord, TraceRecord } from "../../../../trace/record.ts";
 import type { LeaseEvent, LeaseSource, LeaseStep } from "../../../../trace/tasks/lease.ts";
 import { SqlStatement } from "../statement.ts";
@@ -101,8 +100,8 @@ export class SessionLocks implements LeaseSource {
 
   #take(step: LeaseStep, { isForTransaction = false }: LockUse): LeaseEvent[] {
     const { server, key, owner: session } = step;
-    const holds = getOrAdd(this.#sessions, session, () => new Map<string, Hold>());
-    const hold = getOrAdd(holds, key, (): Hold => ({ step, depth: 0, isInTransaction: false }));
+    const holds = this.#sessions.getOrInsertComputed(session, () => new Map<string, Hold>());
+    const hold = holds.getOrInsertComputed(key, (): Hold => ({ step, depth: 0, isInTransaction: false }));
     if (isForTransaction) hold.isInTransaction = true;
     else hold.depth++;
     this.#doubts.delete(`${session} ${key}`);
