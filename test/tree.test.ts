@@ -1,8 +1,8 @@
 // A reader must find the tests of a file, and every path that a comment or a page for contributors names.
 import { posix } from "node:path";
-import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { readText } from "./read-text.mjs";
+import { globFiles } from "../src/runner/files/glob-files.ts";
 
 /** The folders of `test` that mirror no folder of `src`, and why. */
 const SPANNING: Readonly<Record<string, string>> = {
@@ -25,11 +25,10 @@ const SPANNING: Readonly<Record<string, string>> = {
   verdicts: "Properties that the verdicts of all rules must have.",
 };
 
-const FILES = globSync(["{src,test,scripts,bench,native,docs,examples,scenarios,schema,vendor,.ci}/**", "*"], {
-  dot: true,
-  expandDirectories: false,
-  ignore: ["**/node_modules/**", "test/releases/0.*/*/**"],
-});
+const FILES = globFiles([
+  "{src,test,scripts,bench,native,docs,examples,scenarios,schema,vendor,.ci}/**/{*,.*}",
+  "{*,.*}",
+]).filter((file) => !/^test\/releases\/0\.[^/]*\/[^/]*\//.test(file));
 
 /** The files, and all folders above them. */
 function listPaths(files: readonly string[]): Set<string> {

@@ -16,8 +16,7 @@ import { listRequireEntries } from "./require-entries.mjs";
 import { failOnWarning } from "./warnings.mjs";
 
 /** Packages that most commands load, or of which we use a small part. All others stay imports. */
-const BUNDLED =
-  /^(d3-node|d3-scale|d3-shape|diff|escape-string-regexp|picocolors|pure-rand|seedrandom|yaml|yargs|zod)(\/|$)/;
+const BUNDLED = /^(d3-node|d3-scale|d3-shape|diff|pure-rand|seedrandom|yaml|yargs|zod)(\/|$)/;
 /** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
 const PROGRAM = /^(components|ports|live|programs)\/(?!define-program\.)/;
 /** Entry points that every run loads. */

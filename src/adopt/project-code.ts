@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { globSync } from "tinyglobby";
+import { globFiles } from "../runner/files/glob-files.ts";
 
 const CODE_FILE = /\.([cm]?[jt]sx?|sql)$|(^|\/)(tests?|__tests__|fixtures|seeds?)\/.*\.json$/;
 /** The proof scripts among the reports of `explore` have the real values of their requests. */
@@ -16,10 +16,7 @@ export function readProjectCode(folder = "."): string {
     encoding: "utf8",
     maxBuffer: 1 << 28,
   });
-  const paths =
-    listed.status === 0 && listed.stdout !== ""
-      ? listed.stdout.split("\0")
-      : globSync("**/*", { cwd: folder, ignore: ["**/node_modules/**"] });
+  const paths = listed.status === 0 && listed.stdout !== "" ? listed.stdout.split("\0") : globFiles("**/*", folder);
   return paths
     .filter(
       (path) =>

@@ -87,16 +87,15 @@ function say(text: string): void {
 
 /** Ends a worker to whom nothing comes. */
 class IdleWatch {
+  readonly #end: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Resolves when nothing was under way for the given time; never without one. */
-  readonly over: Promise<void>;
+  readonly over = this.#end.promise;
   readonly #idleMs: number | undefined;
   #running = 0;
   #timer: NodeJS.Timeout | undefined;
-  #resolve: () => void = () => undefined;
 
   constructor(idleMs: number | undefined) {
     this.#idleMs = idleMs;
-    this.over = new Promise((resolve) => (this.#resolve = resolve));
     this.#arm();
   }
 
@@ -117,6 +116,6 @@ class IdleWatch {
 
   #arm(): void {
     clearTimeout(this.#timer);
-    if (this.#idleMs !== undefined && this.#running === 0) this.#timer = setTimeout(this.#resolve, this.#idleMs);
+    if (this.#idleMs !== undefined && this.#running === 0) this.#timer = setTimeout(this.#end.resolve, this.#idleMs);
   }
 }

@@ -4,8 +4,8 @@ import type { Plain } from "./plain.ts";
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 /** A double holds any 15 digits. */
 const MANY_DIGITS = /[\d.]{16}/;
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const FORMATTED = /\{"\$number":"([^"\\]*)"\}/g;
+/** TypeScript does not declare it yet. */
+const { rawJSON } = JSON as JSON & { readonly rawJSON: (text: string) => unknown };
 
 /** Returns the value of a JSON number: a number if that keeps its digits. Integers beyond 2^53 never count as such. */
 export function parseExactNumber(literal: string): Plain {
@@ -29,20 +29,20 @@ export function readDigits(value: unknown): string | undefined {
  * @throws {SyntaxError} for a text that is no JSON.
  */
 export function parseExactJson(text: string): Plain {
-  const rounded = JSON.parse(text) as Plain;
-  if (!MANY_DIGITS.test(text)) return rounded;
-  const marked = text.replace(STRING_OR_NUMBER, (token) => {
-    const value = token.startsWith('"') ? token : parseExactNumber(token);
-    return typeof value === "object" ? JSON.stringify(value) : token;
-  });
-  return JSON.parse(marked) as Plain;
+  if (!MANY_DIGITS.test(text)) return JSON.parse(text) as Plain;
+  return JSON.parse(text, (_key, value: unknown, { source }: { source?: string } = {}) =>
+    typeof value === "number" && source !== undefined ? parseExactNumber(source) : value,
+  ) as Plain;
 }
 
 /** Like `JSON.stringify`, but it writes the large numbers that {@link parseExactJson} has kept with all their digits. */
 export function formatExactJson(value: Plain, replacer?: (key: string, part: Plain) => Plain): string {
-  return JSON.stringify(value, replacer).replace(FORMATTED, (all, digits: string) =>
-    NUMBER.test(digits) ? digits : all,
-  );
+  const text = JSON.stringify(value, replacer);
+  if (!text.includes('"$number"')) return text;
+  return JSON.stringify(JSON.parse(text), (_key, part: unknown) => {
+    const digits = readDigits(part);
+    return digits === undefined ? part : rawJSON(digits);
+  });
 }
 
 /**

@@ -1,5 +1,4 @@
 // Rates how much a step or a request has to do with the damage.
-import escapeRegExp from "escape-string-regexp";
 import type { ObservedDamage } from "./damage.ts";
 import type { LoggedRequest, RequestStep } from "./request-log.ts";
 import { findIdsIn, listIds } from "./requests.ts";
@@ -27,7 +26,7 @@ export function lowerOf(one: Relevance, other: Relevance): Relevance {
 
 /** True if an access is to a table, column, key or route that a comparison names. */
 function isAt(access: DataAccess, place: string): boolean {
-  const parts = place.split("*").map(escapeRegExp);
+  const parts = place.split("*").map((text) => RegExp.escape(text));
   const pattern = new RegExp(`^${parts.join(".*")}(\\.|$)`);
   const columns = access.mode === "update" ? listChanged(access).map((column) => `${access.name}.${column}`) : [];
   const isNamed = [access.name, access.step.call.request.kind].some(

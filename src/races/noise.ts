@@ -1,6 +1,5 @@
 // Writes values so that equal observations get equal texts. A value is masked only if its location differed between two equal
 // runs, or if it is an id that a store has just given out. Its appearance alone never hides it.
-import escapeRegExp from "escape-string-regexp";
 import { readDigits } from "../data/exact-json.ts";
 import type { Plain } from "../data/plain.ts";
 import type { ValueContext } from "./experiment.ts";
@@ -213,7 +212,7 @@ export function createLocationMatcher(entries: readonly string[] = []): (locatio
       .trim()
       .replace(/\{\w+\}|(?<=\/):\w+/g, "*")
       .split(/\*+/)
-      .map(escapeRegExp)
+      .map((text) => RegExp.escape(text))
       .join(".*");
   const pattern = new RegExp(`^(?:${entries.map(toSource).join("|")})(?:$|[.[#])`, "is");
   return (location) => pattern.test(location);

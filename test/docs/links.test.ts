@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path/posix";
-import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { pages } from "./snippets.ts";
+import { globFiles } from "../../src/runner/files/glob-files.ts";
 
-const find = (...patterns: string[]): string[] => globSync(patterns, { ignore: "**/node_modules/**" });
+const find = (...patterns: string[]): string[] => globFiles(patterns);
 const proseOf = (page: string): string => readFileSync(page, "utf8").replace(/^```[\s\S]*?^```$/gm, "");
 
 /** The anchors that GitHub gives the headings of a page. */

@@ -1,6 +1,6 @@
 // A doc comment cannot take its default from the code, so this test compares the two. The comments become options.md and the API's pages.
+import { globSync } from "node:fs";
 import { dirname } from "node:path/posix";
-import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
 import { readText } from "../read-text.mjs";
 

@@ -1,4 +1,4 @@
-import { globSync } from "tinyglobby";
+import { globSync } from "node:fs";
 import { expect, it } from "vitest";
 import { formatHelp, formatVerbHelp } from "../../src/cli/help.ts";
 import { VERBS } from "../../src/cli/verbs.ts";

@@ -38,7 +38,6 @@ const UNUSED = [
   "node_modules/fast-check/",
   "node_modules/acorn/",
   "node_modules/yargs/",
-  "node_modules/tinyglobby/",
 ];
 
 const folder = testFolder();

@@ -13,7 +13,7 @@ const IMPORT = /(?:\bfrom |\bimport ?\(?)"(\.[^"]*\.ts)"/g;
 const compiled = new Map();
 const mutants = new Map();
 
-export async function resolve(specifier, context, next) {
+export function resolve(specifier, context, next) {
   const id = findMutantId(specifier) ?? findMutantId(context.parentURL);
   if (id === undefined || !/^(\.|file:)/.test(specifier)) return next(specifier, context);
   const url = new URL(specifier, context.parentURL).href.replace(/\?.*/, "").replace(/\.ts$/, ".js");
@@ -21,7 +21,7 @@ export async function resolve(specifier, context, next) {
   return { url: dependsOnBug(findSource(url), id) ? `${url}?mutant=${id}` : url, format: "module", shortCircuit: true };
 }
 
-export async function load(url, context, next) {
+export function load(url, context, next) {
   const id = findMutantId(url);
   if (id === undefined) return next(url, context);
   const path = findSource(url);

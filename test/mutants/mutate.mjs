@@ -1,10 +1,11 @@
 // Plants a bug of the catalogue: in this process, or in a package of its own for checks that need a command line.
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { register } from "node:module";
+import { registerHooks } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { mutateSources, root } from "./catalogue.mjs";
+import { load, resolve } from "./hooks.mjs";
 
 export { catalogue, root } from "./catalogue.mjs";
 
@@ -17,7 +18,7 @@ export function clean(path) {
 
 /** Returns a function like {@link clean} whose modules have the bug. They load once in a process, and no file is copied. */
 export function withBug(id) {
-  if (!hasHooks) register("./hooks.mjs", import.meta.url);
+  if (!hasHooks) registerHooks({ resolve, load });
   hasHooks = true;
   return (path) => import(`${pathToFileURL(join(root, "dist", path)).href}?mutant=${id}`);
 }

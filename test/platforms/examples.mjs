@@ -1,10 +1,9 @@
 // Every example with only Node.js programs must have one digest in two checkouts.
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { globSync } from "tinyglobby";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const IS_SCENARIO = /^nodes:|^export default defineScenario/m;
@@ -13,7 +12,7 @@ const HAS_REAL_PROGRAM =
 /** Its packages are not among those of a checkout. */
 const NEEDS_INSTALL = "examples/mqtt/**";
 
-const files = globSync("examples/**/*.{yaml,ts}", { cwd: root, ignore: ["**/node_modules/**", NEEDS_INSTALL] })
+const files = globSync("examples/**/*.{yaml,ts}", { cwd: root, exclude: ["**/node_modules/**", NEEDS_INSTALL] })
   .filter((file) => {
     const text = readFileSync(join(root, file), "utf8");
     const base = /^extends: (\S+)/m.exec(text)?.[1];

@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { globSync } from "tinyglobby";
+import { globSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
 /** Variables, and collections that start empty. */
@@ -8,7 +7,7 @@ const STATE =
 
 it("production code keeps no process-wide cache", () => {
   const found = globSync("src/{components,ports,live,programs}/**/*.ts", {
-    ignore: "src/programs/{lua,redis}/**",
+    exclude: ["src/programs/{lua,redis}/**"],
   }).flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(STATE)].map(([, variable, constant]) => `${file} ${variable ?? constant}`),
   );

@@ -1,9 +1,8 @@
 // An upgrade turns no red build green. `regressions` has services that got worse after a release had accepted their results, and that
 // release fails each of them. A cost of a row that runs differently since then is not comparable without a base.
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
 import { faultlineWarm } from "../e2e/in-process.ts";
 import { testFolder } from "../e2e/run-cli.ts";

@@ -1,12 +1,12 @@
 // Finds the migrations and seeds of a project whose start command does not run them.
 import { readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { globSync } from "tinyglobby";
+import { dirname, join, resolve } from "node:path";
 import { followCommand, type CommandEffect } from "./commands/follow.ts";
 import type { ShellContext } from "./commands/shell-context.ts";
 import { findDrizzleMigrations, findPrismaMigrations, findPrismaSeed } from "./commands/tools.ts";
 import { isFolder, listDependencies, readCode, readPackage } from "./files.ts";
 import { findRole } from "./processes.ts";
+import { globFiles } from "../../runner/files/glob-files.ts";
 
 const MIGRATE =
   /^((db|database|knex|typeorm|sequelize|prisma|drizzle)[:_-])?migrat(e|ions?)([:_-](run|latest|up|deploy|apply|prod))?$/;
@@ -88,7 +88,9 @@ function addVerb(action: CommandEffect): CommandEffect {
 }
 
 function findSql(folder: string, pattern: string): string | undefined {
-  return globSync(SQL_FOLDERS + pattern, { cwd: folder, absolute: true }).sort((a, b) => a.length - b.length)[0];
+  return globFiles(SQL_FOLDERS + pattern, folder)
+    .map((path) => resolve(folder, path))
+    .sort((a, b) => a.length - b.length)[0];
 }
 
 function hasSql(path: string): boolean {

@@ -10,7 +10,6 @@ export interface JsonAt {
 
 const STRING = String.raw`"[^"\\\n]*(?:\\.[^"\\\n]*)*"`;
 const BRACE_OR_STRING = new RegExp(`[{}]|${STRING}`, "g");
-const LONG_INTEGER_OR_STRING = new RegExp(String.raw`${STRING}|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])`, "g");
 const SEPARATORS = /[\s,]*/y;
 
 /** True if a text begins as a JSON history does. In EDN, no colon stands behind a key. */
@@ -55,10 +54,10 @@ function findEnd(text: string, start: number): number {
 
 function parse(event: string, line: number): Datum {
   // A double would round two different ids of 64 bits to the same number.
-  const keepDigits = (token: string): string =>
-    token.startsWith('"') || Number.isSafeInteger(Number(token)) ? token : `"${token}"`;
+  const keepDigits = (_key: string, value: unknown, { source = "" }: { source?: string } = {}): unknown =>
+    /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? source : value;
   try {
-    return JSON.parse(/\d{16}/.test(event) ? event.replace(LONG_INTEGER_OR_STRING, keepDigits) : event) as Datum;
+    return JSON.parse(event, /\d{16}/.test(event) ? keepDigits : undefined) as Datum;
   } catch {
     const [beginning = ""] = event.slice(0, 120).split("\n");
     throw new HistoryFormatError(line, `invalid JSON in the event that begins with ${beginning}`);

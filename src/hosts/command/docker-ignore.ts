@@ -1,7 +1,6 @@
 // The patterns of a `.dockerignore`, as Docker's manual on the build context defines them. They differ from those of Git: each starts at
 // the top, and an exception also reaches into a folder that is left out.
 import { posix } from "node:path";
-import escapeRegExp from "escape-string-regexp";
 
 const TOKEN = /\*\*\/?|\\.|\[(?:\\.|[^\]\\])+\]|./gs;
 
@@ -38,5 +37,5 @@ function toSource(token: string, offset: number, pattern: string): string {
   if (token === "*") return "[^/]*";
   if (token === "?") return "[^/]";
   if (token.length > 1 && token.startsWith("[")) return token;
-  return escapeRegExp(token.slice(-1));
+  return RegExp.escape(token.slice(-1));
 }

@@ -64,8 +64,7 @@ export class Boot {
   constructor(options: BootOptions) {
     const { hub, settings, journal, after } = (this.#options = options);
     this.index = hub.takeIndex();
-    let onBooted: (reason: undefined) => void;
-    const up = new Promise<undefined>((resolve) => (onBooted = resolve));
+    const { promise: up, resolve: onBooted } = Promise.withResolvers<undefined>();
     this.ended = Promise.resolve(after).then(async () => {
       if (this.#isOff && this.#requests.readableLength === 0) return "";
       const args = ["machine", "hub", String(hub.pid), "index", String(this.index), ...settings];

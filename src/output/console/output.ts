@@ -1,5 +1,5 @@
 import { isatty } from "node:tty";
-import picocolors from "picocolors";
+import { styleText } from "node:util";
 import { visibleText } from "../../text/visible-text.ts";
 
 /**
@@ -19,27 +19,27 @@ export function shown(text: string): string {
 
 const STDOUT = 1;
 
-/** The default of picocolors colours any pipe in CI and on Windows. */
+/** Unlike the default of `styleText`, this also obeys `--color` and `--no-color`. */
 function wantsColours({ NO_COLOR = "", FORCE_COLOR = "", TERM }: NodeJS.ProcessEnv): boolean {
   if (NO_COLOR !== "" || process.argv.includes("--no-color")) return false;
   if (FORCE_COLOR !== "") return FORCE_COLOR !== "0" && FORCE_COLOR !== "false";
   return process.argv.includes("--color") || (isatty(STDOUT) && TERM !== "dumb");
 }
 
-const colours = picocolors.createColors(wantsColours(process.env));
+const HAS_COLOURS = wantsColours(process.env);
 
-function coloured(format: (text: string) => string): (text: string) => string {
-  if (!colours.isColorSupported) return (text) => text;
-  return (text) => format(shown(text)).replaceAll(ESCAPE, OWN);
+function coloured(style: "bold" | "dim" | "red" | "green" | "yellow"): (text: string) => string {
+  if (!HAS_COLOURS) return (text) => text;
+  return (text) => styleText(style, shown(text), { validateStream: false }).replaceAll(ESCAPE, OWN);
 }
 
 /** Colours for text that goes through {@link stdout} and {@link stderr}, which alone make codes of them. */
 export const pc = {
-  bold: coloured(colours.bold),
-  dim: coloured(colours.dim),
-  red: coloured(colours.red),
-  green: coloured(colours.green),
-  yellow: coloured(colours.yellow),
+  bold: coloured("bold"),
+  dim: coloured("dim"),
+  red: coloured("red"),
+  green: coloured("green"),
+  yellow: coloured("yellow"),
 } as const;
 
 /** A stream of this process, as commands write to it. */

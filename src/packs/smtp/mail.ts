@@ -1,5 +1,4 @@
 // Reads a message as its recipient sees it: MIME parts (RFC 2045 and 2046) and encoded words (RFC 2047).
-import escapeRegExp from "escape-string-regexp";
 import { decodeText } from "../http/charsets.ts";
 import { decodeUtf8 } from "../http/wire.ts";
 
@@ -70,7 +69,7 @@ function listLeaves(entity: Entity, depth: number): Entity[] {
   if (depth > DEPTH_MAX) return [];
   if (isAttached(entity) || !findType(entity).startsWith("multipart/")) return [entity];
   const [, quoted, bare] = /;\s*boundary=(?:"([^"]+)"|([^;\s]+))/i.exec(findHeader(entity, "content-type") ?? "") ?? [];
-  const boundary = escapeRegExp(quoted ?? bare ?? "");
+  const boundary = RegExp.escape(quoted ?? bare ?? "");
   const [parts = ""] = entity.body.split(new RegExp(`\\r?\\n--${boundary}--`), 1);
   return parts
     .split(new RegExp(`(?:^|\\r?\\n)--${boundary}[ \\t]*\\r?\\n`))

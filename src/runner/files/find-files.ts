@@ -1,5 +1,4 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { createRequire } from "node:module";
 import { basename, dirname, resolve } from "node:path";
 import { decodeText } from "../../lab/scenario/decode-text.ts";
 import { fileKind, SCENARIO_FILES } from "../../lab/scenario/load-kinds.ts";
@@ -9,6 +8,7 @@ import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
 import { byCodeUnit } from "../../data/plain.ts";
 import { join, relative } from "../../text/paths.ts";
 import { isAcceptedFile } from "../../lab/scenario/accepted-path.ts";
+import { globFiles } from "./glob-files.ts";
 
 /** Files found by path, folder or pattern. */
 interface FoundFiles {
@@ -34,7 +34,7 @@ export function findFiles(paths: readonly string[]): FoundFiles {
     // A shell expands `scenarios/*` to these files too.
     if (isAcceptedFile(path) && paths.length > 1) continue;
     const found = statSync(path, { throwIfNoEntry: false });
-    const matched = found === undefined ? matches(path) : [];
+    const matched = found === undefined ? globFiles(path).filter(isCalledAsScenario) : [];
     if (found?.isFile() === true) {
       named.add(relative(".", path));
       scenarios.add(relative(".", path));
@@ -53,16 +53,6 @@ export function findFiles(paths: readonly string[]): FoundFiles {
   // A folder with the name of a scenario holds its data, as that of a kept finding does.
   const isSkipped = (file: string): boolean => !named.has(file) && !scenarios.has(`${dirname(file)}.yaml`);
   return { scenarios: [...scenarios], named, others: [...others].filter(isSkipped) };
-}
-
-function matches(pattern: string): string[] {
-  // Loaded only here, because most commands name files or folders.
-  const tinyglobby = createRequire(import.meta.url)("tinyglobby") as typeof import("tinyglobby");
-  if (!tinyglobby.isDynamicPattern(pattern)) return [];
-  return tinyglobby
-    .globSync(pattern, { ignore: "**/node_modules/**", expandDirectories: false })
-    .filter(isCalledAsScenario)
-    .toSorted(byCodeUnit);
 }
 
 /** Config files lie beside scenarios and are never listed as passed over. */

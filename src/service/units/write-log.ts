@@ -1,5 +1,4 @@
 // The writes of clients and services that can belong to a unit of work. What they mean is known only after the run, from its baseline.
-import escapeRegExp from "escape-string-regexp";
 import type { Access } from "../../trace/calls/access.ts";
 import type { Call, CallRequest } from "../../trace/calls/call.ts";
 import { listAnswerFields } from "../../trace/calls/fields.ts";
@@ -146,7 +145,7 @@ function nameOperation({ call, request }: Attempt): string {
   if (call.decoder.isForServices === true) return kind.replace(/\/\*(?=\/|$)/g, "/:id");
   const change = findChange(request);
   const name = (change?.place ?? change?.name ?? "").toLowerCase();
-  const at = kind.toLowerCase().search(new RegExp(`(?<![\\w$])${escapeRegExp(name)}(?![\\w$])`));
+  const at = kind.toLowerCase().search(new RegExp(`(?<![\\w$])${RegExp.escape(name)}(?![\\w$])`));
   if (site !== undefined || change === undefined || at < 0) return site ?? kind;
   const end = kind.indexOf(" ", at);
   const head = end < 0 ? kind : kind.slice(0, end);

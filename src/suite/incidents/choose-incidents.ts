@@ -1,5 +1,4 @@
 // Applies the key `incidents` of a scenario to the built-in list.
-import escapeRegExp from "escape-string-regexp";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readIncidentChoice, type OwnIncident } from "../../lab/scenario/suite-schema.ts";
@@ -78,7 +77,7 @@ export function matchesName(name: string, pattern: string): boolean {
 
 /** Each `*` becomes a group. */
 function toRegExp(pattern: string): RegExp {
-  const parts = pattern.split(/\*+/).map((part) => escapeRegExp(part));
+  const parts = pattern.split(/\*+/).map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join("(.*)")}$`);
 }
 

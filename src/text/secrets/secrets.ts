@@ -75,7 +75,7 @@ export class Secrets {
   declare(name: string, value: string): void {
     if (this.isAllowed(value) || value.includes(MASK)) return;
     if (value.length < LENGTH_MIN) {
-      const pattern = String.raw`(?<=\b${escapeRegExp(name)}\W{1,6})${escapeRegExp(value)}(?![A-Za-z\d])`;
+      const pattern = String.raw`(?<=\b${RegExp.escape(name)}\W{1,6})${RegExp.escape(value)}(?![A-Za-z\d])`;
       this.#shortPatterns.push(new RegExp(pattern, "g"));
       this.#short.add(value);
     }
@@ -91,7 +91,7 @@ export class Secrets {
     this.#words.add(value);
     this.#short.add(value);
     this.#shortPatterns.push(
-      new RegExp(String.raw`(?<![A-Za-z\d]|\d\.)${escapeRegExp(value)}(?![A-Za-z\d]|\.\d)`, "g"),
+      new RegExp(String.raw`(?<![A-Za-z\d]|\d\.)${RegExp.escape(value)}(?![A-Za-z\d]|\.\d)`, "g"),
     );
   }
 
@@ -232,10 +232,6 @@ function joinRanges(ranges: Range[]): Range[] {
     else joined[joined.length - 1] = [last[0], Math.max(last[1], to)];
   }
   return joined;
-}
-
-function escapeRegExp(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 }
 
 /** Applies a mask to every text in plain data, also to keys. Columns of numbers stay as they are. */

@@ -1,4 +1,3 @@
-import escapeRegExp from "escape-string-regexp";
 import { findStepType, type Step } from "./step.ts";
 
 /** Selects calls: `[FROM ->] TO OPERATION`, with `*` as a wildcard. */
@@ -80,7 +79,7 @@ export function createNodeMatcher(name: string, names: NodeNames): (node: string
 
 /** A part between two stars takes its first match for good. Otherwise the time to fail doubles with each star. */
 function toSource(text: string): string {
-  const parts = text.split(/\*+/).map(escapeRegExp);
+  const parts = text.split(/\*+/).map((part) => RegExp.escape(part));
   const toPart = (part: string, i: number): string =>
     i === parts.length - 1 ? `.*${part}` : `(?=(.*?${part}))(?:\\${i})`;
   return parts.map((part, i) => (i === 0 ? part : toPart(part, i))).join("");

@@ -6,9 +6,10 @@ import {
   chmodSync,
   chownSync,
   existsSync,
+  globSync,
   mkdirSync,
-  readdirSync,
   readFileSync,
+  readdirSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -16,7 +17,6 @@ import {
 import { connect, createServer, type AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { globSync } from "tinyglobby";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { findPostgres } from "../../../src/packs/stores/postgres/host/programs.ts";
 import { startServer } from "../../differential/postgres-server.ts";

@@ -1,7 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { globSync } from "tinyglobby";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { TEMPLATES } from "../../adopt/init/new-project.ts";
@@ -9,6 +8,7 @@ import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { sweep } from "../../../src/search/sweep/sweep.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { findPlanted, findPlantedInFiles, PLANTED } from "./planted.ts";
+import { globFiles } from "../../../src/runner/files/glob-files.ts";
 
 const folder = testFolder();
 const at = (path: string): string => join(folder.path, path);
@@ -33,7 +33,13 @@ const action = parse(readFileSync("action.yml", "utf8")) as { runs: { steps: Ste
 function listUploaded(steps: Steps): string[] {
   const { path = "" } = steps.find(({ uses }) => uses?.startsWith("actions/upload-artifact"))?.with ?? {};
   const patterns = path.replaceAll("${{ steps.run.outputs.reports }}", "reports");
-  return globSync(patterns.trim().split("\n"), { cwd: folder.path, absolute: true }).sort();
+  return globFiles(
+    patterns
+      .trim()
+      .split("\n")
+      .flatMap((pattern) => [pattern, `${pattern}/**`]),
+    folder.path,
+  ).map((file) => join(folder.path, file));
 }
 
 const reporters = (name: string): string =>

@@ -43,7 +43,7 @@ describe("text of users in the output", () => {
       .filter((name) => /^(cli|output)\/.*\.ts$/.test(name));
     const others = files.filter((name) => {
       const text = readFileSync(join("src", name), "utf8");
-      return /process\.(stdout|stderr)\.write|console\.|from "picocolors"/.test(text);
+      return /process\.(stdout|stderr)\.write|console\.|styleText/.test(text);
     });
     expect(others.toSorted()).toEqual(["cli/start.ts", "output/console/output.ts"]);
   });

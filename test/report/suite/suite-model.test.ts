@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { globSync } from "tinyglobby";
 import { incidentsHtml } from "../../../src/report/suite/incidents-html.ts";
 import { sumCounts } from "../../../src/report/suite/suite-model.ts";
 import { renderSuite } from "../../../src/report/suite/suite-page.ts";

@@ -1,7 +1,6 @@
 // Decides which commands of a shell script run. Nothing is executed: tests of variables and files are evaluated, and
 // every other condition is unknown.
 import { existsSync } from "node:fs";
-import escapeRegExp from "escape-string-regexp";
 import { interpolate } from "../../../lab/scenario/compose/interpolate.ts";
 import { changeFolder, locate, type ShellContext } from "./shell-context.ts";
 import { parseShell, type ShellCommand } from "../../../text/shell-words.ts";
@@ -208,7 +207,12 @@ function enterBranch(block: Block | undefined, words: string[], after: string): 
     if (/[$`]/.test(subject) || /[$[]/.test(pattern)) return undefined;
     const source = pattern
       .split("*")
-      .map((part) => part.split("?").map(escapeRegExp).join("."))
+      .map((part) =>
+        part
+          .split("?")
+          .map((text) => RegExp.escape(text))
+          .join("."),
+      )
       .join(".*");
     return new RegExp(`^${source}$`, "s").test(subject);
   };

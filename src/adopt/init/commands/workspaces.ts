@@ -1,7 +1,7 @@
 import { basename, dirname, join, resolve } from "node:path";
-import { globSync } from "tinyglobby";
 import { readYaml } from "../../../lab/scenario/load-yaml.ts";
 import { listAncestors, readPackage, readText } from "../files.ts";
+import { globFiles } from "../../../runner/files/glob-files.ts";
 
 /** The folders of the workspaces that a folder declares, in the order of their paths. */
 export function listWorkspaces(folder: string): string[] {
@@ -14,9 +14,7 @@ export function listWorkspaces(folder: string): string[] {
     .filter((pattern) => typeof pattern === "string")
     .map((pattern) => `${pattern.replace(/\/$/, "")}/package.json`);
   if (patterns.length === 0) return [];
-  return globSync(patterns, { cwd: folder, ignore: ["**/node_modules/**"] })
-    .sort()
-    .map((path) => resolve(folder, dirname(path)));
+  return globFiles(patterns, folder).map((path) => resolve(folder, dirname(path)));
 }
 
 /** The workspace that a package manager's filter names, by its package's name or its path. */

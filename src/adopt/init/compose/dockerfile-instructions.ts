@@ -1,6 +1,5 @@
 // Divides a Dockerfile into its instructions. Nothing is expanded here.
 import { Copy, DockerfileParser, Run } from "dockerfile-ast";
-import escapeRegExp from "escape-string-regexp";
 
 export interface HereDocument {
   readonly name: string;
@@ -31,7 +30,7 @@ export function listInstructions(source: string): Instruction[] {
   const dockerfile = DockerfileParser.parse(content);
   // Comments and empty lines between continued lines are dropped.
   const continuation = new RegExp(
-    `${escapeRegExp(dockerfile.getEscapeCharacter())}[ \\t]*(\\n([ \\t]*(#.*)?\\n)*|$)`,
+    `${RegExp.escape(dockerfile.getEscapeCharacter())}[ \\t]*(\\n([ \\t]*(#.*)?\\n)*|$)`,
     "g",
   );
   return dockerfile.getInstructions().map((instruction) => {

@@ -1,5 +1,4 @@
 // The words of a Dockerfile: quotes, escapes and variables, as "Environment replacement" in its reference describes them.
-import escapeRegExp from "escape-string-regexp";
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -55,6 +54,11 @@ function applyOperator(given: string | undefined, operator: string, word: string
 function toSource(pattern: string, star: string): string {
   return pattern
     .split("*")
-    .map((part) => part.split("?").map(escapeRegExp).join("."))
+    .map((part) =>
+      part
+        .split("?")
+        .map((text) => RegExp.escape(text))
+        .join("."),
+    )
     .join(star);
 }

@@ -1,7 +1,7 @@
-import { basename, delimiter, dirname, join, resolve } from "node:path";
-import { globSync } from "tinyglobby";
+import { basename, delimiter, dirname, join } from "node:path";
 import { formatPath, isFile, readCode, readText } from "../files.ts";
 import { readComposeEnv } from "../../../lab/scenario/compose/env-syntax.ts";
+import { globFiles } from "../../../runner/files/glob-files.ts";
 
 /** Names that Compose looks for, in its order. */
 const NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
@@ -69,11 +69,8 @@ function listOthers(folder: string, depth: number): string[] {
     path.split("/").length +
     (/test|\bci\b|e2e|prod|integration/i.test(path) ? 3 : 0) +
     (STORE_IMAGE.test(readText(path) ?? "") ? 0 : 0.5);
-  return globSync(patterns, {
-    cwd: resolve(folder),
-    ignore: ["**/node_modules/**", "**/*.override.*"],
-    deep: depth + 1,
-  })
+  return globFiles(patterns, folder)
+    .filter((path) => !/\.override\.[^/]*$/.test(path))
     .sort((a, b) => rank(a) - rank(b) || a.length - b.length || (a < b ? -1 : 1))
     .map((path) => join(folder, path))
     .filter((path) => [STORE_IMAGE, OTHER_DATABASE].some((pattern) => pattern.test(readText(path) ?? "")));

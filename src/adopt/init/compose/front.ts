@@ -1,10 +1,10 @@
 // The way of a request into a Compose stack: the proxy that receives it, and the service behind that.
 import { join } from "node:path";
-import { globSync } from "tinyglobby";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { isFolder, readCode } from "../files.ts";
 import { ADMIN_PAGE } from "../project.ts";
 import { listCopies, readImage } from "./dockerfile.ts";
+import { globFiles } from "../../../runner/files/glob-files.ts";
 
 /** A service by its name in the Compose file. */
 export type NamedService = readonly [name: string, service: Service];
@@ -47,6 +47,6 @@ export function chooseFront(servers: readonly NamedService[], gateway: Gateway |
 }
 
 function readConfig(path: string): string[] {
-  const files = isFolder(path) ? globSync("**/*", { cwd: path, deep: 2 }).map((name) => join(path, name)) : [path];
+  const files = isFolder(path) ? globFiles("{,*/,*/*/}*", path).map((name) => join(path, name)) : [path];
   return files.map((file) => readCode(file).replace(/#.*/g, ""));
 }

@@ -1,9 +1,9 @@
 // Many Compose files name their application as a published image. That image is built from this repository.
 import { basename, join } from "node:path";
-import { globSync } from "tinyglobby";
 import { isFile, readPackage } from "../files.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { readImage, type ContainerImage } from "./dockerfile.ts";
+import { globFiles } from "../../../runner/files/glob-files.ts";
 
 /** Products that are often found beside an application. */
 const OTHER_PRODUCT =
@@ -49,11 +49,7 @@ export function readOwnImage(project: string): ContainerImage {
   const read = (dockerfile: string): ContainerImage =>
     readImage({ build: { context: project, dockerfile }, folder: project });
   const rank = (path: string): number => (basename(path) === "Dockerfile" ? 0 : /dev/i.test(path) ? 2 : 1);
-  const paths = globSync("{,*/,*/*/}{Dockerfile,*.Dockerfile,Dockerfile.*}", {
-    cwd: project,
-    ignore: ["**/node_modules/**"],
-    deep: 3,
-  })
+  const paths = globFiles("{,*/,*/*/}{Dockerfile,*.Dockerfile,Dockerfile.*}", project)
     .filter((path) => !/test|e2e|example|container|docs?\//i.test(path))
     .sort((a, b) => rank(a) - rank(b) || a.length - b.length || (a < b ? -1 : 1));
   // A Dockerfile beside a package.json builds that package, with its folder as the context.

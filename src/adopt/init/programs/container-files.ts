@@ -1,11 +1,10 @@
 // The files of a container on a command node. That node has a copy of one folder of the project at /app, wherever the image has it.
 import { existsSync } from "node:fs";
 import { basename, join, posix } from "node:path";
-import { globSync } from "tinyglobby";
-import escapeRegExp from "escape-string-regexp";
 import { isBelow, isInside } from "../../../data/folders.ts";
 import type { Copy } from "../commands/shell-context.ts";
 import { formatPath, isFile, isFolder } from "../files.ts";
+import { globFiles } from "../../../runner/files/glob-files.ts";
 
 const APP = "/app";
 /** A node has these folders already, or may only read them. */
@@ -48,7 +47,7 @@ export class ContainerFiles {
   /** Leads the paths in an argument or a variable to /app, where the program may also write. */
   translate(text: string): string {
     if (this.#target === "/") return text;
-    const target = escapeRegExp(this.#target);
+    const target = RegExp.escape(this.#target);
     return text.replace(new RegExp(`(?<=^|[\\s=:,]|:///?)${target}(?=$|[/\\s:,])(?<!://[^/]*)`, "g"), APP);
   }
 
@@ -90,14 +89,14 @@ export class ContainerFiles {
 }
 
 function expandCopy({ source, target, isIntoFolder = false, isMount = false }: Copy): Copy[] {
-  const pattern = /^([^*?]*[\\/])(.*[*?].*)$/.exec(source);
-  const matches = pattern
-    ? globSync((pattern[2] ?? "").replaceAll("\\", "/"), { cwd: pattern[1] ?? "" }).map((name) =>
-        join(pattern[1] ?? "", name),
-      )
-    : [];
+  const [, folder = "", rest] = /^([^*?]*[\\/])(.*[*?].*)$/.exec(source) ?? [];
+  const pattern = rest?.replaceAll("\\", "/");
+  const matches =
+    pattern === undefined
+      ? []
+      : globFiles(pattern.endsWith("*") ? pattern : `${pattern}{,/**}`, folder).map((name) => join(folder, name));
   const path = target.replace(/(?<=.)\/$/, "");
-  return (matches.length > 0 ? matches.sort() : [source]).map((file) => {
+  return (matches.length > 0 ? matches : [source]).map((file) => {
     const keepsName = isIntoFolder && (isFile(file) || !existsSync(file));
     return { source: file, target: keepsName ? posix.join(path, basename(file)) : path, isMount };
   });

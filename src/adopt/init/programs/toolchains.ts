@@ -1,7 +1,6 @@
 // What the tools of other languages leave in a project, and the commands that make it.
 import { closeSync, existsSync, openSync, readdirSync, readSync } from "node:fs";
 import { basename, join, posix } from "node:path";
-import { globSync } from "tinyglobby";
 import { isInside } from "../../../data/folders.ts";
 import { shellWord } from "../../../results/replay-line.ts";
 import { isPlainWord } from "../../../text/shell-words.ts";
@@ -9,6 +8,7 @@ import { listCopiedPaths } from "../commands/shell-context.ts";
 import type { BuildCommand } from "../compose/build-commands.ts";
 import { maskArguments } from "../compose/variables.ts";
 import { formatPath, isFile, isFolder, listAncestors, readCode } from "../files.ts";
+import { globFiles } from "../../../runner/files/glob-files.ts";
 
 /** The usual places of a compiled program. */
 const OUTPUT_FOLDERS = [".", "bin", "build", "dist", "out", "target/release", "target/debug"];
@@ -226,10 +226,7 @@ function toGoBuild(command: BuildCommand, code: CodeFolder, file: string): strin
   const usual = `./cmd/${basename(file)}`;
   const sources = packages.flatMap((source) => {
     if (source.endsWith("...")) return isFolder(join(code.folder, usual)) ? usual : ".";
-    if (source.includes("*"))
-      return globSync(source, { cwd: code.folder })
-        .filter((name) => !name.endsWith("_test.go"))
-        .sort();
+    if (source.includes("*")) return globFiles(source, code.folder).filter((name) => !name.endsWith("_test.go"));
     const own = source.startsWith("/") ? locateInProject(source, command, code) : undefined;
     return own === undefined ? source : formatLocalPath(code.folder, own);
   });

@@ -2,11 +2,11 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { globSync } from "tinyglobby";
 import { readLayer } from "../../init/environment.ts";
 import { readProjectCode } from "../../project-code.ts";
 import { isInCode } from "../secrets.ts";
 import type { Variables } from "../service.ts";
+import { globFiles } from "../../../runner/files/glob-files.ts";
 
 const EXAMPLE = /example|sample|template|dist$|defaults$/;
 
@@ -23,10 +23,7 @@ export function listIgnored(paths: readonly string[]): string[] {
 
 /** The files that a service may read with dotenv or the like, from its folder. */
 export function listEnvFiles(folder: string): { readonly shared: string[]; readonly local: string[] } {
-  const files = globSync(["{,*/,*/*/}.env{,.*}", "{,*/,*/*/}*.env"], {
-    cwd: folder,
-    ignore: "**/node_modules/**",
-  }).sort();
+  const files = globFiles(["{,*/,*/*/}.env{,.*}", "{,*/,*/*/}*.env"], folder);
   const tracked = new Set(askGit(folder, ["ls-files", "-z"]));
   const isShared = (file: string): boolean => tracked.has(file) || EXAMPLE.test(basename(file));
   return { shared: files.filter(isShared), local: files.filter((file) => !isShared(file)) };
@@ -45,7 +42,7 @@ export function readLocalVariables(folder: string, mode = "development"): Variab
 /** @returns a test for values that the project already shows to everyone who clones it. */
 export function createPublicTest(): (value: string) => boolean {
   const code = readProjectCode();
-  const settings = [...listEnvFiles(".").shared, ...globSync(["package.json", "*compose*.y{,a}ml"])];
+  const settings = [...listEnvFiles(".").shared, ...globFiles(["package.json", "*compose*.y{,a}ml"])];
   const words = new Set(settings.flatMap((file) => readFileSync(file, "utf8").split(/[\s"'=:@]+/)));
   const values = new Set(listEnvFiles(".").shared.flatMap((file) => Object.values(readLayer(file).exact)));
   return (value) => words.has(value) || values.has(value) || isInCode(value, code) || code.includes(`:${value}@`);

@@ -17,7 +17,6 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, posix, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import escapeRegExp from "escape-string-regexp";
 import { isBelow, isInside } from "../../../data/folders.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 
@@ -300,6 +299,6 @@ function readSuffix(url: string): string {
 function replaceFolders(text: string, folders: ReadonlyMap<string, string>): string {
   const names = [...folders.keys()].filter((name) => text.includes(name)).sort((a, b) => b.length - a.length);
   if (names.length === 0) return text;
-  const choices = names.map(escapeRegExp).join("|");
+  const choices = names.map((name) => RegExp.escape(name)).join("|");
   return text.replace(new RegExp(`(?<![\\w/.-])(?:${choices})(?![\\w-])`, "g"), (name) => folders.get(name) ?? name);
 }

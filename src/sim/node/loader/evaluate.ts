@@ -13,14 +13,11 @@ interface Evaluation {
   pendingDependencies: number;
   readonly asyncParents: EsModule[];
   /** Set on the root of a cycle while a caller waits for it. */
-  promise: Deferred | undefined;
+  promise: PromiseWithResolvers<void> | undefined;
 }
 
-interface Deferred {
-  readonly promise: Promise<void>;
-  readonly resolve: () => void;
-  readonly reject: (reason: unknown) => void;
-}
+/** A program may replace the global with a library that lacks `withResolvers`. */
+const NativePromise = Promise;
 
 /**
  * Evaluates the ES modules of one process in the specified order, including top-level await.
@@ -46,7 +43,7 @@ export class Evaluator {
       throw reason;
     }
     if (state.asyncOrder === undefined) return undefined;
-    state.promise = createDeferred();
+    state.promise = NativePromise.withResolvers();
     return state.promise.promise;
   }
 
@@ -176,12 +173,4 @@ export class Evaluator {
     for (const parent of state.asyncParents) this.#rejected(parent, reason);
     state.promise?.reject(reason);
   }
-}
-
-function createDeferred(): Deferred {
-  let ends: Omit<Deferred, "promise"> | undefined;
-  const promise = new Promise<void>((resolve, reject) => {
-    ends = { resolve, reject };
-  });
-  return { promise, ...(ends as Omit<Deferred, "promise">) };
 }

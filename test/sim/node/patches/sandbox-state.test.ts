@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { globSync } from "tinyglobby";
+import { globSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { sandbox } from "../../../../src/sim/node/patches/sandbox.ts";
 
@@ -34,7 +33,7 @@ describe("the sandbox", () => {
 
   it("is the only module-level state of the simulator, apart from tables of a pure function", () => {
     const isState = /^(?:export )?(?:let |const [a-z]\w*(?::[^=]+)? = (?:new (?:Map|Set)\b|\[\];))/m;
-    const files = globSync("src/sim/**/*.ts", { ignore: "src/sim/faults/**" });
+    const files = globSync("src/sim/**/*.ts", { exclude: ["src/sim/faults/**"] });
     expect(files.filter((file) => isState.test(readFileSync(file, "utf8")))).toEqual([
       "src/sim/network/distributions.ts",
     ]);

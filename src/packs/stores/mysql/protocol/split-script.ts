@@ -1,4 +1,3 @@
-import escapeRegExp from "escape-string-regexp";
 import { findClosing, OPENING } from "./dialect.ts";
 
 /** The first line of a dump of MariaDB, a command for its client. */
@@ -40,7 +39,7 @@ export function* splitScript(script: string): Generator<ScriptStep> {
 
 /** Groups: the end of a statement. Any other match opens a quoted text or a comment. */
 function createMarks(delimiter: string): RegExp {
-  return new RegExp(String.raw`(${escapeRegExp(delimiter)}|\\[gG])|${OPENING.source}`, "g");
+  return new RegExp(String.raw`(${RegExp.escape(delimiter)}|\\[gG])|${OPENING.source}`, "g");
 }
 
 function findDelimiter(script: string, marks: RegExp, from: number): { readonly start: number; readonly end: number } {
