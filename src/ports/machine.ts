@@ -15,6 +15,8 @@ export interface MachineEnv {
   readonly kernelRevision?: number | undefined;
   /** Sends to the service of the same protocol on another machine, or on this one. */
   send(to: NodeId, message: Message): void;
+  /** @internal True if this machine's own network has nobody who answers ARP for a node or an address. */
+  isGone?(peer: string): boolean;
   /** Runs work in an event of the process: late when it is paused, never when it has ended. Calls keep order. */
   wake(work: () => void): void;
   /** Performs a system call of the process at the time of its own clock: see `Scheduler.inTurn`. */

@@ -35,6 +35,8 @@ export interface TcpListenOptions {
   readonly isLocal?: boolean;
   /** With `isLocal`: the one address that it accepts. Listeners of different addresses can share a port. */
   readonly address?: string | undefined;
+  /** `SO_REUSEPORT`: other listeners with this option may have the same port, and each gets some of the connections. */
+  readonly isShared?: boolean;
   /** Path of the Unix socket that it stands for. */
   readonly path?: string;
   /** Called in an event of the process for each connection that enters the accept queue. */

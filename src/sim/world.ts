@@ -192,11 +192,6 @@ export class SimWorld {
     return this.node(id).kill();
   }
 
-  /** Gives a node another IP address. */
-  moveAddress(id: string): void {
-    Hosts.of(this.network.ids).move(this.node(id).id);
-  }
-
   /** Starts a node again that is down, as its next incarnation; the event is scheduled at this moment. */
   restart(id: NodeId): boolean {
     return this.node(id).start("restart");

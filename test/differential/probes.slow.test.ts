@@ -4,10 +4,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runScenario } from "../../src/runner/run-scenario.ts";
+import type { FaultText } from "../../src/sim/faults/registry.ts";
 import { Hosts } from "../../src/sim/tcp/hosts.ts";
 
 const FOLDER = join(import.meta.dirname, "probes");
-const CUT = { kind: "partition", shape: "isolate", node: "srv", at: "800ms", for: "14400ms" } as const;
+/** What `record.sh` does to the server's machine during a probe. */
+const FAULTS: Readonly<Record<string, FaultText[]>> = {
+  cut: [{ kind: "partition", shape: "isolate", node: "srv", at: "800ms", for: "14400ms" }],
+  moved: [{ kind: "restart", node: "srv", newAddress: true, at: "800ms", down: "100ms" }],
+};
 
 /** The simulator's answers where they are not those of Linux. docs/reference/limits.md names each. */
 const DIFFERENCES: Readonly<Record<string, string>> = {
@@ -31,30 +36,41 @@ function readExpected(name: string): string[] {
     });
 }
 
+/** Runs a probe twice, because no state of Node.js may survive a run. */
 async function readAnswers(name: string, seed: string): Promise<string[]> {
+  const first = await runProbe(name, seed);
+  expect(await runProbe(name, seed)).toEqual(first);
+  return first.answers;
+}
+
+async function runProbe(name: string, seed: string): Promise<{ digest: string; answers: string[] }> {
   const run = join(FOLDER, `${name}.cjs`);
   const PEER = Hosts.of(["srv", "cli"]).addressOf("srv") as string;
-  const { trace } = await runScenario(
+  const { trace, result } = await runScenario(
     {
       name,
       nodes: [
         { name: "srv", run, env: { ROLE: "server" } },
         { name: "cli", run, env: { ROLE: "client", PEER }, restart: "no" },
       ],
-      faults: name === "cut" ? [CUT] : [],
-      duration: "40s",
+      faults: FAULTS[name] ?? [],
+      duration: "100s",
       checks: [],
     },
     { seed, keepTrace: true },
   );
-  return Array.from({ length: trace?.count ?? 0 }, (_, id) => trace?.record(id))
+  const answers = Array.from({ length: trace?.count ?? 0 }, (_, id) => trace?.record(id))
     .flatMap((record) => (record?.kind === "point" && record.name === "stdout" ? String(record.fields["text"]) : []))
     .map((line) => withWholeSeconds(line.trimEnd().replace(/^P /, "")));
+  return { digest: result.digest, answers };
 }
 
-it.each(["udp", "tcp", "fs", "time", "cut"])("answers the probes of %s as Node.js on Linux does", async (name) => {
-  expect(await readAnswers(name, "1")).toEqual(readExpected(name));
-});
+it.each(["udp", "tcp", "fs", "time", "cut", "moved", "group"])(
+  "answers the probes of %s as Node.js on Linux does",
+  async (name) => {
+    expect(await readAnswers(name, "1")).toEqual(readExpected(name));
+  },
+);
 
 // When a session ends, the seed decides whether its GOAWAY arrives together with the last data and with the FIN.
 it("answers the probes of WebSocket and HTTP/2 as Node.js on Linux does, and their races with some seed", async () => {

@@ -105,6 +105,17 @@ export class Box extends CoreForkServer {
     fs.chmodSync(this.root + name, 0o755);
   }
 
+  /** Corrects the machine's own line of `/etc/hosts`, as Docker does when a container gets another address. */
+  changeAddress(change: { readonly old: string; readonly next: string }): void {
+    const name = "/etc/hosts";
+    const path = this.root + name;
+    if (followLinksIn(this.root, name) !== name || findStatus(path)?.isFile() !== true) return;
+    const lines = fs.readFileSync(path, "latin1").split("\n");
+    const changed = lines.map((line) => line.replace(/^\S+/, (word) => (word === change.old ? change.next : word)));
+    fs.writeFileSync(path, changed.join("\n"), "latin1");
+    fs.utimesSync(path, CONSTANT_TIME, CONSTANT_TIME);
+  }
+
   /** Leaves the keys and values that the next boot reads. */
   writeSettings(settings: readonly (readonly [string, string | number])[]): void {
     const words = settings.flat();

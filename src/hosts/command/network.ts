@@ -169,7 +169,8 @@ export class GuestNetwork {
   }
 
   #connect({ id, a: port, x: address }: Reply): void {
-    const node = this.#hosts.machineAt(formatAddress(address));
+    const dotted = formatAddress(address);
+    const node = this.#hosts.isVacant(dotted) ? dotted : this.#hosts.machineAt(dotted);
     const socket = node === undefined ? "EHOSTUNREACH" : this.#host.machine.service(tcp).connect(node, port);
     if (typeof socket !== "string") return void this.#adopt(id, socket);
     // A failure within the same instant would let a loop of connects stop the clock.
@@ -203,7 +204,7 @@ export class GuestNetwork {
 
   #bind(number: number): () => void {
     const stack = this.#host.machine.service(udp);
-    const port = stack.bind({ port: number, address: ANY });
+    const port = stack.bind({ port: number, address: ANY, isInEveryGroup: true });
     if (typeof port === "string") return () => undefined;
     port.onReady = () => this.#receiveDatagram(port);
     return () => stack.close(port);

@@ -116,7 +116,12 @@ export function checkerRequest(
       foundRule: scenario.found?.rule ?? scenario.found?.fingerprint.split(":")[0],
       generatedFaults: scenario.found?.generated ?? [],
       isStrict: scenario.strict === true,
-      network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
+      network: {
+        latencyUsHigh: Math.max(
+          ...[scenario.network, ...(scenario.network.links ?? [])].map(({ latency }) => highLatency(latency)),
+        ),
+        lossPpm: scenario.network.loss,
+      },
     },
   };
 }

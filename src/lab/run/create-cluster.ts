@@ -1,5 +1,6 @@
 import { SimWorld, type SimWorldOptions } from "../../sim/world.ts";
 import type { Kernel, KernelOptions } from "../../sim/kernel/kernel.ts";
+import { listSiteLinks } from "../scenario/sites.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
@@ -42,6 +43,7 @@ export function createCluster(scenario: Scenario, parts: ClusterParts): SimWorld
     epochMs,
     network: {
       latency: network.latency,
+      links: listSiteLinks(scenario),
       dnsLatency: network.dns ?? network.latency,
       lossPpm: network.loss,
       duplicatePpm: network.duplicate,

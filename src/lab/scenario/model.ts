@@ -23,8 +23,23 @@ export const SCENARIO_NAME = /^[a-z0-9][a-z0-9-]{0,63}$/;
 
 export type { PlainConfig };
 
+const siteSchema = z.union([z.string(), z.array(z.string()).min(1)]);
+
+const siteLinkSchema = z.strictObject({
+  between: z
+    .tuple([siteSchema, siteSchema])
+    .describe("The two sites. Each is a node, a group, the prefix of a workload's clients, or a list of those."),
+  latency: latencySchema.describe("Latency of messages between the two sites, in each direction."),
+});
+
 const networkSchema = z.strictObject({
   latency: latencySchema.prefault({ logNormal: { median: "2ms", p99: "12ms" } }).describe("Latency of messages."),
+  links: z
+    .array(siteLinkSchema)
+    .optional()
+    .describe(
+      "Links with a latency of their own, such as `{ between: [[n1, n2], n3], latency: { constant: 40ms } }`. The last entry for a link counts.",
+    ),
   dns: latencySchema.optional().describe("Duration of a DNS look-up; default as `latency`."),
   loss: shareSchema().prefault("0%").describe("Share of lost messages."),
   duplicate: shareSchema().prefault("0%").describe("Share of messages that arrive twice."),

@@ -21,18 +21,6 @@ export function checkUpgrades(scenario: Scenario, runsFile: (program: string) =>
     env: { isAble: (group: NodeGroup) => isFile(group) || isCommand(group), keys: "`run`, `command` or `image`" },
   };
   return scenario.faults.flatMap((fault, i): Problem[] => {
-    if (fault.kind === "restart" && fault.newAddress === true && scenario.nodes.some(isCommand)) {
-      const message =
-        "newAddress is not simulated beside nodes with command or image, which keep the addresses of their start.";
-      return [
-        {
-          code: "SCENARIO_FAULT_REFUSED",
-          path: ["faults", i, "newAddress"],
-          message,
-          expected: "only nodes with run or program",
-        },
-      ];
-    }
     if ((fault.kind !== "restart" && fault.kind !== "rolling-restart") || !isUpgrade(fault)) return [];
     const missing = fault.run === undefined ? [] : missingFile(fault.run, ["faults", i, "run"]);
     const targets = targetsOf(fault, scenario.catalog.faultKinds).flat();

@@ -20,6 +20,7 @@ import { observedStates } from "./observe-schema.ts";
 import { stateSources } from "./state-sources.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { checkReferences, checkWorkloadTargets } from "./references.ts";
+import { checkSites } from "./sites.ts";
 import { checkUpgrades } from "./upgrades.ts";
 import { checkRefusals, type RefusedFaults } from "./check-refusals.ts";
 import { missingFile, missingPaths, type PathSetting } from "./run-files.ts";
@@ -348,6 +349,7 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
       ...configOf(programs.get(entry.program), entry.config, ["nodes", i, "config"], entry),
     ]),
     ...checkClusters(scenario),
+    ...checkSites(scenario),
     ...scenario.workload.flatMap(({ kind, run, config, fields }, i) => [
       ...(run === undefined ? checkName("workload", kind, workloads.keys(), ["workload", i, "kind"]) : []),
       ...(run !== undefined || workloads.has(kind)

@@ -172,7 +172,7 @@ export class ClientConnection {
     const { failure, isAtEnd, bytesAcknowledged } = this.#socket;
     if (this.#requestAt < 0) this.#fail(failure ?? CLOSED, false);
     else if (!isAtEnd || bytesAcknowledged > this.#requestAt) this.#fail(isAtEnd ? CLOSED : (failure ?? CLOSED), true);
-    else if (failure !== undefined) this.#fail(CLOSED, failure === "ETIMEDOUT");
+    else if (failure !== undefined) this.#fail(CLOSED, failure === "ETIMEDOUT" || failure === "EHOSTUNREACH");
     else if (this.#resetWait === undefined) {
       this.#resetWait = this.#env.timers.create("reset of a closed connection", () => this.#fail(CLOSED, true));
       this.#resetWait.arm(RESET_WAIT_MS);

@@ -9,12 +9,20 @@ export interface NetworkConfig {
   /** Duration of a DNS look-up; default none. */
   readonly dnsLatency?: LatencySpec;
   readonly latency: LatencySpec;
+  /** Links with a latency of their own, in both directions. The last entry for a link counts. */
+  readonly links?: readonly SiteLink[];
   /** Probabilities of a message, parts per million. */
   readonly lossPpm: number;
   readonly duplicatePpm: number;
   readonly reorderPpm: number;
   /** Extra delay of a reordered message, by which later ones overtake it. */
   readonly reorderBy: Micros;
+}
+
+/** The links between two sites. */
+export interface SiteLink {
+  readonly between: readonly [readonly NodeId[], readonly NodeId[]];
+  readonly latency: LatencySpec;
 }
 
 /** A stale DNS entry. */

@@ -1,6 +1,6 @@
 // The network: datagrams over a directed link between each pair of machines.
 //
-// Models: latency distributions, loss, duplication, reordering, corruption, partitions, black holes, holds, bandwidth,
+// Models: latency distributions, also for single links, loss, duplication, reordering, corruption, partitions, black holes, holds, bandwidth,
 // bounded queues and stale DNS entries.
 // Omits: routers, shared links, MTU and fragmentation, and ICMP. Links do not affect each other, and loopback never
 // fails.
@@ -28,6 +28,7 @@ import { HeldMessages } from "./held-messages.ts";
 import { measureWireBytes } from "./link-bandwidth.ts";
 import { findLinkState, type LinkEffect, type NetworkConfig, type StaleName } from "./link-effect.ts";
 import { LinkEffects } from "./link-effects.ts";
+import { Hosts } from "../tcp/hosts.ts";
 import { PlainCheck } from "./plain-check.ts";
 import { ResolverFaults } from "./resolver-faults.ts";
 import type { LinkPeriod } from "../../trace/annotations.ts";
@@ -44,6 +45,8 @@ export interface Address {
 /** A machine on the network. */
 export interface Host extends Address {
   readonly state: "down" | "up" | "paused";
+  /** True from a power loss until the next boot. */
+  readonly hasLostPower: boolean;
   /** The record of the last restart of its process, −1 before one. Earlier messages were for another process. */
   readonly restarted: RecordId;
   /** Receives messages for the operating system, such as TCP segments; absent while no machine has a service. */
@@ -92,6 +95,8 @@ export class SimNetwork {
   readonly #rng: Rng;
   readonly #config: NetworkConfig;
   readonly #latency: LatencySampler;
+  /** The latencies of the links between sites, by link. */
+  readonly #siteLatencies = new Map<number, LatencySampler>();
   readonly #check: PlainCheck | undefined;
   readonly ids: readonly NodeId[];
   readonly resolvers: ResolverFaults;
@@ -130,6 +135,12 @@ export class SimNetwork {
     this.#bits = 32 - Math.clz32(options.ids.length - 1);
     this.#mask = (1 << this.#bits) - 1;
     const links = options.ids.length << this.#bits;
+    for (const { between, latency } of options.config.links ?? []) {
+      const sampler = compileLatency(latency);
+      for (const from of between[0])
+        for (const to of between[1])
+          this.#siteLatencies.set(this.#findLink(from, to), sampler).set(this.#findLink(to, from), sampler);
+    }
     this.#effects = new LinkEffects(links);
     const { lossPpm, duplicatePpm, reorderPpm } = options.config;
     this.#isReliable = lossPpm === 0 && duplicatePpm === 0 && reorderPpm === 0;
@@ -188,7 +199,7 @@ export class SimNetwork {
       this.#scheduleArrival(link, sent, message, 0);
       return;
     }
-    const delay = this.#latency(this.#latencies.uint32(link));
+    const delay = this.#findLatency(link)(this.#latencies.uint32(link));
     if (this.#effects.isAffected(link)) this.#sendWithEffects(this.#effects.on(link), link, sent, message, delay);
     else if (this.#isReliable) this.#scheduleArrival(link, sent, message, delay);
     else this.#sendLossy(link, sent, message, delay);
@@ -206,7 +217,7 @@ export class SimNetwork {
       effect,
       random: this.#rng.stream(`faults/${effect.fault}/${from}>${to}`),
       copyRandom: this.#copyStream(link, `faults/${effect.fault}`),
-      latency: this.#latency,
+      latency: this.#findLatency(link),
       reorderBy: this.#config.reorderBy,
     });
     const wasCut = this.#effects.isCut(link);
@@ -240,6 +251,17 @@ export class SimNetwork {
   /** True if no fault cuts this link now. */
   isUp(from: NodeId, to: NodeId): boolean {
     return !this.#effects.isCut(this.#findLink(from, to));
+  }
+
+  /** {@link NetworkInterface}. ARP does not reach another site, whose router stays silent. */
+  isGone(from: number, peer: string): boolean {
+    const to = this.indexOf(peer);
+    if (to < 0) return Hosts.of(this.ids).isVacant(peer);
+    return (this.#hosts[to] as Host).hasLostPower && !this.#siteLatencies.has((from << this.#bits) | to);
+  }
+
+  #findLatency(link: number): LatencySampler {
+    return this.#siteLatencies.size === 0 ? this.#latency : (this.#siteLatencies.get(link) ?? this.#latency);
   }
 
   #countUnroutable(from: NodeId, toName: string): void {
@@ -442,7 +464,7 @@ export class SimNetwork {
     base.isLost = chances.chance(link, lossPpm);
     const isCopied = chances.chance(link, duplicatePpm);
     if (chances.chance(link, reorderPpm)) base.delay += reorderBy;
-    base.copyDelay = isCopied ? this.#latency(this.#copyStream(link, "network").uint32()) : -1;
+    base.copyDelay = isCopied ? this.#findLatency(link)(this.#copyStream(link, "network").uint32()) : -1;
     return base;
   }
 

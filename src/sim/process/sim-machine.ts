@@ -221,6 +221,7 @@ export class SimMachine implements HostSystem, TimerHost {
         host.onSent();
         network.send(host.index, network.indexOf(to), to, message);
       },
+      isGone: (peer) => network.isGone(host.index, peer),
       onListen: (port) => host.onListen(port),
       inTurn: (effect) => host.inTurn(effect),
       wake: (work) => {

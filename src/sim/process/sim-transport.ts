@@ -9,6 +9,8 @@ export interface NetworkInterface {
   indexOf(name: string): number;
   /** Resolves a name for the node with the index `from`. */
   resolve(from: number, name: string): NodeId | undefined;
+  /** True if ARP finds nobody for a node or an address, on the network of the node with the index `from`. */
+  isGone(from: number, peer: string): boolean;
   /** Sees each message of a program before it is sent. It may end the sender's process. */
   readonly onSend?: ((from: NodeId, to: NodeId, message: Message) => void) | undefined;
   readonly resolvers: ResolverFaults;

@@ -2,6 +2,7 @@ import type { MachineEnv } from "../../ports/machine.ts";
 import type { NodeId } from "../../ports/node-id.ts";
 import type { Timer } from "../../ports/timers.ts";
 import { KeepAlive } from "./keep-alive.ts";
+import type { Neighbours } from "./neighbours.ts";
 import { ReceiveBuffer } from "./receive-buffer.ts";
 import { SendBuffer } from "./send-buffer.ts";
 import { hasData, type DataSegment, type Segment } from "./segment.ts";
@@ -19,7 +20,7 @@ const SYN_TIMEOUT_MS = 1_000;
 const SYN_LINEAR_TIMEOUTS = 4;
 
 /** The errno that ended a connection. */
-export type Failure = "ECONNREFUSED" | "ECONNRESET" | "EPIPE" | "ETIMEDOUT";
+export type Failure = "ECONNREFUSED" | "ECONNRESET" | "EPIPE" | "ETIMEDOUT" | "EHOSTUNREACH";
 
 export interface Endpoint {
   readonly peer: NodeId;
@@ -38,6 +39,7 @@ export interface ConnectionHost {
         run(operation: () => void): void;
       }
     | undefined;
+  readonly neighbours: Neighbours;
   /** A passive open completed its handshake. @returns false if the accept queue did not take it. */
   onEstablished(connection: Connection): boolean;
   /** The connection entered CLOSED or TIME_WAIT. */
@@ -69,6 +71,10 @@ export class Connection implements Endpoint {
   address: string | undefined;
   /** Set by a fault; takes this end's segments in place of the network. */
   divert: ((segment: Segment) => void) | undefined;
+  /** The address that the peer had when the connection was made, once it has another one. */
+  oldPeerAddress: string | undefined;
+  /** The error of the last retransmission. ARP changes it until the peer is heard again, as Linux's `sk_err_soft` does. */
+  #timeoutFailure: Failure = "ETIMEDOUT";
   #keepAlive: KeepAlive | undefined;
   #lastSentAt = 0;
   #wantsData = false;
@@ -127,6 +133,7 @@ export class Connection implements Endpoint {
       isIdle: () => this.state === "ESTABLISHED" && this.#sendBuffer.isEmpty,
       userTimeoutMs: () => this.#sendBuffer.userTimeoutMs,
       sendProbe: () => this.#sendData("tcp.data", this.#sendBuffer.sndUna, ""),
+      // Linux ignores an ICMP error for a probe, whose sequence number lies outside the window.
       onTimeout: () => this.abort("ETIMEDOUT"),
     }));
   }
@@ -288,6 +295,17 @@ export class Connection implements Endpoint {
 
   // Called by the machine.
 
+  /** The key of its peer in the ARP cache. */
+  get neighbour(): string {
+    return this.oldPeerAddress ?? this.peer;
+  }
+
+  /** ARP has found nobody at the peer's address. That ends only a connect at once. */
+  onUnreachable(): void {
+    if (this.state === "SYN_SENT") this.#fail("EHOSTUNREACH");
+    else this.#timeoutFailure = "EHOSTUNREACH";
+  }
+
   /** Detaches the socket from its process, which makes it an orphan. */
   orphan(): void {
     this.onReady = undefined;
@@ -299,6 +317,7 @@ export class Connection implements Endpoint {
 
   receive(segment: Segment): void {
     this.#keepAlive?.onSegment();
+    this.#timeoutFailure = "ETIMEDOUT";
     if (segment.type === "tcp.reset") this.#fail(this.#resetErrno());
     else if (this.state === "SYN_SENT") this.#onSynAck(segment);
     else if (segment.type === "tcp.connect")
@@ -361,9 +380,10 @@ export class Connection implements Endpoint {
     const { state } = this;
     if (state === "CLOSED") return;
     if (state === "ESTABLISHED") {
+      this.#host.neighbours.use(this.neighbour);
       const { timeouts, userTimeoutMs, userTimeoutLeftMs } = this.#sendBuffer;
       const retries = this.#isOrphan ? RETRIES.orphan : RETRIES.ESTABLISHED;
-      if (userTimeoutMs === 0 ? timeouts >= retries : userTimeoutLeftMs === 0) this.#fail("ETIMEDOUT");
+      if (userTimeoutMs === 0 ? timeouts >= retries : userTimeoutLeftMs === 0) this.#fail(this.#timeoutFailure);
       else this.#sendBuffer.onTimeout();
     } else if (++this.#synRetries > RETRIES[state] + this.#linearTimeouts) this.#fail("ETIMEDOUT");
     else this.#sendSyn();
@@ -371,6 +391,7 @@ export class Connection implements Endpoint {
 
   #sendSyn(): void {
     if (this.#synRetries === 0) this.#synSentAt = this.#host.env.clock.monotonic();
+    this.#host.neighbours.use(this.neighbour);
     this.#sendControl(this.state === "SYN_SENT" ? "tcp.connect" : "tcp.accept");
     this.#retransmitTimer.arm(SYN_TIMEOUT_MS << Math.max(0, this.#synRetries - this.#linearTimeouts));
   }

@@ -40,8 +40,8 @@ export class Hosts {
     return this.#addresses.get(name) ?? this.#addresses.get(name.toLowerCase());
   }
 
-  /** Gives a machine an address that it has not had. Nobody answers at the old one. */
-  move(name: NodeId): void {
+  /** Gives a machine an address that it has not had. Nobody answers at the old one. @returns the old one. */
+  move(name: NodeId): string {
     const old = this.#addresses.get(name) as string;
     this.#retired.add(old);
     let place = deriveAddress(name);
@@ -49,6 +49,12 @@ export class Hosts {
     this.#names.delete(old);
     this.#addresses.set(name, dotted(place));
     this.#names.set(dotted(place), name);
+    return old;
+  }
+
+  /** True for an address of the machines' network that none of them has. */
+  isVacant(address: string): boolean {
+    return this.#retired.has(address) || (address.startsWith("10.") && !this.#names.has(address));
   }
 
   /** The machine with this address; `undefined` for loopback addresses. */

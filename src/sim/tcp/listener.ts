@@ -10,6 +10,7 @@ export class Listener implements TcpListener {
   readonly port: number;
   readonly isLocal: boolean;
   readonly address: string | undefined;
+  readonly isShared: boolean;
   /** A process that keeps accepted connections in a queue of its own lowers this by their number. */
   backlog: number;
   readonly #env: MachineEnv;
@@ -22,6 +23,7 @@ export class Listener implements TcpListener {
     this.port = options.port;
     this.isLocal = options.isLocal ?? false;
     this.address = options.address;
+    this.isShared = options.isShared ?? false;
     this.backlog = Math.min(options.backlog, BACKLOG_MAX);
     this.#onReady = options.onReady;
     this.#onClose = onClose;

@@ -2,7 +2,7 @@
 //
 // Models: the three-way handshake, accept queues, ephemeral ports, reassembly, delayed ACKs and flow control with
 // zero-window probes. It also models retransmission (RFC 6298), fast retransmit, half-close, RST, orphans,
-// keepalive probes, TCP_USER_TIMEOUT and TIME_WAIT.
+// keepalive probes, TCP_USER_TIMEOUT, TIME_WAIT, and the errors of ARP.
 // Omits: a congestion window except after a timeout, Nagle's algorithm, SACK, urgent data, simultaneous open and random
 // initial sequence numbers. The states from ESTABLISHED to LAST_ACK are one state, with a FIN flag in each buffer.
 
@@ -13,6 +13,7 @@ import type { Message } from "../../ports/transport.ts";
 import { Connection, type ConnectionHost, type Endpoint } from "./connection.ts";
 import { EphemeralPorts } from "./ephemeral-ports.ts";
 import { Listener } from "./listener.ts";
+import { Neighbours } from "./neighbours.ts";
 import { nextSeq, hasData, type Segment } from "./segment.ts";
 import type { WriteBarrier } from "./write-barrier.ts";
 
@@ -36,6 +37,10 @@ export class TcpStack implements MachineService, ConnectionHost {
   onRefusal: ((port: number) => void) | undefined;
   /** For a fault: a new connection of a peer for which one of these returns false is refused. */
   readonly filters: ((peer: NodeId) => boolean)[] = [];
+  /** {@link ConnectionHost} */
+  readonly neighbours: Neighbours;
+  /** Connections of which one end has another address by now. No segment reaches them. */
+  readonly #stranded = new Set<Connection>();
   readonly #connections = new EndpointMap<Connection>();
   /** By endpoint, in order of expiry. */
   readonly #timeWait = new Map<string, TimeWait>();
@@ -47,10 +52,13 @@ export class TcpStack implements MachineService, ConnectionHost {
   constructor(env: MachineEnv) {
     this.env = env;
     this.#ports = new EphemeralPorts(env.random);
+    this.neighbours = new Neighbours(env, (peer) => {
+      for (const connection of this.connections) if (connection.neighbour === peer) connection.onUnreachable();
+    });
   }
 
   get connections(): Connection[] {
-    return this.#connections.values();
+    return [...this.#connections.values(), ...this.#stranded];
   }
 
   find(endpoint: Endpoint): Connection | undefined {
@@ -62,12 +70,35 @@ export class TcpStack implements MachineService, ConnectionHost {
     this.#ignored.add(formatEndpoint(endpoint));
   }
 
+  /** This machine has left its address. @returns the connections that used it. */
+  leaveAddress(): Connection[] {
+    return this.#strand(({ peer }) => peer !== this.env.id);
+  }
+
+  /** A peer has left its address. @returns the connections that still lead there. */
+  losePeer(moved: NodeId, oldAddress: string): Connection[] {
+    this.neighbours.rename(moved, oldAddress);
+    const stranded = this.#strand(({ peer }) => peer === moved);
+    for (const connection of stranded) connection.oldPeerAddress = oldAddress;
+    return stranded;
+  }
+
+  #strand(isStranded: (connection: Connection) => boolean): Connection[] {
+    const stranded = this.#connections.values().filter(isStranded);
+    for (const connection of stranded) {
+      this.#connections.delete(connection);
+      this.#stranded.add(connection);
+    }
+    return stranded;
+  }
+
   /** Opens a listening socket. */
   listen(options: TcpListenOptions): Listener | "EADDRINUSE" {
     const port = options.port === 0 ? this.#freePort(() => true) : options.port;
     const others = this.#listeners.get(port ?? 0) ?? [];
     const overlaps = ({ address }: Listener): boolean => (address ?? options.address) === (options.address ?? address);
-    if (port === undefined || others.some(overlaps)) return "EADDRINUSE";
+    const conflicts = (other: Listener): boolean => overlaps(other) && !(other.isShared && options.isShared === true);
+    if (port === undefined || others.some(conflicts)) return "EADDRINUSE";
     const listener = new Listener(this.env, { ...options, port }, () => {
       const rest = this.#listeners.get(port)?.filter((other) => other !== listener) ?? [];
       if (rest.length === 0) this.#listeners.delete(port);
@@ -97,6 +128,7 @@ export class TcpStack implements MachineService, ConnectionHost {
   /** {@link MachineService} */
   receive(from: NodeId, message: Message): void {
     const segment = message as Segment;
+    this.neighbours.confirm(from);
     const endpoint = { peer: from, port: segment.dport, peerPort: segment.sport };
     const connection = this.#connections.get(endpoint);
     if (connection !== undefined) connection.receive(segment);
@@ -110,7 +142,7 @@ export class TcpStack implements MachineService, ConnectionHost {
     this.barrier?.discard();
     this.onRefusal = undefined;
     for (const listener of [...this.#listeners.values()].flat()) listener.close();
-    for (const connection of this.#connections.values()) {
+    for (const connection of this.connections) {
       connection.orphan();
       connection.flush();
     }
@@ -129,6 +161,7 @@ export class TcpStack implements MachineService, ConnectionHost {
 
   /** {@link ConnectionHost} */
   onClosed(connection: Connection, isTimeWait: boolean): void {
+    if (this.#stranded.delete(connection)) return;
     this.#connections.delete(connection);
     // A later connection with the same ports is an ordinary one.
     if (this.#ignored.size > 0) this.#ignored.delete(formatEndpoint(connection));
@@ -157,12 +190,12 @@ export class TcpStack implements MachineService, ConnectionHost {
     }
   }
 
-  #findListener({ peer, port }: Endpoint, wanted: string | undefined): Listener | undefined {
-    return this.#listeners
-      .get(port)
-      ?.find(
-        ({ isLocal, address }) => (!isLocal || peer === this.env.id) && (address ?? wanted) === (wanted ?? address),
-      );
+  /** As on Linux, the client's port decides among listeners that share a port. */
+  #findListener({ peer, port, peerPort }: Endpoint, wanted: string | undefined): Listener | undefined {
+    const fitting = (this.#listeners.get(port) ?? []).filter(
+      ({ isLocal, address }) => (!isLocal || peer === this.env.id) && (address ?? wanted) === (wanted ?? address),
+    );
+    return fitting[0]?.isShared === true ? fitting[peerPort % fitting.length] : fitting[0];
   }
 
   /**

@@ -32,6 +32,14 @@ describe.runIf(IS_SUPPORTED)("the machine of a command", () => {
     expect(await print(line)).toEqual(["stale"]);
   });
 
+  it("returns with a new address, which its own name has too", async () => {
+    const faults = [{ kind: "restart", node: "box1", how: "kill", newAddress: true, at: "2s", down: "1s" }];
+    const lines = await print("echo $(hostname -i) $(hostname -I)", { faults }, 1);
+    const sameTwice: unknown = expect.stringMatching(/^(10\.\S+) \1$/);
+    expect(lines).toEqual([sameTwice, sameTwice]);
+    expect(lines[1]).not.toBe(lines[0]);
+  });
+
   it("keeps the time of a folder across a restart", async () => {
     const line = "test -d lock || { sleep 1; mkdir lock; }; date -r lock +%FT%T";
     expect(await print(line, {}, 1)).toEqual(["2026-01-01T00:00:01", "2026-01-01T00:00:01"]);

@@ -57,8 +57,23 @@ describe("a TCP connection begins", () => {
     expect(late.peer.log).toEqual(["32 ECONNREFUSED"]);
   });
 
-  it("after tries at 0, 1, 2, 3, 4, 5, 7, 11, 19, 35 and 67 s, or never after 131 s", async () => {
+  it("not at a machine without power, which ARP reports after 3 s", async () => {
     const world = new TcpWorld().at(5, () => world.cluster.crash(SERVER));
+    const client = world.connectAt(10);
+    await world.run(200_000);
+    expect(client.peer.log).toEqual(["3010 EHOSTUNREACH"]);
+  });
+
+  it("not at such a machine that has just answered, which stays in the ARP cache for 38 s", async () => {
+    const world = new TcpWorld().at(100, () => world.cluster.crash(SERVER));
+    world.connectAt(10);
+    const client = world.connectAt(1_000);
+    await world.run(200_000);
+    expect(client.peer.log).toEqual(["71000 EHOSTUNREACH"]);
+  });
+
+  it("after tries at 0, 1, 2, 3, 4, 5, 7, 11, 19, 35 and 67 s, or never after 131 s", async () => {
+    const world = new TcpWorld({ faults: [{ kind: "blackhole", node: SERVER, at: "5ms" }] });
     const client = world.connectAt(10);
     await world.run(200_000);
     expect(client.peer.log).toEqual(["131010 ETIMEDOUT"]);

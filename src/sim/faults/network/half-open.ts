@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { tcp } from "../../tcp/tcp-stack.ts";
-import { dropSegments, findConnections } from "./connections.ts";
+import { findConnections } from "./connections.ts";
+import { dropSegments } from "../drop-segments.ts";
 import { defineFault } from "../define-fault.ts";
 
 export const halfOpen = defineFault({

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Connection } from "../../tcp/connection.ts";
-import { dropSegments, findConnections } from "./connections.ts";
+import { findConnections } from "./connections.ts";
+import { dropSegments } from "../drop-segments.ts";
 import { defineFault } from "../define-fault.ts";
 import { durationSchema } from "../units.ts";
 

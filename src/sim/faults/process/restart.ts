@@ -2,6 +2,7 @@ import { z } from "zod";
 import { defineFault } from "../define-fault.ts";
 import { microsOf } from "../drawing.ts";
 import { endAll, startRange } from "../fault.ts";
+import { moveAddress } from "./new-address.ts";
 import { checkGrace, graceSchema, HOW, outagesOf, takeDown } from "./outage.ts";
 import { durationSchema } from "../units.ts";
 import { isUpgrade, upgrade, upgradeFields, withoutFolder } from "./upgrade.ts";
@@ -31,7 +32,7 @@ export const restart = defineFault({
       .boolean()
       .optional()
       .describe(
-        "The nodes return with another IP address, as pods do. Their names follow, and nobody answers at the old address.",
+        "The nodes return with another IP address, as pods do. Their names follow, and nobody answers at the old address, not even on connections that were open.",
       ),
     ...upgradeFields,
   },
@@ -49,7 +50,8 @@ export const restart = defineFault({
     return outagesOf(spec, "down", { from: latest, to: earliest + spec.down });
   },
   startsNodes: ({ how }) => how === "start",
-  start: ({ cluster, nodes, spec, touch, after, finish, linger }) => {
+  start: (fault) => {
+    const { cluster, nodes, spec, touch, after, finish, linger } = fault;
     const { how, grace, down = 0 } = spec;
     // One more than the nodes, so that the down time also starts without any.
     let pending = nodes.length + 1;
@@ -72,7 +74,7 @@ export const restart = defineFault({
     });
     onDown();
     return spec.newAddress === true
-      ? [() => nodes.forEach((id) => cluster.moveAddress(id)), endAll(starts)]
+      ? [() => nodes.forEach((id) => moveAddress(fault, id)), endAll(starts)]
       : endAll(starts);
   },
   begins: ({ does, spec }) => `${does("is", "are")} ${isUpgrade(spec) ? "upgraded" : "restarted"}.`,

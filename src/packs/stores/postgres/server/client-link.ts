@@ -88,7 +88,7 @@ export class ClientLink implements Client {
   }
 
   close(): void {
-    if (this.socket.failure === "ETIMEDOUT") this.#options.onTimeout();
+    if (this.socket.failure === "ETIMEDOUT" || this.socket.failure === "EHOSTUNREACH") this.#options.onTimeout();
     this.socket.close();
   }
 

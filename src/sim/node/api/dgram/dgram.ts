@@ -1,14 +1,15 @@
 import type { Socket, SocketOptions } from "node:dgram";
 import dns from "node:dns";
-import { isIP } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 import type { Machine } from "../../../../ports/machine.ts";
+import type { NodeId } from "../../../../ports/node-id.ts";
 import { correctErrno, correctErrorsOf, HAS_OTHER_ERRNO, toStatus } from "../linux.ts";
 import { type AddressInfo, addressInto, Handle, notSimulated } from "../net/handle.ts";
 import { isLoopback, Network, normalizeAddress } from "../net/network.ts";
 import { findSymbol } from "../net/native-socket.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shims } from "../shim.ts";
-import { ANY, BROADCASTS, BUFFER_BYTES, udp, type UdpPort, type UdpStack } from "./udp-stack.ts";
+import { ANY, BROADCASTS, BUFFER_BYTES, isMulticast, udp, type UdpPort, type UdpStack } from "./udp-stack.ts";
 
 /** Where Node.js keeps the handle of a `dgram.Socket`. */
 interface SocketState {
@@ -92,6 +93,9 @@ class DatagramHandle extends Handle {
   readonly #isIpv6: boolean;
   #open: UdpPort | undefined;
   #mayBroadcast = false;
+  readonly #multicast = { isLoopedBack: true, leavesMachine: true };
+  /** True if its multicasts leave by the loopback interface. */
+  #isOnLoopback = false;
   #address = ANY;
   #sendBufferBytes = BUFFER_BYTES;
   #peer: { readonly address: string; readonly port: number } | undefined;
@@ -110,7 +114,7 @@ class DatagramHandle extends Handle {
 
   /** @param port  Node.js passes on whatever the program gave it, even a callback. */
   bind(address: string, port: unknown, flags = 0): number {
-    if (this.#network.machineAt(address) !== this.#network.id && !BROADCASTS.includes(address))
+    if (!this.#isOwn(address) && !BROADCASTS.includes(address) && !isMulticast(address))
       return toStatus("EADDRNOTAVAIL");
     const open = this.#udp.bind({
       port: Number(port) || 0,
@@ -148,19 +152,19 @@ class DatagramHandle extends Handle {
     const to = this.#peer ?? { address: String(address), port: Number(port) };
     if (!this.#hasRouteTo(to.address)) return toStatus("EINVAL");
     const source = this.#findSource(to.address);
+    const isToGroup = isMulticast(to.address);
     const datagram = {
       sport: this.#open?.port ?? 0,
       dport: to.port,
       data,
-      ...(this.#peer && { isConnected: true }),
+      ...(this.#peer && !isToGroup && { isConnected: true }),
+      ...(isToGroup && { group: to.address }),
       ...(isLoopback(source) && { source }),
       ...(isLoopback(to.address) && { target: normalizeAddress(to.address) }),
     };
     const isBroadcast = BROADCASTS.includes(to.address);
     if (isBroadcast && !this.#mayBroadcast) return toStatus("EACCES");
-    // As on Linux, a broadcast also reaches its sender. One from a loopback address reaches no other machine.
-    const everyone = isLoopback(source) ? [this.#network.id] : this.#machine.names;
-    const receivers = isBroadcast ? everyone : [this.#network.machineAt(to.address)];
+    const receivers = this.#listReceivers(to.address, source);
     this.#network.inTurn(() => {
       for (const receiver of receivers) this.#udp.send(receiver, { ...datagram, ...(isBroadcast && { isBroadcast }) });
     });
@@ -225,8 +229,76 @@ class DatagramHandle extends Handle {
     if (ttl < 1 || ttl > 255) return toStatus("EINVAL");
     return this.#open === undefined ? toStatus("EBADF") : 0;
   }
-  addMembership(): number {
-    throw notSimulated("node:dgram.Socket.addMembership", "a multicast group", "Send to each machine by its name.");
+  setMulticastTTL(ttl: number): number {
+    if (ttl < -1 || ttl > 255) return toStatus("EINVAL");
+    if (this.#open === undefined) return toStatus("EBADF");
+    this.#multicast.leavesMachine = ttl !== 0;
+    return 0;
+  }
+  setMulticastLoopback(flag: number): number {
+    if (this.#open === undefined) return toStatus("EBADF");
+    this.#multicast.isLoopedBack = flag !== 0;
+    return 0;
+  }
+  setMulticastInterface(address: string): number {
+    this.#refuseIpv6("setMulticastInterface", address);
+    if (!isIPv4(address)) return toStatus("EINVAL");
+    if (this.#open === undefined) return toStatus("EBADF");
+    if (!this.#isOwn(address)) return toStatus("EADDRNOTAVAIL");
+    this.#isOnLoopback = address.startsWith("127.");
+    return 0;
+  }
+  addMembership(group: string, onInterface?: string): number {
+    return this.addSourceSpecificMembership(ANY, group, onInterface);
+  }
+  dropMembership(group: string, onInterface?: string): number {
+    return this.dropSourceSpecificMembership(ANY, group, onInterface);
+  }
+  addSourceSpecificMembership(source: string, group: string, onInterface = ANY): number {
+    this.#refuseIpv6("addMembership", group);
+    if (![source, group, onInterface].every(isIPv4) || !isMulticast(group)) return toStatus("EINVAL");
+    if (!this.#isOwn(onInterface)) return toStatus("ENODEV");
+    // libuv binds a socket that joins too early.
+    if (this.#open === undefined) this.bind(ANY, 0, UV_UDP.REUSEADDR);
+    const sources = (this.#open as UdpPort).memberships.getOrInsertComputed(group, () => new Set());
+    const sender = this.#findSender(source, onInterface);
+    if (sources.has(sender)) return toStatus("EADDRINUSE");
+    sources.add(sender);
+    return 0;
+  }
+  dropSourceSpecificMembership(source: string, group: string, onInterface = ANY): number {
+    const sources = this.#open?.memberships.get(group);
+    if (sources?.delete(this.#findSender(source, onInterface)) !== true) return toStatus("EADDRNOTAVAIL");
+    if (sources.size === 0) this.#open?.memberships.delete(group);
+    return 0;
+  }
+
+  /** A member on the loopback interface hears only its own machine. */
+  #findSender(source: string, onInterface: string): string {
+    if (onInterface.startsWith("127.")) return this.#network.id;
+    return source === ANY ? ANY : this.#network.machineAt(source);
+  }
+
+  #refuseIpv6(call: string, address: string): void {
+    if (address.includes(":"))
+      throw notSimulated(`node:dgram.Socket.${call}`, "an IPv6 address", "Use a group of IPv4.");
+  }
+
+  /** As on Linux, a broadcast also reaches its sender. A switch floods a multicast too, and each machine then picks its groups. */
+  #listReceivers(target: string, source: string): readonly NodeId[] {
+    const { id } = this.#network;
+    const { names } = this.#machine;
+    if (BROADCASTS.includes(target)) return isLoopback(source) ? [id] : names;
+    if (!isMulticast(target)) return [this.#network.machineAt(target)];
+    if (this.#isOnLoopback || isLoopback(source)) return [id];
+    const { isLoopedBack, leavesMachine } = this.#multicast;
+    // Linux enforces a TTL of 0 only where it would loop the datagram back.
+    const staysHere = !leavesMachine && isLoopedBack && this.#udp.hasMember(target, id);
+    return names.filter((name) => (name === id ? isLoopedBack : !staysHere));
+  }
+
+  #isOwn(address: string): boolean {
+    return this.#network.machineAt(address) === this.#network.id;
   }
 
   #onReady(open: UdpPort): void {
@@ -259,7 +331,7 @@ class DatagramHandle extends Handle {
 
   /** Nothing from a loopback address leaves its machine. */
   #hasRouteTo(target: string): boolean {
-    const isLocal = this.#network.machineAt(target) === this.#network.id || target === "255.255.255.255";
+    const isLocal = this.#isOwn(target) || target === "255.255.255.255" || isMulticast(target);
     return isLocal || !isLoopback(this.#findSource(target));
   }
 }

@@ -15,6 +15,11 @@ export const ANY = "0.0.0.0";
 /** The limited broadcast, and that of the simulated network 10.0.0.0/8. */
 export const BROADCASTS = ["255.255.255.255", "10.255.255.255"];
 
+/** True for an address in 224.0.0.0/4. */
+export function isMulticast(address: string): boolean {
+  return /^2(?:2[4-9]|3\d)\./.test(address);
+}
+
 export interface Datagram {
   readonly from: NodeId;
   readonly port: number;
@@ -34,17 +39,21 @@ export interface OutgoingDatagram {
   readonly target?: string;
   readonly isConnected?: boolean;
   readonly isBroadcast?: boolean;
+  /** The multicast address to which it was sent. */
+  readonly group?: string;
 }
 
 export interface Binding {
   /** 0 for an ephemeral port. */
   readonly port: number;
-  /** {@link ANY}, a loopback or broadcast address, or `undefined` for the machine's own address. */
+  /** {@link ANY}, a loopback, broadcast or multicast address, or `undefined` for the machine's own address. */
   readonly address: string | undefined;
   /** `SO_REUSEADDR` or `SO_REUSEPORT`: other sockets with that option may bind the same port and address. */
   readonly isShared?: boolean;
   /** True for a socket that IPv4 does not reach. */
   readonly isOnlyIpv6?: boolean;
+  /** True for the socket of a command, whose kernel takes every multicast for a broadcast. */
+  readonly isInEveryGroup?: boolean;
 }
 
 /** A bound socket with its receive queue. */
@@ -59,6 +68,8 @@ export class UdpPort {
   isRefused = false;
   /** `SO_RCVBUF`. */
   bufferBytes = BUFFER_BYTES;
+  /** The groups that it has joined, each with the machines whose datagrams it wants. {@link ANY} stands for all. */
+  readonly memberships = new Map<string, Set<string>>();
   readonly #queue: Datagram[] = [];
   #bytes = 0;
 
@@ -100,6 +111,11 @@ function costOf({ data }: Datagram): number {
 /** True if the socket receives what is sent to this address; `undefined` is the machine's own. */
 function covers({ address, isOnlyIpv6 = false }: Binding, target: string | undefined): boolean {
   return address === ANY ? !isOnlyIpv6 || target === "::1" : address === target;
+}
+
+function hasJoined({ binding, memberships }: UdpPort, group: string, from: NodeId): boolean {
+  const sources = memberships.get(group);
+  return binding.isInEveryGroup === true || (sources !== undefined && (sources.has(ANY) || sources.has(from)));
 }
 
 function conflicts(first: Binding, second: Binding): boolean {
@@ -146,13 +162,33 @@ export class UdpStack implements MachineService {
   receive(from: NodeId, message: Message): void {
     const sent = message as Message & OutgoingDatagram;
     const { sport, dport } = sent;
-    const datagram = { from, port: sport, data: sent.data, source: sent.source, isBroadcast: sent.isBroadcast };
+    const datagram = {
+      from,
+      port: sport,
+      data: sent.data,
+      source: sent.source,
+      isBroadcast: sent.isBroadcast === true || sent.group !== undefined,
+    };
     const sockets = this.#open.get(dport)?.filter(({ isFromPeer }) => isFromPeer?.(datagram) ?? true) ?? [];
     if (message.type !== UDP_DATAGRAM) return this.#noteRefusal(sockets);
-    const receivers = findReceivers(sockets, sent);
+    const receivers =
+      sent.group === undefined ? findReceivers(sockets, sent) : this.#findMembers(sockets, sent.group, from);
     if (receivers.length === 0 && sent.isConnected === true)
       this.env.send(from, { type: "udp.unreachable", sport: dport, dport: sport });
     for (const socket of receivers) if (socket.put(datagram)) this.env.wake(() => socket.onReady?.());
+  }
+
+  /** True if a socket of this machine wants the datagrams of a sender to a group. */
+  hasMember(group: string, from: NodeId): boolean {
+    return this.#open.values().some((sockets) => sockets.some((socket) => hasJoined(socket, group, from)));
+  }
+
+  /** Once one socket has joined a group, the others on its machine receive it too (`IP_MULTICAST_ALL`). */
+  #findMembers(sockets: readonly UdpPort[], group: string, from: NodeId): readonly UdpPort[] {
+    if (!this.hasMember(group, from)) return [];
+    return sockets.filter(
+      (socket) => covers(socket.binding, group) && (!socket.memberships.has(group) || hasJoined(socket, group, from)),
+    );
   }
 
   #noteRefusal(sockets: readonly UdpPort[]): void {

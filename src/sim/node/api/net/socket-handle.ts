@@ -196,8 +196,8 @@ export class SocketHandle extends Handle {
   }
   getpeername(out: AddressInfo): number {
     if (this.#connection === undefined) return toStatus("ENOTCONN");
-    const { peer, peerPort, isClient } = this.#connection;
-    return this.#describeEnd(out, isClient, this.#network.hosts.addressOf(peer) ?? peer, peerPort);
+    const { peer, peerPort, isClient, oldPeerAddress } = this.#connection;
+    return this.#describeEnd(out, isClient, oldPeerAddress ?? this.#network.hosts.addressOf(peer) ?? peer, peerPort);
   }
 
   setNoDelay(): number {

@@ -17,12 +17,14 @@ describe("net on a node fails as it does in life", () => {
       n1: (note) => {
         net.connect(80, "example.com").on("error", noting(note));
         net.connect(80, "10.9.9.9").on("error", noting(note));
+        net.connect(80, "192.0.2.9").on("error", noting(note));
       },
     });
     await world.run(200_000);
     expect(world.log).toEqual([
       '0 n1 getaddrinfo ENOTFOUND example.com {"errno":-3008,"code":"ENOTFOUND","syscall":"getaddrinfo","hostname":"example.com"}',
-      '131000 n1 connect ETIMEDOUT 10.9.9.9:80 {"errno":-110,"code":"ETIMEDOUT","syscall":"connect","address":"10.9.9.9","port":80}',
+      '3000 n1 connect EHOSTUNREACH 10.9.9.9:80 {"errno":-113,"code":"EHOSTUNREACH","syscall":"connect","address":"10.9.9.9","port":80}',
+      '131000 n1 connect ETIMEDOUT 192.0.2.9:80 {"errno":-110,"code":"ETIMEDOUT","syscall":"connect","address":"192.0.2.9","port":80}',
     ]);
   });
 
