@@ -7,3 +7,4 @@ export interface KnownBug {
 
 export const KNOWN_BUGS: readonly KnownBug[];
 export const HUNTED_BUGS: readonly KnownBug[];
+export const INCONCLUSIVE: readonly string[];

@@ -240,3 +240,6 @@ export function showsBug(failure, { finding }) {
   const hasFault = needs === undefined || (failure.harshness ?? needs) === needs;
   return hasRule && hasFault;
 }
+
+/** The findings in reports/bugs whose seed no longer fails on today's simulator. The tests check that they are inconclusive. */
+export const INCONCLUSIVE = ["etcd-failed-sync", "etcd-paused-leader", "pysyncobj-journal"];

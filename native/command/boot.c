@@ -147,7 +147,6 @@ static void apply_setting(const char *key, const char *value) {
   else if (strcmp(key, "address") == 0) settings.address = atol(value);
   else if (strcmp(key, "cpus") == 0) settings.cpus = atoi(value);
   else if (strcmp(key, "pid") == 0) settings.first_id = atoi(value);
-  else if (strcmp(key, "folder-times") == 0) settings.has_folder_times = atoi(value);
   else if (strcmp(key, "input") == 0) settings.has_input = atoi(value);
   else if (strcmp(key, "preempt") == 0) settings.preempt_odds = atoi(value);
   else if (strcmp(key, "trace") == 0) settings.is_tracing = atoi(value);

@@ -62,7 +62,6 @@ static struct timespec read_wall_time(void) { return to_timespec(now + wall_offs
 /* Runs after a name has come or gone, which changes the folder that holds it. */
 void note_name_change(const struct place *place) {
   char folder[PATH_MAX];
-  if (!settings.has_folder_times) return;
   *(char *)mempcpy(stpcpy(folder, settings.root), place->path, strrchr(place->path, '/') - place->path) = 0;
   store_entry_time(AT_FDCWD, folder, read_wall_time());
 }
@@ -103,7 +102,7 @@ void note_change(const struct file *file) {
 
 static struct timespec find_time(const struct stat *real, enum area area) {
   if (S_ISREG(real->st_mode) && area == OWN) return real->st_atim;
-  if (area == OWN && settings.has_folder_times) return read_entry_time(real);
+  if (area == OWN) return read_entry_time(real);
   return (struct timespec){
       S_ISREG(real->st_mode) && (area == INSTALLED || area == LOWER) ? real->st_mtime : CONSTANT_TIME, 0};
 }

@@ -12,11 +12,12 @@ import {
   CORPUS_FOLDER,
   checkAtAllSeeds,
   listStarted,
+  renewCase,
   type CheckedCase,
 } from "../search/findings/corpus.ts";
 import type { FindingOrigin } from "../search/findings/shrunk-file.ts";
 import { settingsFor, type VerbSettings } from "./config/settings.ts";
-import { isYaml, setFoundKey } from "./edit-case.ts";
+import { setFoundKey } from "./edit-case.ts";
 import type { FlagsOf, CORPUS } from "./flags.ts";
 import { OUTPUT, stderr } from "../output/console/output.ts";
 import { StatusLine } from "../output/console/progress.ts";
@@ -59,11 +60,10 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
     const { loaded } = test;
     const fixed = fixedBy === undefined ? undefined : await markIfFixed(loaded, fixedBy);
     if (fixed !== undefined) marked++;
-    const checked = fixed ?? (await checkWithProgress(loaded));
-    const { isAsKept, isStale, state } = checked.verdict;
+    const checked = fixed ?? (await (flags.update ? updateCase(loaded) : checkWithProgress(loaded)));
+    const { isAsKept, isStale } = checked.verdict;
     const reported = await reportCase(checked, settings);
     await reporters.report(reported);
-    if (flags.update && isAsKept && state === "open") await updateVersion(loaded);
     return { exitCode: isAsKept || isStale ? reported.result.exitCode : 1, run: reported.result, html: undefined };
   };
   const end = await runTests(
@@ -130,7 +130,24 @@ async function reportCase(checked: CheckedCase, settings: VerbSettings): Promise
   return { result, trace, reportPath: html ?? directory, kept: verdict };
 }
 
-async function updateVersion({ source, input }: LoadedScenario): Promise<void> {
-  if (source !== undefined && isYaml(source.path) && input.found?.version !== toolVersion())
+/** Writes this version into an open case that still fails as recorded, and a new seed into an inconclusive case. */
+async function updateCase(loaded: LoadedScenario): Promise<CheckedCase> {
+  const { source, input } = loaded;
+  const before = await checkWithProgress(loaded);
+  const checked = before.verdict.isStale ? await renewWithProgress(loaded, before) : before;
+  if (source === undefined || !checked.verdict.isAsKept) return checked;
+  const { seed } = checked.run.result;
+  if (checked !== before) await setFoundKey(source.path, "seed", seed);
+  if (checked.verdict.state === "open" && input.found?.version !== toolVersion())
     await setFoundKey(source.path, "version", toolVersion());
+  return checked;
+}
+
+async function renewWithProgress(loaded: LoadedScenario, stale: CheckedCase): Promise<CheckedCase> {
+  const line = new StatusLine();
+  try {
+    return await renewCase(loaded, stale, (seed) => line.update(() => `${loaded.scenario.name}: seed ${seed}`));
+  } finally {
+    line.clear();
+  }
 }

@@ -9,21 +9,25 @@ type Value = string | readonly string[];
 const FOUND = /^([ \t]*)"?found"?\s*:\s*\{/gm;
 
 /**
- * Sets one key under `found` in the file of a kept case, and leaves the rest unchanged. Outside YAML, it can only add a key.
+ * Sets one key under `found` in the file of a kept case, and leaves the rest unchanged.
  *
  * @throws {ScenarioError} `CORPUS_EDIT` if the file does not write `found` exactly once.
  */
-export async function setFoundKey(path: string, key: "version" | "fixedBy" | "starts", value: Value): Promise<void> {
+export async function setFoundKey(
+  path: string,
+  key: "seed" | "version" | "fixedBy" | "starts",
+  value: Value,
+): Promise<void> {
   const text = await readFile(path, "utf8");
-  const edited = isYaml(path) ? await setInYaml(text, key, value) : addToObject(text, key, value);
+  const edited = isYaml(path) ? await setInYaml(text, key, value) : setInObject(text, key, value);
   if (edited === undefined) {
-    const expected = `one key "found" at the start of a line; add ${key} to it by hand`;
+    const expected = `one key "found" at the start of a line; set ${key} in it by hand`;
     throw new ScenarioError({ code: "CORPUS_EDIT", file: path, message: "The file cannot be edited.", expected });
   }
   await writing(path, () => writeWhole(path, edited));
 }
 
-export function isYaml(path: string): boolean {
+function isYaml(path: string): boolean {
   return /\.ya?ml$/i.test(path);
 }
 
@@ -34,7 +38,13 @@ async function setInYaml(text: string, key: string, value: Value): Promise<strin
   return document.toString({ lineWidth: 0 });
 }
 
-function addToObject(text: string, key: string, value: Value): string | undefined {
-  if (text.match(FOUND)?.length !== 1) return undefined;
-  return text.replace(FOUND, (start, indent: string) => `${start}\n${indent}  "${key}": ${JSON.stringify(value)},`);
+function setInObject(text: string, key: string, value: Value): string | undefined {
+  const [start, another] = text.matchAll(FOUND);
+  if (start === undefined || another !== undefined) return undefined;
+  const head = text.slice(0, start.index + start[0].length);
+  const rest = text.slice(head.length);
+  const written = new RegExp(String.raw`(?<=(?:^|,)\s*"?${key}"?\s*:\s*)(?:"[^"]*"|'[^']*')`);
+  const isReplaced = key === "seed" || key === "version";
+  if (!isReplaced) return `${head}\n${start[1] ?? ""}  "${key}": ${JSON.stringify(value)},${rest}`;
+  return written.test(rest) ? head + rest.replace(written, JSON.stringify(value)) : undefined;
 }

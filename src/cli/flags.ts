@@ -305,7 +305,11 @@ export const CONFIRM = table({
 export const CORPUS = table({
   paths: { type: "string", array: true, describe: "cases, or folders of them", defaultDescription: "scenarios/corpus" },
   "fixed-by": text("<text>", "mark the open cases that now pass as fixed, and store this description of the fix"),
-  update: { ...SWITCH, describe: "write Faultline's current version into the cases that still fail as recorded" },
+  update: {
+    ...SWITCH,
+    describe:
+      "renew the cases after an upgrade: write the current version, and find a new seed for each inconclusive one",
+  },
   workers: ONE_WORKER,
   strict: STRICT,
   json: JSON_RESULT,

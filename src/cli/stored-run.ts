@@ -2,10 +2,8 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
 import { generatePlan } from "../runner/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
-import { withEarlierKernel } from "../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
-import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
-import { withStoredRevision } from "../lab/scenario/workload-revision.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { nearest } from "../text/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
@@ -203,19 +201,10 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   const trace = readTrace(file);
   const whole = await findWholeScenario({ result, trace }, { file, load: loadFile });
   const catalog = findRunCatalog(result);
-  const stored = checkScenario(whole, catalog);
-  const earlier = stored.loaded && withEarlierRevisions(stored.loaded.input, result);
-  const checked = earlier === undefined ? stored : checkScenario(earlier, catalog);
+  const checked = checkScenario(whole, catalog);
   if (checked.loaded === undefined) throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, file })));
   const loaded = source === undefined ? checked.loaded : { ...checked.loaded, source };
   return { loaded, seed: result.seed, result, ...(trace === undefined ? {} : { trace }) };
-}
-
-/** @returns `undefined` if the current workloads and kernel repeat the run. */
-function withEarlierRevisions(input: ScenarioInput, result: RunResult): ScenarioInput | undefined {
-  const withWorkloads = withStoredRevision(input, result);
-  if (result.tool.version === toolVersion()) return withWorkloads;
-  return withEarlierKernel(withWorkloads ?? input, result) ?? withWorkloads;
 }
 
 /** A run of an earlier version can be repeated: the comparison shows whether it is still the same. */

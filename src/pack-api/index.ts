@@ -131,7 +131,6 @@ export { checkLog } from "../history/models/log.ts";
 export { findRole } from "../history/models/list.ts";
 export type { ClientHistory } from "../history/client-operation.ts";
 export { identityOf, isSteps, splitByKey } from "../history/client-operation.ts";
-export type { WorkloadRevision } from "../lab/scenario/client-schema.ts";
 export { isCleanExit, isProcessRecord } from "../trace/process-ends.ts";
 export { checkIsolation } from "../history/isolation/isolation.ts";
 export { violationOf } from "../lab/checkers/history/anomaly-violation.ts";

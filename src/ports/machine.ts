@@ -11,8 +11,6 @@ export interface MachineEnv {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
-  /** @internal The scenario's `kernelRevision`. Default: the latest. */
-  readonly kernelRevision?: number | undefined;
   /** Sends to the service of the same protocol on another machine, or on this one. */
   send(to: NodeId, message: Message): void;
   /** @internal True if this machine's own network has nobody who answers ARP for a node or an address. */

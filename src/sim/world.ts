@@ -52,8 +52,6 @@ export interface SimWorldOptions {
   readonly epochMs?: number;
   /** Check messages and freeze them deeply when they are sent. Default false. */
   readonly strict?: boolean;
-  /** The scenario's `kernelRevision`. Default: the latest. */
-  readonly kernelRevision?: number | undefined;
   /** Creates the shims of a process. Without it, every non-deterministic call fails the run. */
   readonly shims?: NodeWorld["shims"];
 }
@@ -133,7 +131,6 @@ export class SimWorld {
       onAside: (id, aside) => this.asideListeners.forEach((listener) => listener(id, aside)),
       onListen: (id, port) => this.onListen?.(id, port),
       shims: options.shims,
-      kernelRevision: options.kernelRevision,
       services: this.services,
       realTls: new Map(options.nodes.map(({ id, program }) => [id, program.realTls])),
     };

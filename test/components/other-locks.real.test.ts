@@ -157,9 +157,10 @@ describe("a fixed case of writes after the loss of a lock", () => {
     expect((await check("9000", false)).verdict.isAsKept).toBe(true);
   });
 
-  it("gets a warning if an earlier release has saved it", async () => {
-    const checked = await check("9000");
-    expect(checked.verdict.isAsKept).toBe(true);
-    expect(checked.run.result.warnings).toMatchObject([{ text: expect.stringContaining("no holder lost") }]);
+  it("is inconclusive without a loss also if an earlier release has saved it", async () => {
+    expect((await check("9000")).verdict).toMatchObject({
+      isStale: true,
+      observed: expect.stringContaining("no holder lost"),
+    });
   });
 });

@@ -52,7 +52,7 @@ it("says that a write took effect twice, and shows the call that was repeated", 
     catch { await new Promise((resolve) => setTimeout(resolve, 2500)); }`;
   const { run, explanation, text } = await explain(createServer(retrying), {
     // The fifth PUT must go to a key that is written again.
-    keys: "until: 4s, settle: 1s, revision: 1",
+    keys: "until: 4s, settle: 1s, writeOnceKeys: false",
     rest: "faults: [{ kind: reset, at: { after: n2 -> n1 PUT /*/*, nth: 5 } }]",
   });
   expect(findAnomaly(run, "linearizable")?.kind).toBe("took-effect-twice");

@@ -103,7 +103,7 @@ it("judges the time limit of a case as that of its scenario, whose author chose 
   expectCaught(["stall"], 3);
 });
 
-it("fails a fixed case whose rule has nothing to check, and warns of one from an earlier version", () => {
+it("calls a fixed case inconclusive if its rule has nothing to check", () => {
   mkdirSync(join(folder.path, "idle/corpus"), { recursive: true });
   const write = (key: string): string =>
     folder.write(
@@ -112,11 +112,11 @@ it("fails a fixed case whose rule has nothing to check, and warns of one from an
     );
   const idle = expect.stringContaining("recovers had nothing to check") as string;
   write(", exercises: recovers");
-  expect(run("corpus idle")).toMatchObject({ code: 1, stdout: idle });
-  expect(run("run idle --no-report")).toMatchObject({ code: 1, stdout: idle });
+  expect(run("corpus idle")).toMatchObject({ code: 3, stdout: idle });
+  expect(run("run idle --no-report")).toMatchObject({ code: 3, stdout: idle });
   write("");
-  expect(run("corpus idle")).toMatchObject({ code: 0, stdout: idle });
-  expect(run("corpus idle --strict")).toMatchObject({ code: 3, stdout: idle });
+  expect(run("corpus idle")).toMatchObject({ code: 3, stdout: idle });
+  expect(run("corpus idle").stdout).toContain("corpus idle/corpus/idle.yaml --update");
 });
 
 it("catches six bugs with their periods and timeouts multiplied by 0.5, 1.5 and 3", { tags: "release" }, () => {

@@ -79,11 +79,11 @@ describe("receipts that still wait behind an open breaker at the end", () => {
 });
 
 describe("steps in rounds that write before they read", () => {
-  const runOnForgetfulStore = async (keys: string) => {
+  const runOnForgetfulStore = async () => {
     const { result } = await run(`
       nodes: [{ name: api, run: ./forgetful.mjs }]
       workload:
-        - { kind: http, target: "http://api", ${keys} steps: [
+        - { kind: http, target: "http://api", steps: [
             { request: PUT /, body: "{n}", as: { write: k, value: "{n}" } },
             { request: GET /, as: { read: k, value: json.value } } ] }
       faults: [{ kind: kill, node: api, at: 1100ms, for: 500ms }]
@@ -92,10 +92,6 @@ describe("steps in rounds that write before they read", () => {
   };
 
   it("read first after a failed request, and so see the lost write", async () => {
-    expect(await runOnForgetfulStore("")).toBe("violated");
-  });
-
-  it("overwrite it in the first revision, which saved findings keep", async () => {
-    expect(await runOnForgetfulStore("revision: 1,")).toBe("holds");
+    expect(await runOnForgetfulStore()).toBe("violated");
   });
 });

@@ -153,8 +153,7 @@ export class Launch {
 
   /** Chooses the id of the first process for one start. As in a container, that of an image is always the same. */
   drawMainPid({ random }: NodeEnv): number {
-    const isFixed = this.image !== undefined || this.#spec.kernelRevision === 1;
-    return isFixed ? CONTAINER_PID : PIDS.least + (random.uint32() % PIDS.count);
+    return this.image === undefined ? PIDS.least + (random.uint32() % PIDS.count) : CONTAINER_PID;
   }
 
   /** The real files that the scenario names for it, with the program. */
@@ -236,7 +235,6 @@ export class Launch {
       ["folder", folder],
       ...this.#view.listSettings(),
       ["cpus", cpus],
-      ["folder-times", Number(this.#spec.kernelRevision !== 1)],
       ["input", Number(env.streams !== undefined || this.#config.openStdin === true)],
       ["preempt", Math.round(preempt * ODDS)],
       ["trace", Number(LOG_LEVEL === "calls")],

@@ -4,7 +4,6 @@ import type { NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
 import type { ListServers } from "../scenario/default-servers.ts";
-import type { KernelRevision } from "../scenario/kernel-revision.ts";
 import type { NodeGroup } from "../scenario/nodes.ts";
 import type { HealthCheck } from "../scenario/ready-schema.ts";
 import type { PathSetting } from "../scenario/run-files.ts";
@@ -103,8 +102,6 @@ export type CommandSpec = Pick<
   "image" | "entrypoint" | "user" | "cwd" | "command" | "env" | "envFile" | "files" | "observe" | "postStart"
 > &
   Pick<StartChanges, "members"> & {
-    /** Default: the latest. */
-    readonly kernelRevision?: KernelRevision;
     /** Arguments after those of the entry, or after those of its image. */
     readonly addedArgs?: readonly Word[];
     /** The commands that an operator may run on its nodes, and the changes with which it may start them. */

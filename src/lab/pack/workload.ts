@@ -6,7 +6,6 @@ import type { LoadFacts } from "../checkers/facts.ts";
 import type { HistoryKind } from "../checkers/history/history-kinds.ts";
 import type { KnownFields } from "../scenario/check-stack.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
-import type { WorkloadRevision } from "../scenario/client-schema.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { RequestList } from "./request-list.ts";
 
@@ -26,8 +25,6 @@ export interface ClientConfig {
   readonly keys: number;
   readonly fromMs: number;
   readonly untilMs: number;
-  /** Present if a generator chooses its requests. */
-  readonly revision?: WorkloadRevision;
   /** See {@link Workload.history}. */
   readonly history?: HistoryKind;
   /** The parsed keys of {@link Workload.fields}. */

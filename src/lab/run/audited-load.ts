@@ -1,8 +1,7 @@
 // Which workload of a scenario gets an auditor.
 import { findWorkload } from "../pack/lookups.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { hasGenerator } from "../scenario/timeline.ts";
-import { hasMarkedSteps } from "../scenario/workload-revision.ts";
+import { hasGenerator, hasMarkedSteps } from "../scenario/timeline.ts";
 
 export type AuditChoice =
   /** `nodes` are those that its clients ask. */

@@ -4,7 +4,6 @@ import { listSiteLinks } from "../scenario/sites.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
-import { findKernelRevision } from "../scenario/kernel-revision.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { listClusters } from "./clusters.ts";
 import type { VariableWatcher } from "../../sim/node/api/variable-watcher.ts";
@@ -57,7 +56,6 @@ export function createCluster(scenario: Scenario, parts: ClusterParts): SimWorld
       model: disk.model,
       ...(disk.capacity === undefined ? {} : { capacityBytes: disk.capacity }),
     },
-    kernelRevision: findKernelRevision(scenario),
     strict,
     shims,
   });

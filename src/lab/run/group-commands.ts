@@ -3,7 +3,6 @@ import { toVariables, toWord } from "../../sim/faults/process/command-fields.ts"
 import type { StartChanges } from "../../ports/exec.ts";
 import type { CommandSpec } from "../pack/program.ts";
 import { isBuiltIn, listFinalNodes, listTargetGroups } from "../scenario/check-operator.ts";
-import { findKernelRevision } from "../scenario/kernel-revision.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { listFirstIds, type NodeGroup, type Resolved } from "../scenario/nodes.ts";
 import { listOperations } from "../scenario/operator-schema.ts";
@@ -32,7 +31,6 @@ export function describeCommands(scenario: Scenario, group: Resolved<NodeGroup>)
   }
   return {
     ...spec,
-    kernelRevision: findKernelRevision(scenario),
     members: listFirstIds(group),
     tools: tools.filter((tool) => tool !== undefined),
     variants: variants.filter((variant) => variant !== undefined),

@@ -23,7 +23,6 @@ import { programConfig } from "../scenario/program-config.ts";
 import { completeHealthCheck, isWrittenCheck } from "../scenario/ready-schema.ts";
 import { PROBE_NODE, SCRIPT_NODE } from "../../trace/script-records.ts";
 import { hasGenerator, workloadUntil } from "../scenario/timeline.ts";
-import { findRevision, hasMarkedSteps } from "../scenario/workload-revision.ts";
 import type { FinalCheck } from "../stack/final-checks.ts";
 import type { GroupPlan } from "../stack/operator/group.ts";
 import type { StackPlan } from "../stack/stack.ts";
@@ -169,7 +168,6 @@ class MachineList implements Machines {
       keys: spec.keys ?? KEYS,
       fromMs: Math.floor(spec.from / 1_000),
       untilMs: Math.floor(until / 1_000),
-      ...((hasGenerator(spec) || hasMarkedSteps(spec.fields)) && { revision: findRevision(this.#scenario, spec) }),
       ...(workload.history === undefined ? {} : { history: workload.history }),
       ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
     };

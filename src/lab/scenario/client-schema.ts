@@ -25,10 +25,6 @@ export interface PackFinalKeys {}
 /** Keys of an entry that belong to a pack, as written. The validation checks them against the pack's schema. */
 type PackFields = Readonly<Record<string, unknown>>;
 
-/** `workload-revision.ts` says what they mean. */
-const WORKLOAD_REVISIONS = [1, 2, 3] as const;
-export type WorkloadRevision = (typeof WORKLOAD_REVISIONS)[number];
-
 const UNTIL_TEXT = [
   "Time at which the clients stop, counted like `from`.",
   `By default that is ${formatDuration(USUAL.rest)} before \`duration\`, or at the end of a run shorter than ${formatDuration(USUAL.restingRunMin)}.`,
@@ -116,11 +112,9 @@ const workloadFields = z.strictObject({
       "With `promises`: limits [the auditor](promises.md) to a part of the load. The incidents of a cluster set this key themselves.",
     ),
   revision: z
-    .literal(WORKLOAD_REVISIONS, { error: "1, 2 or 3" })
+    .literal([1, 2, 3], { error: "1, 2 or 3" })
     .optional()
-    .describe(
-      "Keeps the requests that [a generated workload](regression-cases.md#saved-findings) sends for a seed the same across releases. Default 3, or 1 in a scenario with `found`.",
-    ),
+    .describe("Has no effect. [Findings of earlier releases](regression-cases.md#after-an-upgrade) state it."),
   config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload."),
 });
 

@@ -317,14 +317,8 @@ export const scenarioSchema = z
     kernelRevision: z
       .literal([1, 2, 3, 4], { error: "1, 2, 3 or 4" })
       .optional()
-      .describe(
-        "Keeps the [process ids and times of folders](kernel.md#process-ids), the [TCP](limits.md#connections) and the [order of overdue timers](limits.md#time-that-varies-by-seed) of an earlier release. A finding states it. Default: 4, or 1 with `found`.",
-      ),
-    found: foundSchema
-      .optional()
-      .describe(
-        "Records the failure that this scenario was shrunk from. Its only effect on a run is the default of `kernelRevision`, and of `revision` in a workload.",
-      ),
+      .describe("Has no effect. [Findings of earlier releases](regression-cases.md#after-an-upgrade) state it."),
+    found: foundSchema.optional().describe("Records the failure that this scenario was shrunk from."),
     drawn: z
       .record(z.string(), plainSchema)
       .optional()

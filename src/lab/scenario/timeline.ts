@@ -29,6 +29,12 @@ export function hasGenerator({ client, fields }: WorkloadSpec): boolean {
   return client !== undefined || fields["generator"] === "register";
 }
 
+/** True for steps that are all marked as reads and writes. Their clients may add reads of their own. */
+export function hasMarkedSteps(fields: object): boolean {
+  const { steps } = fields as { readonly steps?: unknown };
+  return Array.isArray(steps) && steps.every((step) => "as" in Object(step));
+}
+
 /** True if all workloads have a generator, so that their rules have all they need with the final reads, and no listed rule watches the time after those. */
 export function endsWithFinalReads(scenario: Scenario): boolean {
   const { workload, checks } = scenario;

@@ -12,7 +12,7 @@ import type { ReportedRun, Reporter } from "../reporter.ts";
 
 /** The default reporter of `corpus`: one line for each case that behaves as expected, and the reason for each other one. */
 export class CorpusReporter implements Reporter<ReportedRun> {
-  readonly #counts = { open: 0, fixed: 0, unexpected: 0, warned: 0, inconclusive: 0 };
+  readonly #counts = { open: 0, fixed: 0, unexpected: 0, stale: 0, warned: 0, inconclusive: 0 };
 
   report({ result, kept, reportPath }: ReportedRun): string {
     assert(kept !== undefined, "corpus reports only kept cases");
@@ -23,7 +23,7 @@ export class CorpusReporter implements Reporter<ReportedRun> {
     const name = source?.path ?? scenarioName;
     const warnings = listWarnings(result).map((warning) => formatWarningLine(labelWarning(warning), warning.text));
     this.#counts[state]++;
-    if (!isAsKept) this.#counts.unexpected++;
+    if (!isAsKept) this.#counts[kept.isStale ? "stale" : "unexpected"]++;
     else if (warnings.length > 0) this.#counts[result.exitCode === 0 ? "warned" : "inconclusive"]++;
     const mark = warnings.length === 0 ? pc.green("✓") : pc.yellow(result.exitCode === 0 ? "!" : "?");
     const lines = isAsKept
@@ -42,9 +42,10 @@ export class CorpusReporter implements Reporter<ReportedRun> {
   }
 
   end(): string {
-    const { open, fixed, unexpected, warned, inconclusive } = this.#counts;
+    const { open, fixed, unexpected, stale, warned, inconclusive } = this.#counts;
     const verdicts = [
       ...(unexpected > 0 ? [pc.red(`${unexpected} not as expected`)] : []),
+      ...(stale > 0 ? [pc.yellow(`${stale} inconclusive, to be renewed`)] : []),
       ...(inconclusive > 0 ? [pc.yellow(`${inconclusive} inconclusive, because of a warning`)] : []),
     ];
     const verdict = verdicts.length === 0 ? pc.green("all as expected") : verdicts.join(", ");

@@ -1,5 +1,4 @@
 // The functions that `packs/workloads` calls, as the requests of Maelstrom's doc/workloads.md.
-import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import { toCanonicalText } from "../../data/exact-json.ts";
 import type { Plain } from "../../data/plain.ts";
 import { ErrorAnswer, type Connection, type ResultField } from "./connection.ts";
@@ -11,7 +10,6 @@ export type CreateClient = (connection: Connection, options: ClientOptions) => o
 export interface ClientOptions {
   /** The workload's ordinary keys. Higher ones are written only once. */
   readonly keys: number;
-  readonly revision: WorkloadRevision;
 }
 
 type Step = readonly [f: string, key: string, value: Plain];
@@ -90,7 +88,7 @@ export const counterClient: CreateClient = (connection) => ({
 });
 
 /** Programs in typed languages expect integer keys, as Maelstrom sends them. */
-export const registerClient: CreateClient = (connection, { keys, revision }) => ({
+export const registerClient: CreateClient = (connection, { keys }) => ({
   write: (key: string, value: number) => connection.send({ type: "write", key: Number(key), value }),
   read: (key: string) =>
     connection
@@ -99,7 +97,7 @@ export const registerClient: CreateClient = (connection, { keys, revision }) => 
         {
           name: "value",
           expected: "the error 20, or an integer that was written",
-          parse: (value) => (value === 0 && revision > 1 && Number(key) >= keys ? 0 : parseRegister(value)),
+          parse: (value) => (value === 0 && Number(key) >= keys ? 0 : parseRegister(value)),
         },
       )
       .catch(recover([ERRORS.keyDoesNotExist], null)),
@@ -158,11 +156,12 @@ function parseRecords(records: Plain): Plain | undefined {
 }
 
 /** As in Maelstrom, a request names all topics that its client has used. The workload judges the answer for one of them. */
-export const logClient: CreateClient = (connection, { revision }) => {
+export const logClient: CreateClient = (connection) => {
   const polled: Record<string, number> = {};
   const committed: Record<string, number> = {};
-  const withEarlier = (earlier: Record<string, number>, key: string, offset: number): Record<string, number> =>
-    revision === 1 ? { [key]: offset } : { ...Object.assign(earlier, { [key]: offset }) };
+  const withEarlier = (earlier: Record<string, number>, key: string, offset: number): Record<string, number> => ({
+    ...Object.assign(earlier, { [key]: offset }),
+  });
   return {
     send: (key: string, msg: number) => connection.ask({ type: "send", key, msg }, integerIn("offset")),
     poll: (key: string, offset: number) =>

@@ -2,7 +2,6 @@
 import { z } from "zod";
 import { ISOLATION_LEVELS } from "../../history/anomaly.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
-import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import type { ClientModule } from "../../sim/client-module.ts";
 import type { NodeEnv, Program } from "../../ports/node.ts";
 import { startClient } from "../workloads/client/client.ts";
@@ -105,11 +104,11 @@ function createModule(env: NodeEnv, { name, createClient }: Row, options: client
   };
 }
 
-function adaptKind({ kind, mix, hasOneFinalRead = false }: Row, revision: WorkloadRevision): Kind {
+function adaptKind({ kind, mix, hasOneFinalRead = false }: Row): Kind {
   return {
     ...kind,
-    ...(hasOneFinalRead && revision > 1 && { quietMs: RECOVERY_MS }),
-    createGenerator: (options) => kind.createGenerator({ ...options, ...mix, ...(revision > 1 && EDGE_CASES) }),
+    ...(hasOneFinalRead && { quietMs: RECOVERY_MS }),
+    createGenerator: (options) => kind.createGenerator({ ...options, ...mix, ...EDGE_CASES }),
   };
 }
 
@@ -119,8 +118,8 @@ function defineRow(row: Row): Workload {
   const own: Program<Omit<ModuleClientConfig, "module"> & { readonly module?: ClientModule }> = {
     name: program.name,
     start(env, config) {
-      const { keys, revision = 2, module = createModule(env, row, { keys, revision }) } = config;
-      return startClient(env, { ...config, module }, adaptKind(row, revision));
+      const { keys, module = createModule(env, row, { keys }) } = config;
+      return startClient(env, { ...config, module }, adaptKind(row));
     },
   };
   return {

@@ -2,7 +2,6 @@
 import type { z } from "zod";
 import type { ClientOperation } from "../../history/client-operation.ts";
 import type { Checker } from "../../lab/checkers/checker.ts";
-import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import type { Observer, Outcome } from "../../ports/observer.ts";
 import type { Random } from "../../ports/random.ts";
 import type { Plain } from "../../data/plain.ts";
@@ -43,8 +42,6 @@ export interface Signature {
 
 export interface GeneratorOptions {
   readonly keys: number;
-  /** A generator must keep the requests and the random draws of each revision. */
-  readonly revision: WorkloadRevision;
   readonly fields: Fields;
   /** Returns the number of parameters that a function of the client declares, or `undefined` if it has no such function. */
   readonly countParameters: (name: string) => number | undefined;

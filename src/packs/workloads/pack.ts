@@ -9,7 +9,7 @@
 // An *operation* is one call of the client. It ends `ok`, `fail` (it had no effect) or `info` (its effect is unknown), and the
 // operations of a run are its *history*. A *kind* has a *generator*, which chooses the operations. A client *follows* if it
 // moves to the next node after an error, and *stays* if not. *Final reads* come after the faults, until the nodes agree.
-// *Write probes* follow them if the system may not have recovered. A change to what clients send needs a new *revision*.
+// *Write probes* follow them if the system may not have recovered.
 //
 // `kinds` has one file for each workload, with its generator and its rule. `client` calls the user's module and records, and `rules`
 // has the rules that all kinds share.

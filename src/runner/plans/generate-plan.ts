@@ -1,5 +1,4 @@
 import { Rng } from "../../sim/kernel/rng.ts";
-import { runsCommand } from "../../lab/scenario/kernel-revision.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
@@ -62,4 +61,8 @@ export function recheck(original: LoadedScenario, input: ScenarioInput): LoadedS
 
 function withSource({ source }: LoadedScenario, loaded: LoadedScenario): LoadedScenario {
   return source === undefined ? loaded : { ...loaded, source };
+}
+
+function runsCommand({ command, image }: ScenarioInput["nodes"][number]): boolean {
+  return (command ?? image) !== undefined;
 }

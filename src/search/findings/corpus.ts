@@ -9,16 +9,20 @@ import { fingerprintOf, isFingerprintOf, isSameSignature } from "../../runner/fa
 import { showsBug } from "../../runner/failures/judges.ts";
 import { listNewSeeds } from "./recurrence.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
-import { replaceWarnings, withWarnings } from "../../lab/run/warnings.ts";
+import { replaceWarnings } from "../../lab/run/warnings.ts";
 import type { Fields } from "../../data/plain.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { listWarnings } from "../../results/warnings.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { editDistance } from "../../text/nearest.ts";
+import { toolVersion } from "../../lab/run/tool-version.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";
+
+/** The number of seeds that `corpus --update` tries for an inconclusive case. */
+const RENEWAL_SEEDS = 100;
 
 /** Result of a regression case's run at its seed. */
 interface RegressionRun {
@@ -34,7 +38,7 @@ export interface RegressionVerdict {
   /** `open`: it still fails. `fixed`: it passes now. */
   readonly state: "open" | "fixed";
   readonly isAsKept: boolean;
-  /** Set for a fixed case whose fault no longer starts, which is inconclusive. */
+  /** Set if the case is inconclusive: it no longer tests its bug, and nothing shows that the program is the cause. */
   readonly isStale?: true;
   readonly expected: string;
   readonly observed: string;
@@ -70,12 +74,24 @@ export function checkRegressionCase(found: FindingOrigin, { result, fingerprint 
   const expected = `it fails as ${found.fingerprint}`;
   if (fingerprint !== undefined && isSameSignature(found.fingerprint, fingerprint))
     return { state: "open", isAsKept: true, expected, observed, next: "" };
-  const path = shellWord(result.source?.path ?? result.scenarioName);
-  const next =
-    fingerprint === undefined || result.outcome === "inert-fault"
-      ? `If you have fixed the bug, say so: ${commandLine(`corpus ${path} --fixed-by "the change"`)}, which writes found.fixedBy. From then on the scenario must pass.`
-      : `Replay it (${commandLine(`replay ${path}`)}), then shrink it again, or add the fix to the file as \`found.fixedBy\`.`;
-  return { state: "open", isAsKept: false, expected, observed, next };
+  const path = quotePath(result);
+  const changed = { state: "open", isAsKept: false, expected, observed } as const;
+  const ifFixed = `If you have fixed the bug, say so: ${commandLine(`corpus ${path} --fixed-by "the change"`)}, which writes found.fixedBy. From then on the scenario must pass.`;
+  if (found.version !== toolVersion() && !showsBug(result)) {
+    const reason = `Version ${found.version} saved it, and its seed may give another run today.`;
+    return { ...changed, isStale: true, next: `${reason} ${describeRenewal(result)} ${ifFixed}` };
+  }
+  if (fingerprint === undefined || result.outcome === "inert-fault") return { ...changed, next: ifFixed };
+  const next = `Replay it (${commandLine(`replay ${path}`)}), then shrink it again, or add the fix to the file as \`found.fixedBy\`.`;
+  return { ...changed, next };
+}
+
+function quotePath({ source, scenarioName }: RunResult): string {
+  return shellWord(source?.path ?? scenarioName);
+}
+
+function describeRenewal(result: RunResult): string {
+  return `To renew it with another seed: ${commandLine(`corpus ${quotePath(result)} --update`)}.`;
 }
 
 /** A regression case after all the runs that it needs. */
@@ -121,21 +137,46 @@ export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: st
   const missing = own.result.faults
     .map(({ id }) => id)
     .filter((id) => !results.some((result) => listStarted(result).includes(id)));
-  const stale = missing.find((id) => found.starts?.includes(id));
-  if (stale !== undefined)
-    return {
-      run: own,
-      verdict: { ...verdict, isAsKept: false, isStale: true, ...(await describeMissingFault(loaded, stale)) },
-    };
+  const asStale = (gap: Gap): CheckedCase => ({
+    run: own,
+    verdict: { ...verdict, ...gap, isAsKept: false, isStale: true, next: `${describeRenewal(own.result)} ${gap.next}` },
+  });
+  const stopped = missing.find((id) => found.starts?.includes(id));
+  if (stopped !== undefined) return asStale(await describeMissingFault(loaded, stopped));
   const idle = findIdleRule(loaded, results);
   if (idle === undefined && losses?.areAllKept() !== true) return checked;
   const gap = idle === undefined ? NO_LOST_LOCK : describeIdleRule(idle);
   const { next } = missing[0] === undefined ? gap : await describeMissingFault(loaded, missing[0]);
-  return withGap(
-    checked,
-    { ...gap, next },
-    idle === undefined ? found.losesLock === true : found.exercises !== undefined,
+  return asStale({ ...gap, next });
+}
+
+/**
+ * Looks for a seed at which an inconclusive case does its job again: an open one fails as recorded, and a fixed one tests its rule.
+ * A fixed case may show its bug at that seed.
+ *
+ * @returns the check at that seed, or else `stale` with other advice.
+ */
+export async function renewCase(
+  loaded: LoadedScenario,
+  stale: CheckedCase,
+  onSeed?: (seed: string) => void,
+): Promise<CheckedCase> {
+  const found = loaded.input.found as FindingOrigin;
+  for (let number = 1; number <= RENEWAL_SEEDS; number++) {
+    const seed = `renewed-${number}`;
+    onSeed?.(seed);
+    const checked = await checkAtAllSeeds({
+      ...loaded,
+      input: { ...loaded.input, found: { ...found, seed, newSeeds: 0 } },
+    });
+    const hasReturned = found.fixedBy !== undefined && showsBug(checked.run.result);
+    if (checked.verdict.isAsKept || hasReturned) return checked;
+  }
+  const next = stale.verdict.next.replace(
+    describeRenewal(stale.run.result),
+    `None of ${RENEWAL_SEEDS} further seeds renews it.`,
   );
+  return { ...stale, verdict: { ...stale.verdict, next } };
 }
 
 export function listStarted({ faults }: RunResult): string[] {
@@ -187,14 +228,6 @@ function describeIdleRule(rule: string): Gap {
     observed: `${rule} had nothing to check, so the case no longer tests what it was kept for`,
     next: "Change the scenario so that it exercises this rule again, or delete the case.",
   };
-}
-
-/** Such a case could not notice the return of its bug. One of an earlier release keeps its exit code, and gets a warning. */
-function withGap({ run, verdict }: CheckedCase, gap: Gap, isRequired: boolean): CheckedCase {
-  if (isRequired) return { run, verdict: { ...verdict, isAsKept: false, ...gap } };
-  const { observed, next } = gap;
-  const result = withWarnings(run.result, [{ kind: "coverage", text: `${observed}. ${next}`, nodes: [] }]);
-  return { run: { ...run, result }, verdict };
 }
 
 /** The result for a report of regression cases: it passes exactly if the run matches its file. */

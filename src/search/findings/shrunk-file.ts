@@ -2,9 +2,7 @@ import { byCodeUnit } from "../../data/plain.ts";
 import type { RunResult } from "../../results/result.ts";
 import { plural } from "../../text/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
-import { pinKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
-import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { JudgedFailure } from "../../runner/failures/trial.ts";
 import { findLeadingRule, type Failure } from "../../runner/failures/failure.ts";
@@ -91,17 +89,15 @@ export function asFound(
   { reduction = "shrunk", ...found }: FindingOrigin & { readonly reduction?: Reduction },
 ): ScenarioInput & { readonly found: FindingOrigin } {
   // Drawn faults are written out, because shrinking may have changed them.
-  const { $schema: _, drawn: __, name: original, about = "", expect = [], workload: ___, ...whole } = input;
-  const { incidents: _incidents, margin: _margin, ...rest } = whole;
-  const workload = pinRevisions(input);
+  const { $schema: _, drawn: __, name: original, about = "", expect = [], workload = [], ...whole } = input;
+  const { incidents: _incidents, margin: _margin, kernelRevision: _revision, ...rest } = whole;
   const story = describeOrigin(input, `${original}, seed ${found.seed}`, reduction);
   return {
     name,
     about: reduction === "unchanged" ? about : `${story} ${about.replace(NOT_SHRUNK, "")}`.trim(),
     ...rest,
-    ...(workload.length === 0 ? {} : { workload }),
+    ...(workload.length === 0 ? {} : { workload: workload.map(({ revision: _ignored, ...entry }) => entry) }),
     ...(expect.length === 0 ? {} : { expect }),
-    ...pinKernelRevision(input),
     found,
   };
 }

@@ -12,7 +12,6 @@ import type { RunResult } from "../../results/result.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
 import { findReason, fingerprintOf, isFingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
-import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 
 /** The spare time is twice the time of the violation, so that it may come three times as late, within these bounds. */
 const SPARE_US = { min: 5_000_000, max: 30_000_000 };
@@ -66,9 +65,13 @@ function restoreTiming(shrunk: Case, original: ScenarioInput): Case {
   const { duration: _, workload: __, ...rest } = shrunk;
   const { nodes, duration, workload = [] } = original;
   const faults = (shrunk.faults ?? []).map((fault) => original.faults?.find(({ id }) => id === fault.id) ?? fault);
-  // `found` changes the default revision of a workload.
-  const pinned = workload.length === 0 ? {} : { workload: pinRevisions(original) };
-  const { found, ...restored } = { ...rest, nodes, ...pinned, faults, ...(duration !== undefined && { duration }) };
+  const { found, ...restored } = {
+    ...rest,
+    nodes,
+    ...(workload.length > 0 && { workload }),
+    faults,
+    ...(duration !== undefined && { duration }),
+  };
   return { ...restored, found };
 }
 

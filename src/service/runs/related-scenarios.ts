@@ -1,5 +1,4 @@
 // Scenarios that a run is compared with: its baseline, the same one without some faults, and its controls.
-import { findKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WrittenStep } from "../../lab/scenario/script-schema.ts";
@@ -35,6 +34,7 @@ const UNUSED_KEYS: readonly string[] = [
   "expect",
   "sometimes",
   "found",
+  "kernelRevision",
   "drawn",
 ];
 
@@ -52,25 +52,13 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     const { settling } = findWorkload(scenario, spec.kind);
     const until = scenario.explore?.baseline ?? spec.until;
     return {
-      ...omit(written, ["probes", "audit", "laterSteps", settling?.key ?? ""]),
+      ...omit(written, ["revision", "probes", "audit", "laterSteps", settling?.key ?? ""]),
       ...(until !== undefined && { until: roundUp(until) }),
     };
   });
-  // A finding states the revision even if it is the default, and must still share the baseline of its scenario.
-  const defaults = input.kernelRevision === findKernelRevision({}) ? ["kernelRevision"] : [];
   return {
     // A finding has these keys in another order, and the text of a baseline is its name in the cache.
-    ...omit(input, [
-      ...UNUSED_KEYS,
-      ...defaults,
-      "$schema",
-      "name",
-      "nodes",
-      "faults",
-      "workload",
-      "duration",
-      "script",
-    ]),
+    ...omit(input, [...UNUSED_KEYS, "$schema", "name", "nodes", "faults", "workload", "duration", "script"]),
     name: "baseline",
     nodes,
     faults: input.faults?.filter(isStartOrder) ?? [],

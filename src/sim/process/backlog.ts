@@ -15,8 +15,6 @@ export interface BacklogOptions {
   /** The kernel's handler that calls {@link Backlog.next} for the node with this index. */
   readonly handler: number;
   readonly index: number;
-  /** The scenario's `kernelRevision`. Default: the latest. */
-  readonly kernelRevision?: number | undefined;
 }
 
 /** Events that wait for a paused or slow process, in order. While the process runs, each has a kernel event. */
@@ -95,8 +93,7 @@ export class Backlog {
   #endStall(): void {
     const arrived = this.#waiting.splice(this.#ordered);
     const timers = arrived.filter(({ loop }) => loop !== undefined);
-    const hasLists = timers.length > 2 && (this.#options.kernelRevision ?? Infinity) >= 4;
-    for (const due of hasLists ? orderByList(timers) : timers) this.#waiting.push(due);
+    for (const due of timers.length > 2 ? orderByList(timers) : timers) this.#waiting.push(due);
     for (const due of arrived) if (due.loop === undefined) this.#waiting.push(due);
     this.#ordered = this.#waiting.length;
     this.#isChained = false;

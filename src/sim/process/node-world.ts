@@ -56,8 +56,6 @@ export interface ProgramError {
 
 /** Objects shared by all nodes of a cluster. */
 export interface NodeWorld {
-  /** The scenario's `kernelRevision`. Default: the latest. */
-  readonly kernelRevision?: number | undefined;
   readonly caches: Caches;
   readonly kernel: Kernel;
   readonly rng: Rng;

@@ -70,8 +70,6 @@ export interface MachineHost {
 }
 
 export interface MachineWorld {
-  /** The scenario's `kernelRevision`. Default: the latest. */
-  readonly kernelRevision?: number | undefined;
   readonly hostNames: HostNames;
   readonly faults: FaultActivity;
   readonly kernel: Kernel;
@@ -212,7 +210,6 @@ export class SimMachine implements HostSystem, TimerHost {
     const timers = new SimTimers({ kernel, host: this, handler: timerHandler });
     const env: MachineEnv = {
       id: host.id,
-      kernelRevision: this.#world.kernelRevision,
       clock: new SimClock({ time: kernel, clock: host.clock }),
       timers,
       random: rng.stream(`machine/${host.id}/${protocol}/${++this.#boots}`),

@@ -103,8 +103,8 @@ export class Connection implements Endpoint {
     this.state = state;
     this.isClient = state === "SYN_SENT";
     this.#host = host;
-    const { timers, clock, kernelRevision } = host.env;
-    this.#linearTimeouts = this.isClient && (kernelRevision ?? Infinity) >= 4 ? SYN_LINEAR_TIMEOUTS : 0;
+    const { timers, clock } = host.env;
+    this.#linearTimeouts = this.isClient ? SYN_LINEAR_TIMEOUTS : 0;
     this.#retransmitTimer = timers.create("tcp retransmission", () => {
       this.#onRetransmitTimeout();
     });
@@ -113,7 +113,6 @@ export class Connection implements Endpoint {
     });
     this.#sendBuffer = new SendBuffer({
       now: () => clock.monotonic(),
-      waitsAfterTimeout: kernelRevision === undefined || kernelRevision >= 3,
       send: ({ seq, data, isFin: isEnd }) => {
         this.#sendData(isEnd ? "tcp.end" : "tcp.data", seq, data);
       },

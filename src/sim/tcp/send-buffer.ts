@@ -23,8 +23,6 @@ interface InFlightSegment extends OutgoingSegment {
 
 export interface SendBufferHost {
   readonly now: () => number;
-  /** False for the kernel revisions that send new data even after a timeout. */
-  readonly waitsAfterTimeout: boolean;
   /** Sends a segment. One without data and FIN is a zero-window probe. */
   readonly send: (segment: OutgoingSegment) => void;
   /** Sets the timer that calls {@link SendBuffer.onTimeout}; `undefined` cancels it. */
@@ -131,7 +129,7 @@ export class SendBuffer {
   transmit(): void {
     // RFC 5681, §3.1: after a timeout the congestion window is one segment, which the retransmission fills. A new write would otherwise
     // find a healed link before the timer does.
-    const isBackingOff = this.timeouts > 0 && this.#inFlight.length > 0 && this.#host.waitsAfterTimeout;
+    const isBackingOff = this.timeouts > 0 && this.#inFlight.length > 0;
     // Linux holds a FIN back too. We send it, because rules and explanations learn only from its record that a process has closed.
     if (isBackingOff && !this.#isFinQueued) return;
     while (this.#unsentBytes > 0) {

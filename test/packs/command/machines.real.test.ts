@@ -1,10 +1,8 @@
-// What differs between the machines of a run and between their starts, and what a saved finding keeps.
+// What differs between the machines of a run and between their starts.
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { withEarlierKernel } from "../../../src/lab/scenario/kernel-revision.ts";
 import { withStaggeredBoots } from "../../../src/runner/plans/generate-plan.ts";
 import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
-import { asFound } from "../../../src/search/findings/shrunk-file.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { runGuests } from "./guests.ts";
@@ -45,25 +43,8 @@ describe.runIf(IS_SUPPORTED)("the machine of a command", () => {
     expect(await print(line, {}, 1)).toEqual(["2026-01-01T00:00:01", "2026-01-01T00:00:01"]);
   });
 
-  it.each([{ found }, { kernelRevision: 1 }])("has the ids and times of the first revision with %j", async (keys) => {
-    expect(await print("echo $$ $(date -r . +%Y)", keys)).toEqual(["100 2001", "100 2001", "100 2001"]);
-  });
-
-  it("has the same ids in a finding as in the run that it comes from", async () => {
-    const { kernelRevision } = asFound({ name: "boxes", nodes: boxes("true") }, "finding", found);
-    expect(await print("echo $$", { found, kernelRevision })).toEqual(await print("echo $$"));
-  });
-
-  it.each([
-    ["0.6.0", 1],
-    ["0.7.0", 2],
-    ["0.9.0", 2],
-    ["0.10.0", 3],
-    ["0.12.0", 3],
-    ["0.13.0", undefined],
-  ])("repeats a stored run of %s with the revision %s", (version, revision) => {
-    const input = withEarlierKernel({ name: "boxes", nodes: boxes("true") }, { tool: { name: "faultline", version } });
-    expect(input?.kernelRevision).toBe(revision);
+  it("has the same ids in a finding of an earlier release", async () => {
+    expect(await print("echo $$", { found, kernelRevision: 1 })).toEqual(await print("echo $$"));
   });
 });
 

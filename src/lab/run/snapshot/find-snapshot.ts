@@ -2,7 +2,6 @@
 import { KernelError } from "../../../sim/kernel/kernel-error.ts";
 import { EscapeError } from "../../../sim/node/patches/calls.ts";
 import { FileWatch } from "../../../sim/node/api/files/file-watch.ts";
-import { findKernelRevision } from "../../scenario/kernel-revision.ts";
 import type { Catalog, Scenario } from "../../scenario/model.ts";
 import { RunFiles } from "../files-of-run.ts";
 import { loadMachines } from "../machines.ts";
@@ -34,7 +33,7 @@ export async function findSnapshot(scenario: Scenario, options: SetUpOptions): P
   const machines = await loadMachines({ ...scenario, finally: [] }, files);
   // Loading has read the files of `envFile` and `init`.
   const inputs = [process.cwd(), nodes, listAwaited(machines), [...files.hashes], disk.capacity, date, limits];
-  const key = JSON.stringify([...inputs, findKernelRevision(scenario)]);
+  const key = JSON.stringify(inputs);
   const isSame = (one: Kept): boolean => one.catalog === catalog && one.key === key;
   let found = kept.find(isSame);
   if (found === undefined || found.watch.hasChanged()) {

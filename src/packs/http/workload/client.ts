@@ -163,7 +163,7 @@ class Rounds {
     this.#dueAtMs = now + config.fromMs + (collide === undefined ? offsetMs : 0);
     this.#originMs = collide === undefined ? now : Infinity;
     this.#rounds = rounds;
-    const keepsEvidence = (config.revision ?? 1) > 1 && findRegisterProblem(config.fields) === undefined;
+    const keepsEvidence = findRegisterProblem(config.fields) === undefined;
     this.#guard = keepsEvidence ? (parts.team.guard ??= new RoundGuard()) : undefined;
     if (collide === undefined) return;
     // The number of rounds must not depend on their order, so it is the one that the rate gives.

@@ -1,5 +1,4 @@
 // One client of a workload. The first prepares the system; all then make operations; and one makes the final reads.
-import type { WorkloadRevision } from "../../../lab/scenario/client-schema.ts";
 import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
 import type { Message } from "../../../ports/transport.ts";
 import { REFUSAL_MS, SETTLE_MS, TIMEOUT_MS, toMilliseconds } from "../fields.ts";
@@ -62,7 +61,6 @@ class Client {
   readonly #env: NodeEnv;
   readonly #config: ModuleClientConfig;
   readonly #kind: Kind;
-  readonly #revision: WorkloadRevision;
   readonly #team: Team;
   readonly #waits: Waits;
   readonly #session: Session;
@@ -82,13 +80,12 @@ class Client {
     this.#env = env;
     this.#config = config;
     this.#kind = kind;
-    this.#revision = config.revision ?? 3;
     this.#team = findTeam(env, config.firstClient ?? kind.name);
     this.#waits = new Waits(env.timers);
     this.#nodes = config.nodes.includes(target) ? [target] : [...config.nodes];
     this.#follows = target === "leader" || (target !== "all" && client % 2 === 0);
     // A follower and a client that stays share each node, unless that would leave a node without a client.
-    const areFew = this.#revision > 2 && config.clients < 2 * this.#nodes.length;
+    const areFew = config.clients < 2 * this.#nodes.length;
     this.#place = target === "all" || (areFew && kind.subscribes !== true) ? client : Math.floor(client / 2);
     const timeoutMs = toMilliseconds(fields.timeout, TIMEOUT_MS);
     const context = { nodes: this.#nodes, client: client + 1 };
@@ -139,7 +136,7 @@ class Client {
     const team = this.#team;
     const { generator } = team;
     if (order.type !== "workload.settled" || team.hasFinalReader || generator === undefined) return;
-    const needsProbes = this.#revision > 1 && mayBeUnavailable(this.#env, team);
+    const needsProbes = mayBeUnavailable(this.#env, team);
     if (generator.readAll === undefined && !needsProbes) return;
     const { leftMs, extraMs } = order as Message & SettledOrder;
     team.hasFinalReader = true;
@@ -177,7 +174,7 @@ class Client {
       generator,
       nodes: this.#nodes,
       servers: this.#team.servers,
-      responders: this.#revision > 1 ? this.#team.responders : new Set(),
+      responders: this.#team.responders,
       limitMs,
       leftMs,
       refusalMs: settle === undefined ? REFUSAL_MS : limitMs,
@@ -255,7 +252,6 @@ class Client {
     const keys = this.#kind.keys !== undefined || this.#session.takesKey ? this.#config.keys : 1;
     return this.#kind.createGenerator({
       keys,
-      revision: this.#revision,
       fields: this.#config.fields,
       countParameters: (name) => counts.get(name),
     });

@@ -5,7 +5,7 @@ import type { Random } from "../../../ports/random.ts";
 import { durationText, TIMEOUT_MS, toMilliseconds } from "../fields.ts";
 import { OK, REFUSED, type Generator, type GeneratorOptions, type Kind, type Request, type Turn } from "../kind.ts";
 import { isAbsent, isResponse, refuseResult, toScalar } from "../results.ts";
-import { defineHistoryRule, findClientConfig } from "../rules/history-rule.ts";
+import { defineHistoryRule } from "../rules/history-rule.ts";
 
 /** Short holds before the first long one, and at least between two. */
 const SHORT_HOLDS_MIN = 5;
@@ -34,8 +34,6 @@ const lockExcludes = defineHistoryRule("lock-excludes", {
       context.unchecked("overlapping holders, because the lock has fencing tokens and the workload states no lease");
     const grants = hasTokens ? history : history.map((one) => ({ ...one, value: null }));
     if (lease !== undefined) return checkLock(grants, { leaseMicros: toMilliseconds(lease, 0) * 1_000 });
-    // Only a long hold can outlast a lease that the scenario does not state, and the first revision has none.
-    if (findClientConfig(context.run, "lock")?.revision === 1) return checkLock(grants);
     const result = checkLock(grants, { mayExpireAfterMicros: Math.max(LEASE_MICROS_MIN, findLongestDefence(history)) });
     const [expiry] = result.allowed ?? [];
     if (expiry !== undefined)
@@ -100,7 +98,6 @@ interface Hold {
  */
 class LockGenerator implements Generator {
   readonly #holds = new Map<number, Hold>();
-  readonly #isFirstRevision: boolean;
   readonly #canRenew: boolean;
   readonly #leaseMs: number | undefined;
   readonly #timeoutMs: number;
@@ -108,8 +105,7 @@ class LockGenerator implements Generator {
   /** False as long as `acquire` may be one that waits for the lock. */
   #hasBeenRefused = false;
 
-  constructor({ revision, fields, countParameters }: GeneratorOptions) {
-    this.#isFirstRevision = revision === 1;
+  constructor({ fields, countParameters }: GeneratorOptions) {
     this.#canRenew = countParameters("renew") !== undefined;
     this.#leaseMs = fields.lease === undefined ? undefined : toMilliseconds(fields.lease, 0);
     this.#timeoutMs = toMilliseconds(fields.timeout, TIMEOUT_MS);
@@ -131,7 +127,7 @@ class LockGenerator implements Generator {
   /** A grant is judged only once its holder has tried to release it. */
   finish(turn: Turn): Request | undefined {
     const hold = this.#holds.get(turn.client);
-    return hold === undefined || this.#isFirstRevision ? undefined : this.#release(hold, turn);
+    return hold === undefined ? undefined : this.#release(hold, turn);
   }
 
   /** A holder gives up after a renewal that ended with an error. */
@@ -145,7 +141,7 @@ class LockGenerator implements Generator {
 
   /** @returns 0 for a hold that ends in the client's next turn. */
   #drawHoldMs(random: Random): number {
-    if (this.#isFirstRevision || this.#grantsUntilLongHold-- > 0) return 0;
+    if (this.#grantsUntilLongHold-- > 0) return 0;
     const leases = this.#canRenew ? LONG_HOLD_LEASES.renewed : LONG_HOLD_LEASES.plain;
     const wantedMs = this.#leaseMs === undefined ? LONG_HOLD_MS.withoutLease : leases * this.#leaseMs;
     // Clients that wait in `acquire` must not time out, because they could then get a grant that nobody releases.
@@ -160,7 +156,7 @@ class LockGenerator implements Generator {
       call: "acquire",
       arguments: [],
       value: null,
-      startsHold: !this.#isFirstRevision,
+      startsHold: true,
       parse: (returned) => {
         if (returned === undefined || isResponse(returned))
           refuseResult("acquire", returned, "true or a fencing token if it has the lock, and false if not");

@@ -38,7 +38,7 @@ export const register: Kind = {
 class RegisterGenerator implements Generator {
   readonly #options: GeneratorOptions;
   readonly #firstKey: number;
-  readonly #guard: OverwriteGuard | undefined;
+  readonly #guard = new OverwriteGuard();
   readonly #writeOnce: WriteOnceKeys | undefined;
   /** The value that a client last saw in each key. A compare-and-set expects it, so that many succeed and some race. */
   readonly #seen = new Map<string, Plain>();
@@ -61,11 +61,9 @@ class RegisterGenerator implements Generator {
   };
 
   constructor(options: GeneratorOptions) {
-    const { keys, revision, fields, usesZero } = options;
+    const { keys, fields, usesZero } = options;
     this.#options = options;
     this.#firstKey = usesZero === true ? 0 : 1;
-    if (revision === 1) return;
-    this.#guard = new OverwriteGuard();
     // A client for a single register may ignore its key.
     if (fields.writeOnceKeys ?? keys > 1) this.#writeOnce = new WriteOnceKeys(this.#firstKey + keys);
   }
@@ -79,13 +77,13 @@ class RegisterGenerator implements Generator {
     const key = `${this.#firstKey + random.integer(1, this.#options.keys) - 1}`;
     this.#used.add(key);
     if (readsLeft > 0 || chance(random, PERCENT.read)) return this.#read(key);
-    if (this.#guard?.needsRead({ node, key }) === true) return this.#avoidOverwrite(key, turn);
+    if (this.#guard.needsRead({ node, key })) return this.#avoidOverwrite(key, turn);
     if (this.#writeOnce?.isDue(random) === true) return this.#writeNewKey(this.#writeOnce, random);
     return this.#change(key, random);
   }
 
   onAttempt(attempt: Attempt): void {
-    this.#guard?.onAttempt(attempt);
+    this.#guard.onAttempt(attempt);
     this.#writeOnce?.onAttempt(attempt);
   }
 
@@ -114,7 +112,7 @@ class RegisterGenerator implements Generator {
   /** A client that has moved on to another node ends its row of reads, so that a new leader soon gets writes. */
   #takeReadsLeft({ client, node, last }: Turn): number {
     const row = this.#readRows.get(client) ?? { node, left: 0 };
-    const hasMoved = this.#options.revision > 1 && row.node !== node;
+    const hasMoved = row.node !== node;
     const left = hasMoved ? 0 : hasFailedToWrite(last) ? READS_AFTER_FAILURE : row.left;
     this.#readRows.set(client, { node, left: Math.max(0, left - 1) });
     return left;

@@ -9,7 +9,6 @@ import {
   type RecordedOperations,
 } from "../../../lab/checkers/history/recorded-operations.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
-import type { WorkloadRevision } from "../../../lab/scenario/client-schema.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
 import { plural, shortSeconds } from "../../../text/words.ts";
@@ -151,18 +150,9 @@ function ignore(): void {
   // Only the end of the run counts for the verdict.
 }
 
-interface ClientConfig {
-  readonly fields?: Fields;
-  readonly revision?: WorkloadRevision;
-}
-
-export function findClientConfig({ nodes }: RunFacts, model: string): ClientConfig | undefined {
-  const client = nodes.find(({ role, program }) => role === "client" && program === programOf(model));
-  return client?.config as ClientConfig | undefined;
-}
-
 function findFields(run: RunFacts, model: string): Fields | undefined {
-  return findClientConfig(run, model)?.fields;
+  const client = run.nodes.find(({ role, program }) => role === "client" && program === programOf(model));
+  return (client?.config as { readonly fields?: Fields } | undefined)?.fields;
 }
 
 /** The writes that no read can confirm, and the error of the last read. */

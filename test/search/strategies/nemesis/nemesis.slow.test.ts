@@ -362,14 +362,13 @@ describe("recovery", () => {
     });
 
     it.each([
-      ["decided by write probes", STUCK, 2, 1],
-      ["inconclusive without write probes", STUCK, 1, 3],
-      ["not doubted without the bug", "", 2, 0],
-    ])("is %s if the clients cannot go on", async (_, env, revision, exitCode) => {
+      ["decided by write probes", STUCK, 1],
+      ["not doubted without the bug", "", 0],
+    ])("is %s if the clients cannot go on", async (_, env, exitCode) => {
       const rest = "explore: { window: [0s, 14s] }";
-      const { result } = await searchOnce(cluster(env, { rest, workload: `until: 14s, revision: ${revision}` }));
+      const { result } = await searchOnce(cluster(env, { rest, workload: "until: 14s" }));
       expect(result.exitCode).toBe(exitCode);
-      expect(result.unproven?.join().includes("ended too soon") ?? false).toBe(exitCode === 3);
+      expect(result.unproven?.join().includes("ended too soon") ?? false).toBe(false);
     });
   });
 });

@@ -10,8 +10,8 @@ const found = { seed: "1", fingerprint: "any", version: "0.9.0" };
 it.each<[string, number, (input: ScenarioInput) => ScenarioInput]>([
   ["a scenario", 15, (input) => input],
   ["a new finding", 15, (input) => asFound(input, "finding", found)],
-  ["a finding of an earlier release", 11, (input) => ({ ...input, found })],
-  ["the second revision", 11, (input) => ({ ...input, kernelRevision: 2 })],
+  ["a finding of an earlier release", 15, (input) => ({ ...input, found })],
+  ["a scenario that states an earlier kernel", 15, (input) => ({ ...input, kernelRevision: 2 })],
 ])("in %s, a client that keeps writing through a cut is back at %i s", async (_name, seconds, change) => {
   const folder = programFiles({
     "server.js": `require("net").createServer((socket) => socket.resume()).listen(80);`,
@@ -32,10 +32,7 @@ it.each<[string, number, (input: ScenarioInput) => ScenarioInput]>([
   expect(Math.floor((first?.time ?? 0) / 1e6)).toBe(seconds);
 });
 
-it.each([
-  [3, "renew-1 expire renew-2, connected at 7 s"],
-  [4, "renew-1 renew-2 expire, connected at 4 s"],
-] as const)("orders overdue timers and repeats a SYN as revision %i does", async (kernelRevision, expected) => {
+it("orders overdue timers as Node.js does, and repeats a SYN as Linux does", async () => {
   const folder = programFiles({
     "server.js": `require("net").createServer().listen(80);`,
     "client.js": `const seen = [], note = (name) => () => seen.push(name), start = Date.now();
@@ -47,7 +44,6 @@ it.each([
   const { trace } = await runScenario(
     {
       name: "stalls",
-      kernelRevision,
       nodes: ["server", "client"].map((name) => ({ name, run: join(folder, `${name}.js`) })),
       faults: [
         { kind: "partition", shape: "isolate", node: "server", at: "0s", for: "3500ms" },
@@ -61,5 +57,5 @@ it.each([
   const printed = records.flatMap((record) =>
     record?.kind === "point" && record.name === "stdout" ? [record.fields["text"]] : [],
   );
-  expect(printed).toEqual([expected]);
+  expect(printed).toEqual(["renew-1 renew-2 expire, connected at 4 s"]);
 });
