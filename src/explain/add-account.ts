@@ -18,8 +18,9 @@ export function addAccount<Run extends { readonly result: RunResult; readonly tr
   const outline = result.account === undefined ? readAccount(result) : undefined;
   if (outline === undefined) return run;
   const added = trace && CONTRIBUTORS.flatMap((contribute) => contribute({ result, trace, account: outline }) ?? []);
-  const account = buildAccount(result, added) ?? outline;
-  // The picture numbers the steps of the account.
+  const account = buildAccount(result, added);
+  if (account === undefined) return run;
+  // A program that reads `result.json` finds the same steps in both fields.
   const cluster = account.figure === "lanes" ? result.clusterExplanation : undefined;
   const drawn = cluster && { clusterExplanation: { ...cluster, steps: account.steps } };
   return { ...run, result: { ...result, ...drawn, account } };

@@ -1,9 +1,9 @@
-import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Plain } from "../data/plain.ts";
 import { describeRunsWithout } from "../results/findings.ts";
 import { formatSeconds } from "../text/units.ts";
 import { formatCount, listWords, plural, shorten } from "../text/words.ts";
 import type { MessageTone, MessageType } from "./model/model.ts";
+import type { LaneFigure } from "../results/run-account.ts";
 
 /** `checked once`, `checked 90 times in 8 runs`. */
 export function describeChecks(count: number, runs?: number): string {
@@ -102,7 +102,7 @@ export function groupLetter(group: number): string {
 }
 
 /** One sentence for the faults that were left out of equally many runs. */
-function describeTrials(trials: NonNullable<ClusterExplanation["trials"]>): string[] {
+function describeTrials(trials: NonNullable<LaneFigure["trials"]>): string[] {
   return [...Map.groupBy(trials, ({ runs, isNeeded }) => `${runs} ${isNeeded}`).values()].map((faults) => {
     const [{ runs, isNeeded }] = faults as [(typeof trials)[number]];
     const times = listWords([...new Set(faults.map(({ time }) => formatSeconds(time)))]);
@@ -117,7 +117,7 @@ export function describeOmitted({
   steps,
   context = [],
   trials = [],
-}: ClusterExplanation): string | undefined {
+}: LaneFigure): string | undefined {
   const hasFault = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const parts = [faults > 0 && plural(faults, "more fault"), nodes > 0 && plural(nodes, "more node")];
   const named = parts.filter((part) => part !== false);

@@ -194,7 +194,7 @@ export interface RunResult {
   readonly row?: { readonly name: string; readonly verdict: string; readonly reason?: string };
   /** The main failure and what led to it, as all outputs show it. Absent if no rule failed, and before version 0.13. */
   readonly account?: RunAccount;
-  /** The first violation in requests and lines of code; absent without an explaining run, or if no request bears on it. */
+  /** The main failure in requests and lines of code; absent without an explaining run, or if no request bears on it. */
   readonly explanation?: Explanation;
   /** The failure of a cluster: its faults, and the operations of its nodes. Reports show it in place of `explanation`. */
   readonly clusterExplanation?: ClusterExplanation;

@@ -1,6 +1,6 @@
 import type { SourceLine } from "../trace/origins.ts";
 import type { Micros } from "../trace/record.ts";
-import type { AccountStep, CodeLine, ContextLine, Moment, Period } from "./cluster-explanation.ts";
+import type { AccountStep, ClusterExplanation, CodeLine, ContextLine, Moment, Period } from "./cluster-explanation.ts";
 
 /** A few variables and states of the nodes at the moment of the failure, and the changes that led there. */
 export interface Beliefs {
@@ -24,11 +24,11 @@ export interface Contribution {
   readonly beliefs?: Beliefs | undefined;
 }
 
-/**
- * How the steps are drawn. `lanes`: the picture in `clusterExplanation`. `requests`: the table in `explanation`, whose numbered rows
- * are the steps. `none`: they are only listed.
- */
+/** How the steps are drawn: in the lanes of a cluster, in a table of requests whose numbered rows they are, or only as a list. */
 export type Figure = "lanes" | "requests" | "none";
+
+/** The steps of an account in a picture, with a lane for each node. */
+export type LaneFigure = Pick<ClusterExplanation, "steps" | "context" | "lanes" | "omitted" | "trials" | "chart">;
 
 export interface RunAccount {
   /** Name of the rule of the main failure. */

@@ -21,9 +21,7 @@ export async function explainFailure(input: ScenarioInput, seed = "1") {
 /** The headline of a failed run and what follows it, as text. */
 export function formatAccount(result: RunResult): string {
   const account = readAccount(result)!;
-  return stripVTControlCharacters(
-    [`✗ ${account.headline}`, ...joinParts(listAccountParts(account, result))].join("\n"),
-  );
+  return stripVTControlCharacters([`✗ ${account.headline}`, ...joinParts(listAccountParts(account))].join("\n"));
 }
 
 /** The numbers of the lines of a file that a screen names. */

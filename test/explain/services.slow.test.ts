@@ -11,6 +11,7 @@ import { loadSvgRenderer } from "../../src/report/picture/svg-renderer.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { whySlice } from "../../src/results/why/slice.ts";
 import { createScenario, createScripted } from "../service/recovery/scenarios.ts";
+import { formatRounded } from "../../src/text/words.ts";
 
 const ERRORS = { kind: "stub-errors", at: "4500ms", for: "1s" };
 const CRASH = { kind: "crash", node: "redis", at: "4500ms", for: "1s" };
@@ -200,6 +201,17 @@ describe("a run that passes", () => {
     const lane = buildPageContent(result, trace, { isBare: false }).model.nodes.find(({ id }) => id === "w");
     const states = lane?.service?.tracks[0]?.bands.map(({ value }) => value);
     expect(states).toEqual(expect.arrayContaining(["ok", "fails", "silent"]));
+  });
+
+  it.each([
+    ["one worker", service("healthy"), { ...ERRORS, for: "4s" }],
+    ["a takeover", service("leader", { count: 2 }), { ...KILL, node: "leader", for: "5s" }],
+  ])("gives the outage of %s one length in its metric, its story and its page", async (_name, nodes, fault) => {
+    const { story, result, trace } = await explain(nodes, { faults: [fault], checks: PLAIN });
+    const length = formatRounded(result.metrics!["downtime"]!.value);
+    expect(story).toContain(`The outage lasts ${length}.`);
+    const { glance } = buildPageContent(result, trace, { isBare: false });
+    expect(glance?.outages[0]?.caption).toContain(length);
   });
 
   it("tells who holds the lock, and who takes over", async () => {

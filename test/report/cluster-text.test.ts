@@ -10,17 +10,12 @@ const step = (text: string, from: number, to: number) => ({
 });
 
 const lines = drawClusterInText({
-  headline: "A write is lost",
-  rule: "set-complete",
   steps: [step("read: has 1", 2, 3), step("add 1", 1, 4), step("read: lacks 1", 8, 9)],
   lanes: [
     { node: "n1", bands: [{ text: "no power", tone: "stopped", ...between(5, 6) }] },
     { node: "n2", bands: [{ text: "paused", tone: "stopped", ...between(5, 7) }] },
   ],
   omitted: { nodes: 0, faults: 0 },
-  code: [],
-  printed: [],
-  damage: between(1, 9),
 });
 
 it("keeps the labels of overlapping operations whole", () => {

@@ -4,7 +4,7 @@ import type { Span } from "../../service/regular/tally.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { StoryLine } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { plural } from "../../text/words.ts";
+import { formatRounded, plural } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { readActivity, type Activity } from "./activity.ts";
 import { nameLock, type LockWait } from "./lock-periods.ts";
@@ -176,16 +176,27 @@ function tellWork(activity: Activity, faultGroup: FaultGroup, trouble: Trouble |
   const lines = tellMove(activity, faultGroup);
   if (back?.next !== undefined && lines.length === 0) {
     const { next, work, from } = back;
-    const text = `${next.node} ${nameSuccess(work)} again${describeDelay(next, faultGroup)}. No node had for ${formatLength(next.end - from)}.`;
+    const text = `${next.node} ${nameSuccess(work)} again${describeDelay(next, faultGroup)}.${describeOutage(activity, { from, to: next.end })}`;
     lines.push({ time: next.end, record: next.record, text });
   }
   if (gone !== undefined && loadEnd >= faultGroup.to) {
-    const text = `No node ${nameSuccess(gone.work)} in the last ${formatLength(endTime - gone.from)} of the run.`;
+    const text = `No node ${nameSuccess(gone.work)} after ${formatSeconds(gone.from)}.${describeOutage(activity, { from: gone.from, to: endTime }, "at least ")}`;
     lines.push({ time: endTime, record: gone.last.record, text });
   }
   return lines.some(({ time }) => time >= faultGroup.to)
     ? lines
     : [...lines, ...tellReturn(activity, faultGroup, trouble)];
+}
+
+/**
+ * A sentence with the measured downtime around a pause, which the table and the page show too. It is shorter than the pause, because
+ * work is down only once it is due. Empty if the pause cost nothing.
+ */
+function describeOutage({ trace }: Activity, pause: Span, qualifier = ""): string {
+  const { downtime = [], others = [] } = trace.annotations.outage ?? {};
+  const outages = [downtime, ...others].map((ofWork) => ofWork.filter((outage) => overlaps(outage, pause)));
+  const length = outages.find((ofWork) => ofWork.length > 0)?.reduce((sum, { from, to }) => sum + to - from, 0);
+  return length === undefined ? "" : ` The outage lasts ${qualifier}${formatRounded(length)}.`;
 }
 
 function nameSuccess({ type, label }: WorkSeries): string {
@@ -208,7 +219,7 @@ function tellMove(activity: Activity, faultGroup: FaultGroup): Line[] {
     const text =
       former.to > from.time
         ? `${node} sends ${label} too, which ${former.node} had done alone.`
-        : `${node} takes over ${label} from ${former.node}, after a pause of ${formatLength(from.time - former.to)}.`;
+        : `${node} takes over ${label} from ${former.node}.${describeOutage(activity, { from: former.to, to: from.time })}`;
     return { ...from, text };
   });
 }

@@ -30,6 +30,7 @@ import { SCRIPT_RULE } from "../../results/findings.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { maskTexts } from "../../text/secrets/secrets.ts";
 import { formatTestCommand } from "./test-identity.ts";
+import { readAccount } from "../../results/account.ts";
 
 const REPORT_NAME_MAX = 64;
 /** The report takes a second run. After a first one of this length, the runner's timeout might then hide the failure. */
@@ -120,10 +121,13 @@ function isExpiredWait(error: unknown): boolean {
 }
 
 /** The story, with the steps that explain a stall. */
-function listLinesUntil({ story, clusterExplanation }: RunResult, until: Micros): StoryLine[] {
-  const steps = clusterExplanation?.steps.filter(({ isBad, marks }) => !isBad && marks[0]?.type !== "fault") ?? [];
+function listLinesUntil(result: RunResult, until: Micros): StoryLine[] {
+  const steps =
+    readAccount(result)?.lanes?.steps.filter(({ isBad, marks }) => !isBad && marks[0]?.type !== "fault") ?? [];
   const lines = steps.map(({ time, record, text }) => ({ time, record, text, since: -1, limit: "" }));
-  const others = story.filter(({ time, record }) => time <= until && !steps.some((step) => step.record === record));
+  const others = result.story.filter(
+    ({ time, record }) => time <= until && !steps.some((step) => step.record === record),
+  );
   return [...others, ...lines].sort((a, b) => a.time - b.time);
 }
 

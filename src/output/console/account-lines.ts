@@ -2,12 +2,9 @@
 import { drawClusterInText } from "../../report/picture/cluster-text.ts";
 import { describeOmitted } from "../../report/words.ts";
 import { CONTEXT_HEADING } from "../../text/words.ts";
-import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
 import { describeCommonLines, listStatusLines, type GroupStatus } from "../../results/node-status.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { ReadAccount } from "../../results/account.ts";
-import type { RunAccount } from "../../results/run-account.ts";
-import type { RunResult } from "../../results/result.ts";
 import { listBeliefs } from "./belief-lines.ts";
 import { listComparisonParts } from "./comparison-lines.ts";
 import { listExplanationParts, stripMarks } from "./explanation-lines.ts";
@@ -15,32 +12,28 @@ import { keepFirst, labelLines, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
 
 /** All that follows the headline of a failure: its figure, its steps, its code, its output and its remedy. */
-export function listAccountParts(account: ReadAccount, { clusterExplanation, explanation }: RunResult): Part[] {
-  const { figure, remedy, main } = account;
-  const requests = figure === "requests" ? explanation : undefined;
+export function listAccountParts(account: ReadAccount): Part[] {
+  const { requests, remedy, main } = account;
   const { comparison } = main.violation;
   const advice =
     remedy === undefined ? [] : [`${stripMarks(remedy)} ${pc.dim("(a common fix, not tested on your code)")}`];
   return [
-    ...(requests === undefined
-      ? listStepParts(account, figure === "lanes" ? clusterExplanation : undefined)
-      : listExplanationParts(requests)),
+    ...(requests === undefined ? listStepParts(account) : listExplanationParts(requests)),
     ...(requests === undefined ? [] : [listBeliefs(account)]),
     { paragraph: "evidence", rank: "advice", lines: labelLines("remedy", advice) },
     ...(comparison === undefined ? [] : listComparisonParts(comparison, requests)),
   ];
 }
 
-function listStepParts(account: RunAccount, cluster: ClusterExplanation | undefined): Part[] {
-  const { steps, context, code } = account;
-  const { stack = [], printed = [] } = cluster ?? {};
+function listStepParts(account: ReadAccount): Part[] {
+  const { steps, context, code, lanes, stack, printed } = account;
   const width = Math.max(...[...steps, ...context].map(({ time }) => formatSeconds(time).length));
   const sentences = steps.map(
     ({ time, text, isBad }, i) =>
       `${i + 1}  ${pc.dim(formatSeconds(time).padStart(width))}  ${isBad ? pc.red(text) : text}`,
   );
   const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
-  const omitted = cluster && describeOmitted(cluster);
+  const omitted = lanes && describeOmitted(lanes);
   const others = context.map(({ time, text }) => `   ${formatSeconds(time).padStart(width)}  ${text}`);
   const background = others.length === 0 ? [] : [`${CONTEXT_HEADING}:`, ...others].map((line) => pc.dim(line));
   const places = code.map(({ file, line, role }) => `${file}:${line}  ${pc.dim(role)}`);
@@ -50,7 +43,7 @@ function listStepParts(account: RunAccount, cluster: ClusterExplanation | undefi
     .filter((line) => !isQuoted(line))
     .map(({ time, node, text }) => `${formatSeconds(time)}  ${node}  ${text}`);
   return [
-    { paragraph: "picture", rank: "picture", lines: cluster === undefined ? [] : indent(drawClusterInText(cluster)) },
+    { paragraph: "picture", rank: "picture", lines: lanes === undefined ? [] : indent(drawClusterInText(lanes)) },
     { paragraph: "steps", lines: indent([...sentences, ...(omitted === undefined ? [] : [pc.dim(omitted)])]) },
     { paragraph: "steps", rank: "context", linesMin: 2, ...keepFirst(indent(background)) },
     listBeliefs(account),

@@ -130,10 +130,12 @@ function listBriefStory(result: RunResult): Part {
   return { paragraph: "story", rank: "story", lines, shorten };
 }
 
-/** True if the explanation of a cluster has an entry for each of the first lines of the story. */
-function isRetold({ clusterExplanation, story: lines, faults }: RunResult, count: number): boolean {
-  if (clusterExplanation === undefined) return false;
-  const { steps, context = [], printed } = clusterExplanation;
+/** True if the account of a cluster has an entry for each of the first lines of the story. */
+function isRetold(result: RunResult, count: number): boolean {
+  const account = readAccount(result);
+  if (account?.figure !== "lanes") return false;
+  const { story: lines, faults } = result;
+  const { steps, context, printed } = account;
   const starts = [...steps, ...context, ...printed].map(({ time }) => time);
   // The step of a fault also has its length.
   const ends = faults.flatMap(({ startedAt, stoppedAt }) => (starts.includes(startedAt) ? stoppedAt : []));
@@ -228,7 +230,7 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false, linesMa
   const { result } = report;
   // Outside a cluster, only the story has an earlier crash that the scenario allows.
   const needsStory =
-    result.clusterExplanation === undefined && Array.isArray((result.scenario as Partial<ScenarioInput>).allowErrors);
+    readAccount(result)?.figure !== "lanes" && Array.isArray((result.scenario as Partial<ScenarioInput>).allowErrors);
   const parts = [
     listGaps(result),
     ...listFailureParts(report, { hasTitle }),

@@ -280,8 +280,8 @@ export class Findings {
 function describeShrunk({ failure, input, run, files, isShrunk, faultsBefore }: WrittenFinding): string {
   const { result } = maskRun(run);
   const title = findTitle(result);
-  const { figure, steps = [] } = readAccount(result) ?? {};
-  const lede = figure === "requests" ? (result.explanation?.lede.map(stripMarks) ?? []) : steps.map(({ text }) => text);
+  const { requests, steps = [] } = readAccount(result) ?? {};
+  const lede = requests?.lede.map(stripMarks) ?? steps.map(({ text }) => text);
   const count = input.faults?.length ?? 0;
   const verb = count === (input.found.needs?.length ?? 0) ? "needs" : "fails with";
   const unshrunk =

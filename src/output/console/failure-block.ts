@@ -45,8 +45,8 @@ export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part
   return [
     { paragraph: "head", lines: hasTitle ? [rule + promise] : head },
     ...(comparison === undefined ? listStatementParts(run, account) : []),
-    ...listAccountParts(account, result),
-    ...(comparison === undefined ? listEvidenceParts(result, violation) : []),
+    ...listAccountParts(account),
+    ...(comparison === undefined ? listEvidenceParts(result, account) : []),
     {
       paragraph: "evidence",
       lines: [...labelLines("hint", [violation.hint ?? []].flat()), ...formatLink(run, moment)],
@@ -105,10 +105,10 @@ function formatValues({ expected, observed }: Violation): string[] {
   return `  expected ${expected}\n  observed ${observed}`.split("\n");
 }
 
-/** The stack and the last output, unless the explanation of a cluster has chosen them. */
-function listEvidenceParts(result: RunResult, violation: Violation): Part[] {
-  const cluster = result.clusterExplanation;
-  const hasChosen = cluster !== undefined && (violation.anomaly !== undefined || cluster.printed.length > 0);
+/** The stack and the last output, unless the account has chosen them. */
+function listEvidenceParts(result: RunResult, account: ReadAccount): Part[] {
+  const { violation } = account.main;
+  const hasChosen = account.printed.length > 0 || (account.figure === "lanes" && violation.anomaly !== undefined);
   // The last lines of a process that has printed its stack are that stack.
   const printed = hasChosen || violation.crash?.stack[0] !== undefined ? [] : (violation.lines ?? []);
   const shorten = (count: number): string[] => {
@@ -116,7 +116,7 @@ function listEvidenceParts(result: RunResult, violation: Violation): Part[] {
     const kept = byWeight.slice(-count);
     return formatPrinted({ lines: printed.filter((line) => kept.includes(line)) }).map((line) => `  ${line}`);
   };
-  const stack = cluster?.stack?.[0] === undefined ? formatStack(result, violation) : [];
+  const stack = account.stack.length === 0 ? formatStack(result, violation) : [];
   return [
     { paragraph: "evidence", rank: "stack", linesMin: 3, ...keepFirst(stack) },
     { paragraph: "evidence", rank: "output", lines: shorten(printed.length), shorten },

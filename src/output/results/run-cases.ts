@@ -92,7 +92,7 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
       const isOwn = headline !== verdict.headline && ["finally", "clients-succeed"].includes(checker);
       const message = isOwn ? headline : headline === verdict.headline ? `${headline}: ${full}` : full;
       const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
-      const shown = ofMain && [`✗ ${ofMain.headline}`, ...joinParts(listAccountParts(ofMain, result))];
+      const shown = ofMain && [`✗ ${ofMain.headline}`, ...joinParts(listAccountParts(ofMain))];
       const explained = shown === undefined || shown.length === 1 ? [] : [...shown.map(stripVTControlCharacters), ""];
       const details = [...explained, ...(isOwn ? [full] : []), ...stack, ...seen, `rule ${rule}`];
       return {

@@ -1,12 +1,11 @@
 // Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
 import { readAccount, type ReadAccount } from "../../results/account.ts";
 import { completeResult } from "../../explain/complete-result.ts";
-import type { RunAccount } from "../../results/run-account.ts";
+import type { LaneFigure, RunAccount } from "../../results/run-account.ts";
 import { listTwoLeaders } from "../../explain/cluster/two-leaders.ts";
 import { readActivity } from "../../explain/service/activity.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import { Topology } from "../../topology/topology.ts";
-import type { ClusterExplanation } from "../../results/cluster-explanation.ts";
 import type { Explanation } from "../../results/explanation.ts";
 import type { GroupStatus } from "../../results/node-status.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -33,6 +32,11 @@ import type { OutcomeComparison } from "../../results/comparison.ts";
 import { foldGlance, type Glance } from "./glance.ts";
 import { showRegression, type ShownRegression } from "./shown-regression.ts";
 
+export interface ClusterContent extends Pick<ReadAccount, "stack" | "printed"> {
+  readonly lanes: LaneFigure;
+  readonly anomaly: Anomaly | undefined;
+}
+
 export interface PageContent {
   readonly model: ReportModel;
   /** Absent if no rule failed, and on a bare page. */
@@ -46,7 +50,7 @@ export interface PageContent {
   readonly details?: EventDetails | undefined;
   readonly explanation?: Explanation | undefined;
   /** In place of `explanation`, for the failure of a cluster; a bare page has none. */
-  readonly cluster?: { readonly explanation: ClusterExplanation; readonly anomaly: Anomaly | undefined } | undefined;
+  readonly cluster?: ClusterContent | undefined;
   /** The output of the `status` commands; a bare page has none. */
   readonly status?: readonly GroupStatus[] | undefined;
   /** The stack of a process that failed, unless `cluster` has it; a bare page has none. */
@@ -76,18 +80,19 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
   const whole = activity === undefined ? recorded : addServiceLanes(recorded, activity, disclosure);
   const account = readAccount(result);
   const { anomaly, comparison: compared, crash } = account?.main.violation ?? {};
-  const ofCluster = !disclosure.isBare && account?.figure === "lanes" ? result.clusterExplanation : undefined;
-  const ofService = account?.figure === "requests" ? result.explanation : undefined;
+  const { lanes, requests: ofService, stack = [], printed = [] } = account ?? {};
+  const ofCluster = disclosure.isBare ? undefined : lanes;
   const service = ofService && (disclosure.isBare ? explainBarely(result, trace, log) : ofService);
   const comparison = disclosure.isBare ? undefined : compared;
   const roots = buildSpans(result, log, disclosure);
-  const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: service });
+  const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, figure: service });
   const lull = whole.writers === undefined && log.cutAt === undefined ? findLull(roots, whole) : undefined;
   const shown = { ...(disclosure.isBare ? stripModel(whole, result) : whole), ...(lull && { lull }) };
   const latency = foldLatency(roots, requests.table, shown);
   // Requests replace the counts of writes, unless programs record who may write.
   const counted = latency === undefined || shown.writers !== undefined ? shown : withoutWrites(shown);
-  const focused = ofCluster ? focusOnDamage(ofCluster, counted) : service ? focusOn(service, log, counted) : counted;
+  const focused =
+    account && ofCluster ? focusOnDamage(account, counted) : service ? focusOn(service, log, counted) : counted;
   const linked = [...whole.cited, ...(ofCluster?.steps ?? service?.rows ?? [])].map(({ record }) => record);
   const model = disclosure.isBare
     ? focused
@@ -109,7 +114,7 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
     glance: glance && maskTexts(glance, secrets.mask),
     model: { ...maskTexts({ ...model, ...verdict }, secrets.mask), ...(variables && { variables }) },
     details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
-    cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
+    cluster: ofCluster && maskTexts({ lanes: ofCluster, stack, printed, anomaly }, secrets.mask),
     status: disclosure.isBare ? undefined : maskTexts(result.status, secrets.mask),
     stack: disclosure.isBare || ofCluster ? undefined : maskTexts(crash?.stack, secrets.mask),
     hasCluster: hasCluster(result, whole),
@@ -121,7 +126,10 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
 }
 
 /** A rule that fails at a deadline has no record of that moment, and its step has only the last one before it. The step gets the rule's record, if there is one. */
-function linkDeadline({ main, others: _, ...account }: ReadAccount, trace: Trace): RunAccount {
+function linkDeadline(
+  { main, others: _, lanes: _lanes, requests: _requests, ...account }: ReadAccount,
+  trace: Trace,
+): RunAccount {
   const steps = account.steps.map((step) => {
     const isDeadline =
       step.isBad === true && step.record >= 0 && step.record < trace.count && trace.time(step.record) < step.time;
@@ -154,9 +162,10 @@ function hasCluster({ nodes }: RunResult, { names, messages }: ReportModel): boo
 }
 
 /** The timeline opens where the damage was done, and the messages of the contested write are dark. */
-function focusOnDamage({ headline, damage, steps, chart }: ClusterExplanation, model: ReportModel): ReportModel {
+function focusOnDamage({ headline, damage, steps, lanes }: ReadAccount, model: ReportModel): ReportModel {
   // A stall is no moment.
-  const { from = damage.from, to = damage.to } = chart === undefined ? damage : { from: steps[0], to: steps.at(-1) };
+  const { from = damage.from, to = damage.to } =
+    lanes?.chart === undefined ? damage : { from: steps[0], to: steps.at(-1) };
   const length = to.time - from.time;
   const margin = length === 0 ? MOMENT_MARGIN : Math.max(DAMAGE_MARGIN, Math.round(length / 4_000) * 1_000);
   const window = { from: Math.max(0, from.time - margin), to: Math.min(Math.max(1, model.endTime), to.time + margin) };

@@ -1,12 +1,7 @@
 // The first screen of a cluster's failure: the headline, one picture, the steps in sentences, and the code and output behind them.
-import type { Anomaly } from "../../history/anomaly.ts";
+import type { ClusterContent } from "../model/page-content.ts";
 import type { RunAccount } from "../../results/run-account.ts";
-import {
-  isInference,
-  type ClusterExplanation,
-  type CodeLine,
-  type ContextLine,
-} from "../../results/cluster-explanation.ts";
+import { isInference, type CodeLine, type ContextLine } from "../../results/cluster-explanation.ts";
 import { SCRIPT_RULE } from "../../results/findings.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
@@ -37,18 +32,15 @@ export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 export function clusterTopHtml(
   model: ReportModel,
   { checker, headline, steps, context, code, remedy, beliefs }: RunAccount,
-  { explanation, anomaly }: { readonly explanation: ClusterExplanation; readonly anomaly: Anomaly | undefined },
+  { lanes: figure, stack, printed, anomaly }: ClusterContent,
 ): string {
-  const { stack = [], printed } = explanation;
   const hasCycle = anomaly?.cycle !== undefined;
   const hasFaults = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
-  const lanes = explanation.lanes.toSorted((a, b) => model.names.indexOf(a.node) - model.names.indexOf(b.node));
+  const lanes = figure.lanes.toSorted((a, b) => model.names.indexOf(a.node) - model.names.indexOf(b.node));
   const pictures = Object.entries(WIDTHS).map(
-    ([name, width]) => `<div class="${name}">${drawCluster({ ...explanation, lanes }, width)}</div>`,
+    ([name, width]) => `<div class="${name}">${drawCluster({ ...figure, lanes }, width)}</div>`,
   );
-  const notes = [describeOmitted(explanation), anomaly && describeRuledOut(anomaly)].filter(
-    (note) => note !== undefined,
-  );
+  const notes = [describeOmitted(figure), anomaly && describeRuledOut(anomaly)].filter((note) => note !== undefined);
   const list = stepsHtml(steps.map((step, index) => ({ ...step, number: index + 1, isGuess: isInference(step) })));
   const story =
     list +

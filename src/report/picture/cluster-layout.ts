@@ -1,8 +1,7 @@
-// Places the marks of a cluster's explanation: rows for faults and conflicts, and under them a lane for each node.
+// Places the marks of a cluster's figure: rows for faults and conflicts, and under them a lane for each node.
 // A lane has its roles in a band, and above the band as many rows of labels as it takes to keep them apart.
 import { numberRepeats } from "../model/distinct-names.ts";
 import type {
-  ClusterExplanation,
   ConflictMark,
   EventMark,
   FaultMark,
@@ -13,6 +12,7 @@ import type {
   WritesMark,
 } from "../../results/cluster-explanation.ts";
 import { MomentScale } from "./moment-scale.ts";
+import type { LaneFigure } from "../../results/run-account.ts";
 
 /** Sizes in px. */
 export const SIZE = {
@@ -94,16 +94,16 @@ function nameBar(mark: FaultMark | ConflictMark): string {
   return mark.type === "fault" ? mark.kind : mark.name;
 }
 
-export function layOutCluster(explanation: ClusterExplanation, width: number): ClusterLayout {
-  const marks = numberMarks(explanation);
+export function layOutCluster(figure: LaneFigure, width: number): ClusterLayout {
+  const marks = numberMarks(figure);
   const barMarks = (["fault", "conflict"] as const).flatMap((type) =>
     marks.filter((one): one is Numbered<FaultMark | ConflictMark> => one.mark.type === type),
   );
   const barNames = numberRepeats(barMarks.map(({ mark }) => nameBar(mark)));
-  const names = [...explanation.lanes.map(({ node }) => node), ...barNames];
+  const names = [...figure.lanes.map(({ node }) => node), ...barNames];
   const widest = Math.max(...names.map((name) => measureText(name, { isBold: true })));
   const gutter = Math.round(Math.min(GUTTER_MAX, Math.max(GUTTER_MIN, widest + 14)));
-  const scale = new MomentScale(explanation, {
+  const scale = new MomentScale(figure, {
     width: width - gutter,
     margin: width > 1_000 ? 84 : 40,
     gap: width > 1_000 ? 14 : 7,
@@ -119,7 +119,7 @@ export function layOutCluster(explanation: ClusterExplanation, width: number): C
   });
   const barsBottom = top;
   if (bars.length > 0) top += SIZE.laneGap;
-  const lanes = explanation.lanes.map((lane): PlacedLane => {
+  const lanes = figure.lanes.map((lane): PlacedLane => {
     const own = marks.filter((one): one is Numbered<LaneMark> => "node" in one.mark && one.mark.node === lane.node);
     const rows = packRows(own.map((one) => placeLabel(one, scale)));
     const crosses = own.some(({ mark }) => mark.type === "writes") ? SIZE.crosses : 0;
@@ -155,7 +155,7 @@ function placeBar(
 }
 
 /** A step's number is on its first mark, and on each other one that is no detail of that. */
-function numberMarks({ steps }: ClusterExplanation): Numbered<Mark>[] {
+function numberMarks({ steps }: LaneFigure): Numbered<Mark>[] {
   return steps.flatMap(({ marks, isBad = false }, i) =>
     marks.map((mark, place) => {
       const isDetail =

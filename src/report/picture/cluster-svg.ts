@@ -1,7 +1,6 @@
 // Draws the picture of a cluster's failure. Its colours are the page's variables, so it follows the theme.
 import {
   isInference,
-  type ClusterExplanation,
   type ConflictMark,
   type FaultMark,
   type LaneBand,
@@ -23,6 +22,7 @@ import {
   type PlacedLabel,
   type PlacedLane,
 } from "./cluster-layout.ts";
+import type { LaneFigure } from "../../results/run-account.ts";
 
 export const CLUSTER_SVG_STYLE = `
 .cluster{width:100%;height:auto;overflow:visible;font-size:13px;fill:var(--ink);forced-color-adjust:none}
@@ -57,8 +57,8 @@ export const CLUSTER_SVG_STYLE = `
 const CROSS_PITCH = 10;
 
 /** @param width  In px. The picture is laid out for it, so that its text keeps its size. */
-export function drawCluster(explanation: ClusterExplanation, width: number): string {
-  const layout = layOutCluster(explanation, width);
+export function drawCluster(figure: LaneFigure, width: number): string {
+  const layout = layOutCluster(figure, width);
   const { gutter, bars, lanes, bottom } = layout;
   const plot = [
     `<g class="tint">${bars.map(({ mark }) => (mark.type === "fault" ? drawTint(mark, layout) : "")).join("")}</g>`,
@@ -68,7 +68,7 @@ export function drawCluster(explanation: ClusterExplanation, width: number): str
     ...lanes.map((lane) => drawBands(lane, layout)),
     ...lanes.flatMap((lane) => lane.labels.map((label) => drawLines(label, lane, layout))),
     ...lanes.flatMap(({ labels }) => labels.map(drawLabel)),
-    drawAxis(explanation, layout),
+    drawAxis(figure, layout),
   ];
   const name = (words: string, y: number, style: string): string =>
     text(fitText(words, gutter - 8, true), { x: 0, y, style });
@@ -277,7 +277,7 @@ function drawLabel({ mark, number, isBad, left, right, textLeft, side, y }: Plac
 }
 
 /** The times of the steps, and of other events where there is room. */
-function drawAxis({ steps }: ClusterExplanation, { scale, bottom }: ClusterLayout): string {
+function drawAxis({ steps }: LaneFigure, { scale, bottom }: ClusterLayout): string {
   const ticks: { readonly x: number; readonly label: string }[] = [];
   const add = (moment: Moment): void => {
     const x = scale.place(moment);

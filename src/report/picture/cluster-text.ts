@@ -1,14 +1,9 @@
 // The picture of a cluster's failure in letters, for the console. It has the scale and the numbers of the page's picture.
-import {
-  isInference,
-  type ClusterExplanation,
-  type LaneBand,
-  type Mark,
-  type Period,
-} from "../../results/cluster-explanation.ts";
+import { isInference, type LaneBand, type Mark, type Period } from "../../results/cluster-explanation.ts";
 import { abbreviateName } from "../model/distinct-names.ts";
 import { shorten } from "../../text/words.ts";
 import { MomentScale } from "./moment-scale.ts";
+import type { LaneFigure } from "../../results/run-account.ts";
 
 const COLUMNS = 76;
 const NAME_MAX = 16;
@@ -21,15 +16,13 @@ const BAND_LETTERS: Readonly<Record<LaneBand["tone"], string>> = {
   stopped: " ",
 };
 
-export function drawClusterInText(explanation: ClusterExplanation): string[] {
-  const numbered = explanation.steps.flatMap(({ marks }, i) =>
-    marks.map((mark, place) => ({ mark, number: i + 1, place })),
-  );
+export function drawClusterInText(figure: LaneFigure): string[] {
+  const numbered = figure.steps.flatMap(({ marks }, i) => marks.map((mark, place) => ({ mark, number: i + 1, place })));
   const labelOf = (mark: Mark): string =>
     `[${numbered.find((one) => one.mark === mark)?.number ?? ""} ${shorten(mark.text.replace(/ ✓$|, no ack$/, ""), LABEL_MAX)}]`;
   const measure = (mark: Mark): number =>
     mark.type === "operation" ? labelOf(mark).length : mark.type === "writes" ? 8 : 0;
-  const scale = new MomentScale(explanation, { width: COLUMNS - 1, margin: 3, gap: 1, stop: 2, measure });
+  const scale = new MomentScale(figure, { width: COLUMNS - 1, margin: 3, gap: 1, stop: 2, measure });
   const legend = new Map<string, Set<string>>();
   const explain = (letter: string, meaning: string): void => {
     legend.set(letter, new Set(legend.get(letter)).add(meaning));
@@ -47,7 +40,7 @@ export function drawClusterInText(explanation: ClusterExplanation): string[] {
     cells[Math.round(scale.place((periods[0] as Period).from))] = String(number);
     return [{ name: mark.type === "fault" ? mark.kind : mark.name, cells }];
   });
-  const lanes = explanation.lanes.map(({ node, bands }) => {
+  const lanes = figure.lanes.map(({ node, bands }) => {
     const cells = new Array<string>(COLUMNS - 1).fill(BAND_LETTERS.plain);
     for (const band of bands.filter(({ tone }) => tone !== "plain")) {
       fill(cells, band, BAND_LETTERS[band.tone]);

@@ -3,12 +3,12 @@
 import {
   byMoment,
   listMoments,
-  type ClusterExplanation,
   type AccountStep,
   type Mark,
   type Moment,
   type Period,
 } from "../../results/cluster-explanation.ts";
+import type { LaneFigure } from "../../results/run-account.ts";
 
 export interface ScaleOptions {
   /** The axis runs from 0 to this. */
@@ -35,20 +35,20 @@ export class MomentScale {
   readonly anchors: readonly Moment[];
   readonly #places: number[];
 
-  constructor(explanation: ClusterExplanation, { width, margin, gap, stop, measure }: ScaleOptions) {
-    const anchors = listAnchors(explanation);
+  constructor(figure: LaneFigure, { width, margin, gap, stop, measure }: ScaleOptions) {
+    const anchors = listAnchors(figure);
     const lengths = anchors.slice(1).map(({ time }, i) => time - (anchors[i] as Moment).time);
     const claims = lengths.map((length) => (length === 0 ? 0 : gap));
     const indexOf = (moment: Moment | undefined): number =>
       anchors.findLastIndex((one) => moment && byMoment(one, moment) <= 0);
-    const ofMarks = explanation.steps
+    const ofMarks = figure.steps
       .flatMap(({ marks }) => marks)
       .map((mark) => ({
         first: indexOf(listMoments(mark)[0]),
         last: indexOf(listMoments(mark).at(-1)),
         need: measure(mark),
       }));
-    const stops = explanation.lanes.flatMap(({ bands }) => bands.filter(({ tone }) => tone === "stopped"));
+    const stops = figure.lanes.flatMap(({ bands }) => bands.filter(({ tone }) => tone === "stopped"));
     const ofStops = stops
       .slice(0, STOPS_MAX)
       .map(({ from, to }) => ({ first: indexOf(from), last: indexOf(to), need: stop }));
@@ -98,7 +98,7 @@ export class MomentScale {
   }
 }
 
-function listAnchors({ steps, lanes }: ClusterExplanation): Moment[] {
+function listAnchors({ steps, lanes }: LaneFigure): Moment[] {
   // The end of a conflict is worth a longer picture only if the conflict is the violation.
   const listOwn = ({ marks, isBad }: AccountStep): Moment[] =>
     marks.flatMap((mark) => (mark.type === "conflict" && !isBad ? [mark.from] : listMoments(mark)));

@@ -19,7 +19,8 @@ export interface RequestSource extends Disclosure {
   readonly roots: readonly Span[];
   readonly secrets: Secrets;
   readonly faults: readonly FaultWindow[];
-  readonly explanation: Explanation | undefined;
+  /** The table of the requests that led to the failure. */
+  readonly figure: Explanation | undefined;
 }
 
 export interface FoldedRequests {
@@ -62,9 +63,9 @@ class RequestFold {
   #detailRoom = DETAILS_MAX;
 
   constructor(source: RequestSource) {
-    const { explanation, log } = source;
+    const { figure, log } = source;
     this.#source = source;
-    this.#letters = new Map(explanation?.columns.map(({ task, letter }) => [log.requests[task], letter]));
+    this.#letters = new Map(figure?.columns.map(({ task, letter }) => [log.requests[task], letter]));
     this.#texts.placeOf("");
   }
 
@@ -100,7 +101,7 @@ class RequestFold {
     const records = [record, received?.record, waited?.record, answered?.record, effect?.record];
     // The calls of a pipeline share their records, so the text must fit, too.
     const brief = shortenUuids(call === undefined ? text : describeCall(call, this.#source, "brief"));
-    const row = this.#source.explanation?.rows.findLast(
+    const row = this.#source.figure?.rows.findLast(
       (one) =>
         one.number !== undefined &&
         records.includes(one.record) &&
@@ -145,10 +146,10 @@ class RequestFold {
   }
 
   finish(): FoldedRequests {
-    const { secrets, isBare, explanation, log, roots } = this.#source;
+    const { secrets, isBare, figure, log, roots } = this.#source;
     const show = (text: string): string => visibleText(secrets.mask(text));
     const lines = this.#foldLines();
-    const column = explanation?.columns[explanation.rows.find(({ isBad }) => isBad)?.column ?? 0];
+    const column = figure?.columns[figure.rows.find(({ isBad }) => isBad)?.column ?? 0];
     const explained = column && this.#rootOf.get(log.requests[column.task]);
     const telling = [roots.findIndex(({ hasFailed }) => hasFailed), roots.findIndex(({ call }) => call !== undefined)];
     const table = {
