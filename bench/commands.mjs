@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { loadScenarios } from "../dist/cli/scenario-files.js";
-import { runScenario } from "../dist/runner/run-scenario.js";
+import { runScenario } from "../dist/examine/examine.js";
 
 const EXAMPLES = ["etcd/cluster", "python/synced", "postgres/synchronous"];
 const TICKS_PER_SECOND = 100;

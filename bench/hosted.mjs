@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { runScenario } from "../dist/runner/run-scenario.js";
+import { runScenario } from "../dist/examine/examine.js";
 
 /** Taken before a run patches it: listeners are called while a node runs, whose clock is another one. */
 const now = performance.now.bind(performance);

@@ -5,8 +5,8 @@ import { readProcessorSeconds } from "./tree-seconds.mjs";
 const load = (path) => import(new URL(`../dist/${path}.js`, import.meta.url).href);
 await load("catalog/all-packs");
 const { loadFile } = await load("cli/scenario-files");
-const { recheck } = await load("runner/plans/generate-plan");
-const { runScenario } = await load("runner/run-scenario");
+const { recheck } = await load("plans/generate-plan");
+const { runScenario } = await load("examine/examine");
 const { createLocalJobs } = await load("suite/suite-jobs");
 
 async function measure(work) {

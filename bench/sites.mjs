@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SiteSearch } from "../dist/search/strategies/sites/site-search.js";
 import { trySeed } from "../dist/search/strategies/seed.js";
-import { toLoadedScenario, surveyScenario } from "../dist/runner/run-scenario.js";
+import { toLoadedScenario } from "../dist/examine/run-spec.js";
+import { surveyScenario } from "../dist/examine/discovery.js";
 
 const REQUESTS = 200;
 const RUNS = 46;

@@ -112,9 +112,9 @@ export { defineConfig } from "./cli/config/define-config.ts";
 export type { Config } from "./cli/config/config-schema.ts";
 
 // Runs: one scenario and one seed, judged.
-export { runScenario } from "./runner/run-scenario.ts";
+export { runScenario } from "./examine/examine.ts";
 export type { FinishedRun } from "./lab/run/run-once.ts";
-export type { LiveOptions, RunOptions } from "./runner/run-options.ts";
+export type { LiveOptions, RunOptions } from "./examine/run-spec.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { Measurement, MetricDefinition, MetricDefinitions, Metrics } from "./results/metrics.ts";
 export type { WorkCount } from "./results/work-counts.ts";
@@ -135,8 +135,8 @@ export { formatDuration, formatSeconds, parseDuration } from "./text/units.ts";
 export { sweep, sweepScenario, SweepCutError } from "./search/sweep/sweep.ts";
 export type { SweepOptions, SweepScenarioOptions, SweepWork } from "./search/sweep/sweep.ts";
 export type { SweepResult } from "./search/sweep/result.ts";
-export { fingerprintOf } from "./runner/failures/failure.ts";
-export type { Failure } from "./runner/failures/failure.ts";
+export { fingerprintOf } from "./examine/failure/failure.ts";
+export type { Failure } from "./examine/failure/failure.ts";
 export type { FailureGroup } from "./search/findings/groups.ts";
 export { searchPlans } from "./search/search-plans.ts";
 export type { FoundPlan, Search, SearchOptions } from "./search/search-plans.ts";

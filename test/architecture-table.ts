@@ -58,17 +58,22 @@ const LAB = [PORTS, ...TRACE, RESULTS, TOPOLOGY, HISTORY, ...SIM, "sim/faults", 
 /** The model of a service and its rules, which only read records. */
 const SERVICE = "service";
 const SERVICE_EXTENSION = "service/analyse-service.ts";
+/** The scenarios of further runs, and a world that goes on beyond its end. */
 const FURTHER_RUNS = "service/runs";
 const ORIGINS = "service/tasks";
 /** Everything that the folders above the lab and the service build on. */
 const ENGINE = [...LAB, SERVICE, SERVICE_EXTENSION, FURTHER_RUNS];
 /** What the folders above the packs build on. */
 const WITH_PACKS = [...ENGINE, "catalog"];
-const SURVEY = "runner/survey";
-const PLANS = "runner/plans";
+const SURVEY = "survey";
+const PLANS = "plans";
 const STEERING = "runner/steering";
-const RUNNER = ["runner", SURVEY, PLANS, STEERING];
-/** What the suite and the search share: how a failure is identified, and which faults may be generated. */
+/** The only folder that starts simulations. */
+const RUNS = "examine/runs";
+const FAILURE = "examine/failure";
+const EXAMINE = ["examine", RUNS, FAILURE];
+const RUNNER = [...EXAMINE, "runner", SURVEY, PLANS, STEERING];
+/** What the suite and the search share: how a trial is judged, and which faults may be generated. */
 const FAILURES = "runner/failures";
 const GENERATED_FAULTS = "runner/faults";
 const SUITE = [FAILURES, GENERATED_FAULTS, "suite/incidents", "suite", "suite/blame"];
@@ -243,7 +248,7 @@ export const FOLDERS: readonly Folder[] = [
   },
   { path: ORIGINS, mayImport: [...LAB, SERVICE] },
   { path: SERVICE_EXTENSION, mayImport: [...LAB, SERVICE, FURTHER_RUNS], packages: ["node:util"] },
-  { path: FURTHER_RUNS, mayImport: [...ENGINE, "races", ORIGINS] },
+  { path: FURTHER_RUNS, mayImport: ENGINE },
   // An explanation is made of records and origins, so it also works on a stored run.
   {
     path: "explain",
@@ -267,7 +272,11 @@ export const FOLDERS: readonly Folder[] = [
   { path: SURVEY, mayImport: WITH_PACKS },
   { path: PLANS, mayImport: [...WITH_PACKS, SURVEY] },
   { path: STEERING, mayImport: WITH_PACKS },
-  { path: "runner", mayImport: [...WITH_PACKS, "races", ORIGINS, "explain", "report", SURVEY, PLANS, LIVE_HOST] },
+  ...EXAMINE.map((folder) => ({
+    path: folder,
+    mayImport: [...WITH_PACKS, "races", ORIGINS, "explain", SURVEY, PLANS, LIVE_HOST, ...EXAMINE],
+  })),
+  { path: "runner", mayImport: [...WITH_PACKS, "explain", "report", ...RUNNER] },
   { path: "runner/script", mayImport: [...WITH_PACKS, ...RUNNER] },
   ...[...SUITE, ...SEARCH_LEFT_TO_RIGHT].map((folder, place, leftToRight) => ({
     path: folder,

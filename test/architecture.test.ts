@@ -30,6 +30,12 @@ describe("architecture of src/", () => {
     expect(forbiddenImports(sources())).toEqual([]);
   });
 
+  it("starts simulations only in examine", () => {
+    const starters = [...sources()].flatMap(([path, text]) => (/\b(runOnce|runReliably)\(/.test(text) ? path : []));
+    expect(starters).toContain("examine/runs/runs.ts");
+    expect(starters.filter((path) => !/^(examine|lab\/run)\//.test(path))).toEqual([]);
+  });
+
   it("has no cycle of imports", () => {
     expect(findCycle(sources()).join(" → ")).toBe("");
   });
@@ -125,7 +131,7 @@ describe("the lab and the folders above it", () => {
     'protocol === "http"',
   ])("would be caught at %s", (code) => expect(naming(plant({ "explain/x.ts": code }))).toHaveLength(1));
 
-  it.each(["races", "explain", "service/tasks", "report", "runner", "runner/survey", "search", "adopt", "cli"])(
+  it.each(["races", "explain", "service/tasks", "report", "runner", "survey", "search", "adopt", "cli"])(
     "keeps a run from importing %s",
     (folder) => expect(forbiddenImports(plant({ "lab/run/x.ts": `import "../../${folder}/y.ts";` }))).toHaveLength(1),
   );

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { createCatalog } from "../src/catalog/catalog.ts";
 import { checkScenario } from "../src/lab/scenario/validate.ts";
-import { runScenario } from "../src/runner/run-scenario.ts";
+import { runScenario } from "../src/examine/examine.ts";
 import { readText } from "./read-text.mjs";
 
 const listFolders = (path: string): string[] =>

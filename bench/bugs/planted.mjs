@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createJiti } from "jiti";
 import { loadFile } from "../../dist/cli/scenario-files.js";
-import { recheck } from "../../dist/runner/plans/generate-plan.js";
+import { recheck } from "../../dist/plans/generate-plan.js";
 import { sweep } from "../../dist/search/sweep/sweep.js";
 import { explore as exploreMutant, mutants } from "../../test/mutants/services.mjs";
 import { createService as generateService, plant } from "../../test/services/generate.mjs";

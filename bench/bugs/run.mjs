@@ -101,7 +101,7 @@ async function listIncidentSeeds(loaded, dist) {
   const path = "search/strategies/incidents/incident-seeds.js";
   if (!existsSync(join(flags.checkout, "dist", path))) return [];
   const { listOpeningRuns } = await dist(path);
-  const { surveyScenario } = await dist("runner/run-scenario.js");
+  const { surveyScenario } = await dist("examine/discovery.js");
   const { survey } = await surveyScenario(loaded);
   return listOpeningRuns([[loaded, survey]]).filter((seed) => typeof seed === "string");
 }

@@ -5,7 +5,7 @@ import { ednHistories } from "../report/exports/edn-history.ts";
 import { nodeLogs } from "../report/exports/node-logs.ts";
 import { writeRun } from "../report/write-run.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { explainRun } from "../runner/explain-run.ts";
+import { explainRun } from "../examine/explain-run.ts";
 import { confirmFinding, type Answer, type Confirmation } from "../search/confirm/confirm.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";

@@ -6,7 +6,7 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { maskRun } from "../catalog/find-secrets.ts";
 import { writeRun } from "../report/write-run.ts";
-import { recheck } from "../runner/plans/generate-plan.ts";
+import { recheck } from "../plans/generate-plan.ts";
 import {
   asRegressionResult,
   CORPUS_FOLDER,
@@ -121,7 +121,7 @@ async function reportCase(checked: CheckedCase, settings: VerbSettings): Promise
   const { run: decisive, verdict } = checked;
   if (verdict.state === "open" || decisive.fingerprint === undefined)
     return { result: asRegressionResult(decisive, verdict, settings.strict), kept: verdict };
-  const { explainRun } = await import("../runner/explain-run.ts");
+  const { explainRun } = await import("../examine/explain-run.ts");
   const { result, trace } = await explainRun(decisive, { isForPage: settings.report });
   if (!settings.report) return { result, trace, kept: verdict };
   const { reports, bare: isBare } = settings;

@@ -1,6 +1,7 @@
 import "../catalog/all-packs.ts";
 import { adviceFor } from "../runner/doctor-advice.ts";
-import { examine, isClean, type Examination } from "../runner/doctor.ts";
+import { diagnose } from "../runner/doctor.ts";
+import { isClean, type Examination } from "../runner/doctor.ts";
 import { ownDrain, installSandbox } from "../runner/checkup.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import {
@@ -31,7 +32,7 @@ export async function run(flags: FlagsOf<typeof DOCTOR>): Promise<number> {
     people.write(environmentLines(environment, runtimes));
     for (const loaded of scenarios) {
       people.write(examinationHead(loaded, flags.seed));
-      const examination = await examine(loaded, {
+      const examination = await diagnose(loaded, {
         seed: flags.seed,
         script: TASK_PROCESS,
         runtimes: runtimes.found,

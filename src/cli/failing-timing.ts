@@ -1,6 +1,6 @@
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { SURVEY_SEED } from "../runner/survey/survey.ts";
+import { SURVEY_SEED } from "../survey/survey.ts";
 import { runRows } from "../suite/run-rows.ts";
 import { openSuite } from "../suite/suite-run.ts";
 import { nameTest } from "../suite/suite.ts";

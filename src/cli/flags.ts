@@ -238,6 +238,7 @@ const RUN_SEED = { ...SEED, describe: "seed to use if the scenario file records 
 export const REPLAY = table({
   path: RUN_PATH,
   logs: { type: "boolean", describe: "print the output of programs to stderr" },
+  once: { ...SWITCH, describe: "simulate only this run, for a debugger; it gets no verdict and no report" },
   seed: RUN_SEED,
   json: JSON_RESULT,
   report: REPORT,

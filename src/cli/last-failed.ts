@@ -11,7 +11,7 @@ import { isStrictRun } from "../results/warnings.ts";
 import { join } from "../text/paths.ts";
 import type { FinishedTest } from "../suite/run-tests.ts";
 import type { SingleTest, SuiteTest } from "../suite/tests.ts";
-import { findByName } from "../runner/plans/matrix-variants.ts";
+import { findByName } from "../plans/matrix-variants.ts";
 
 /** The identity of a run: its scenario, its seed, and the flags that affected its verdict. Files before version 0.8 have no flags. */
 const seedOfScenario = {

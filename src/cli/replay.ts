@@ -1,9 +1,8 @@
 import "../catalog/all-packs.ts";
-import { explainRun } from "../runner/explain-run.ts";
-import { fingerprintOf, isSameSignature } from "../runner/failures/failure.ts";
+import { fingerprintOf } from "../examine/failure/failure.ts";
+import { isSameSignature } from "../examine/failure/stored-names.ts";
 import { compareRuns, type Comparison } from "../runner/replay.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../runner/run-scenario.ts";
 import { asNonDeterministic, type Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import { joinSoftware, type RealMachine, type RunResult } from "../results/result.ts";
@@ -12,6 +11,7 @@ import { maskTexts } from "../text/secrets/secrets.ts";
 import { settingsFor } from "./config/settings.ts";
 import { consoleReport } from "../output/console/console-report.ts";
 import type { FlagsOf, REPLAY } from "./flags.ts";
+import { type RunOptions, ONE_SIMULATION } from "../examine/run-spec.ts";
 import { forPeople, pc, stdout } from "../output/console/output.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
 import { makeReportsFolder, writing } from "../output/reports-folder.ts";
@@ -25,6 +25,7 @@ import { hasFailedScript } from "../results/findings.ts";
 import type { Warning } from "../results/warning-kinds.ts";
 import { listWarnings } from "../results/warnings.ts";
 import { join } from "../text/paths.ts";
+import { examine } from "../examine/examine.ts";
 
 /** Repeats a run and compares it with the stored one, or with a run in another process. */
 export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
@@ -32,18 +33,22 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const { report, ...settings } = await settingsFor({ ...flags, seed: undefined });
   const reports = flags.reports ?? join(settings.reports, "replay");
   const stored = await loadStoredRun(flags.path, flags.seed);
-  if (report) await makeReportsFolder(reports);
+  if (report && !flags.once) await makeReportsFolder(reports);
   const { loaded, seed } = stored;
   const line = new StatusLine();
   const printer = flags.logs === true ? new LinePrinter(loaded, (text) => line.say(text)) : undefined;
-  const again = await runScenario(loaded, {
-    seed,
-    keepTrace: true,
-    listeners: printer?.createListeners ?? [],
-    isForPage: report,
-    onExposed: printer?.mute,
-  });
-  const { result, trace } = await explainRun(again, { isForPage: report });
+  if (flags.once) return simulateOnce(stored, { listeners: printer?.createListeners ?? [], isJson: flags.json });
+  const { result, trace } = await examine(
+    {
+      scenario: loaded,
+      seed,
+      keepTrace: true,
+      listeners: printer?.createListeners ?? [],
+      isForPage: report,
+      onExposed: printer?.mute,
+    },
+    "explanation",
+  );
   const reference = await referenceOf(stored);
   const comparison = maskTexts(
     compareRuns(reference, { result, trace }),
@@ -84,6 +89,20 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const options = { isBare: settings.bare, shrunkFrom: stored.result?.shrunkFrom };
   if (report) await writing(reports, () => writeRun(reports, judged, trace, options));
   return judged.exitCode;
+}
+
+/** Some rules need further runs for their verdicts, so only the digest is reported. */
+async function simulateOnce(
+  { loaded, seed, result: stored }: StoredRun,
+  { listeners, isJson }: Required<Pick<RunOptions, "listeners">> & { readonly isJson: boolean },
+): Promise<number> {
+  const { result } = await examine({ ...ONE_SIMULATION, scenario: loaded, seed, listeners });
+  const { digest } = result;
+  const isSame = stored === undefined || stored.digest === digest;
+  const comparison = isSame ? ", the same digest as the stored run" : `, but the stored run has ${stored.digest}`;
+  forPeople(isJson).write(`${result.scenarioName} seed ${seed}: digest ${digest}${stored ? comparison : ""}\n`);
+  if (isJson) stdout.write(`${JSON.stringify({ isSame, digest })}\n`);
+  return isSame ? 0 : exitCodeOf("non-deterministic");
 }
 
 const NOT_REPEATED = "The script of this test failed, and a replay does not repeat its assertions.";

@@ -25,7 +25,6 @@ import type { ReportedTest } from "../output/reporter.ts";
 import { RUN_FORMATS } from "../output/run-reporters.ts";
 import { runTests, type TestCommand, type TestEnd } from "../suite/run-tests.ts";
 import type { CaseTest, ReadyTest, SingleTest } from "../suite/tests.ts";
-import { runScenario } from "../runner/run-scenario.ts";
 import { loadPacksOnDemand } from "../catalog/built-in-packs.ts";
 import { runsForeignCode } from "../lab/pack/lookups.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
@@ -35,6 +34,8 @@ import { join } from "../text/paths.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
 import { describeSimulation, listingSimulations } from "../output/console/simulation-lines.ts";
+import { examine } from "../examine/examine.ts";
+import { asInconclusive } from "../lab/run/outcome.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -91,7 +92,7 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
   const counter = flags.coverage ? await import("./run-coverage.ts") : undefined;
   const coverage = await counter?.openCoverage();
   const planned = await planRuns(flags, settings);
-  if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
+  if (flags.live) await (await import("../examine/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
   if (settings.report) await makeReportsFolder(settings.reports);
   await prepareFiles(choice);
@@ -162,7 +163,7 @@ async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd
  */
 async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Promise<TestEnd> {
   const { seed, folder } = planned;
-  const { loaded, row } = await resolveTimingSeed(planned.loaded, seed, { isJudged: true });
+  const { loaded, row, doubt } = await resolveTimingSeed(planned.loaded, seed, { isJudged: true });
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;
@@ -198,7 +199,8 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
     const printer = printsLines ? new LinePrinter(loaded, (text) => line.say(text)) : undefined;
     // Only a run whose listeners come from a function is repeated if the machine starves it.
     const listeners = (): TraceListener[] => [startUp, ...(printer?.createListeners() ?? [])];
-    ({ result, trace } = await runScenario(loaded, {
+    ({ result, trace } = await examine({
+      scenario: loaded,
       seed,
       keepTrace,
       keptMax,
@@ -219,8 +221,9 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
     result = { ...requireListedRules(result), ...(row && { row }) };
+    if (doubt !== undefined) result = asInconclusive(result, doubt);
     if (result.files !== undefined || result.outcome === "violated") {
-      const { explainRun } = await import("../runner/explain-run.ts");
+      const { explainRun } = await import("../examine/explain-run.ts");
       showProgress = announceFailure(result, line) ?? showProgress;
       ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
     }

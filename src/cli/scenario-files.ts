@@ -10,7 +10,7 @@ import { loadWithPackage } from "../runner/files/load-file.ts";
 import { loadPacks } from "../catalog/built-in-packs.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import { selectVariant } from "../lab/scenario/matrix.ts";
-import { listVariants } from "../runner/plans/matrix-variants.ts";
+import { listVariants } from "../plans/matrix-variants.ts";
 
 /**
  * Loads every scenario of files and folders; all problems of all files are reported at once.

@@ -1,7 +1,6 @@
 // `faultline shell`: replays a run to a moment, and opens a shell on one of its nodes.
 import "../catalog/all-packs.ts";
 import { writeCoreFile } from "../hosts/command/core-file.ts";
-import { runScenario } from "../runner/run-scenario.ts";
 import { nearest } from "../text/nearest.ts";
 import type { Micros } from "../trace/record.ts";
 import { shellWord } from "../results/replay-line.ts";
@@ -21,6 +20,7 @@ import { Screen } from "./shell/screen.ts";
 import { Terminal } from "./shell/terminal.ts";
 import { loadStoredRun, type StoredRun } from "./stored-run.ts";
 import { UsageError } from "./usage.ts";
+import { examine } from "../examine/examine.ts";
 
 const EXIT_NOT_DECIDED = 3;
 const EXIT_NOT_DETERMINISTIC = 4;
@@ -44,7 +44,7 @@ export async function run(flags: FlagsOf<typeof SHELL>): Promise<number> {
   // Only a run shows where a scenario fails.
   const needsRun = named.result === undefined && given.length === 0;
   const stored = needsRun
-    ? { ...named, ...(await runScenario(named.loaded, { seed: named.seed, keepTrace: true })) }
+    ? { ...named, ...(await examine({ scenario: named.loaded, seed: named.seed, keepTrace: true })) }
     : named;
   const node = flags.on ?? (stored.result && chooseShellNode(stored.result)) ?? listNodes(stored)[0] ?? "";
   const isCommand = stored.loaded.scenario.nodeList.members.some(({ id, group }) => id === node && group.command);

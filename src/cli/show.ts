@@ -1,5 +1,5 @@
 import "../catalog/all-packs.ts";
-import { generatePlan } from "../runner/run-scenario.ts";
+import { generatePlan } from "../examine/draw-faults.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { findServerIds } from "../lab/run/clusters.ts";

@@ -5,11 +5,10 @@ import type { KeepOptions, KeptCase } from "../adopt/record/keep/keep-finding.ts
 import { needsRecording } from "../adopt/record/recording-folder.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
-import { fingerprintOf, findReason } from "../runner/failures/failure.ts";
+import { fingerprintOf, findReason } from "../examine/failure/failure.ts";
 import type { ShrinkStep } from "../search/shrink/shrink.ts";
 import { asFound, nameShrunkScenario, findExtension } from "../search/findings/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../runner/run-scenario.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
@@ -33,6 +32,7 @@ import { describeRunsWithout, hasFailedScript } from "../results/findings.ts";
 import type { RunResult } from "../results/result.ts";
 import { isInCorpus } from "./kept-cases.ts";
 import { join } from "../text/paths.ts";
+import { examine } from "../examine/examine.ts";
 
 const NAME_LENGTH_MAX = 64;
 
@@ -46,9 +46,9 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   } = await loadStoredRun(flags.path, flags.seed, (suite) =>
     (suite.input.incidents ?? flags.grep) === undefined ? undefined : findFailingTiming(suite, flags.grep),
   );
-  const { result, trace } = await runScenario(loaded, { seed, keepTrace: true, expectsFailure: true });
+  const { result, trace } = await examine({ scenario: loaded, seed, keepTrace: true, expectsFailure: true });
   if (result.exitCode === 0) throw passes(flags.path, seed, stored);
-  const what = findReason(result).what[0] ?? "";
+  const what = findReason(result).rule;
   const extension = findExtension(loaded);
   const folder = flags.keep ? CORPUS_FOLDER : reports;
   const leavesRecording = flags.keep && needsRecording(loaded.input);
@@ -196,7 +196,7 @@ async function failsAlone(
 ): Promise<boolean> {
   const [loaded] = await loadFile(path);
   if (loaded === undefined) return false;
-  const { result, trace } = await runScenario(loaded, { seed: expected.seed, keepTrace: true });
+  const { result, trace } = await examine({ scenario: loaded, seed: expected.seed, keepTrace: true });
   if (trace === undefined) return false;
   const other = await runElsewhere({
     path,

@@ -1,8 +1,8 @@
 // Suggests `snapshot: true` to a command that is about to repeat a costly start-up many times.
 import { isRecorded } from "../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import type { Surveyed } from "../runner/run-scenario.ts";
-import type { Survey } from "../runner/survey/survey.ts";
+import type { Surveyed } from "../examine/discovery.ts";
+import type { Survey } from "../survey/survey.ts";
 import { listWords } from "../text/words.ts";
 
 /** Without a set-up node, a slow start-up mostly loads code, which it would also do after a snapshot. */

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
-import { generatePlan } from "../runner/run-scenario.ts";
+import { generatePlan } from "../examine/draw-faults.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";

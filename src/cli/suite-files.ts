@@ -10,9 +10,8 @@ import { formatPage } from "../output/html.ts";
 import { makeFolder, writing } from "../output/reports-folder.ts";
 import { fromSuite } from "../output/results/from-suite.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
-import { runScenario } from "../runner/run-scenario.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
-import { SURVEY_SEED } from "../runner/survey/survey.ts";
+import { SURVEY_SEED } from "../survey/survey.ts";
 import { verifyRun } from "../runner/verify.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
 import { buildSuiteTable } from "../suite/suite-table.ts";
@@ -25,6 +24,7 @@ import type { VerbSettings } from "./config/settings.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 import type { BaseChoice } from "./blame-session.ts";
 import type { CoverageSum } from "../suite/coverage/coverage.ts";
+import { examine } from "../examine/examine.ts";
 
 export interface SuiteSettings extends VerbSettings {
   readonly shard?: string | undefined;
@@ -57,7 +57,7 @@ export async function concludeSuite(test: SuiteTest, suite: SuiteRun, ending: En
   const known = faultless ?? explained[0] ?? suite.chosen[0]?.firstResult;
   if (known === undefined && result.rows.some(isUnfinished)) return [];
   // A scenario whose rows are all gone has not run yet, but its JSON has the fields of a run.
-  const sample = asChecked(known ?? (await runScenario(test.loaded, { seed: test.seed })).result);
+  const sample = asChecked(known ?? (await examine({ scenario: test.loaded, seed: test.seed })).result);
   const folder = test.folder ?? result.scenario;
   const ended = await endSuite({ result, parts, folder, explained, sample, startedAt, wallMs }, ending);
   return [ended, ...(ending.verify && signalExitCode === 0 ? await findUnrepeatable(test, result) : [])];
@@ -119,7 +119,8 @@ async function findUnrepeatable({ loaded, folder }: SuiteTest, { rows }: SuiteRe
   const line = new StatusLine();
   for (const seed of rows.flatMap(({ worst }) => worst?.seed ?? [])) {
     const endHeartbeat = line.keepAlive(() => `verifying seed ${seed}`);
-    const { result, trace } = await runScenario((await resolveTimingSeed(loaded, seed)).loaded, {
+    const { result, trace } = await examine({
+      scenario: (await resolveTimingSeed(loaded, seed)).loaded,
       seed,
       keepTrace: true,
     });

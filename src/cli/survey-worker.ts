@@ -1,6 +1,6 @@
 // Makes the run without faults in the first worker of a search, whose next run then finds the programs' code loaded and optimized.
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { adoptSurvey, surveyScenario } from "../runner/run-scenario.ts";
+import { adoptSurvey, surveyScenario } from "../examine/discovery.ts";
 import { createSweepPlan } from "../search/sweep/plan.ts";
 import type { TimedSurvey } from "../search/sweep/worker-process.ts";
 import { Worker, type WorkerOptions } from "../search/sweep/worker.ts";

@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import { explainRun } from "../runner/explain-run.ts";
+import { explainRun } from "../examine/explain-run.ts";
 import { maskRun } from "../catalog/find-secrets.ts";
 import { isWhole, findQuickest, scenarioAt, sweepJson, type SweepResult } from "../search/sweep/result.ts";
 import { createRerun } from "../runner/failures/trial.ts";

@@ -7,7 +7,7 @@ import { checkScenario } from "../lab/scenario/validate.ts";
 import { loadFile } from "./scenario-files.ts";
 import { runUsedFiles, withStrict } from "../runner/files/load-file.ts";
 import { findCatalog } from "../catalog/catalog.ts";
-import { findByName } from "../runner/plans/matrix-variants.ts";
+import { findByName } from "../plans/matrix-variants.ts";
 
 /**
  * Loads what a plan names, in the process that is to run it: from its files, or, where the plan carries them, without any.

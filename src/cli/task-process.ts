@@ -7,14 +7,14 @@ import { encodeTrace } from "../trace/codec.ts";
 import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
-import { runScenario } from "../runner/run-scenario.ts";
 import { surveyHere } from "./survey-worker.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { SweepSource } from "../search/sweep/run-batch.ts";
 import type { SentJob } from "./suite-workers.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
-import { findByName } from "../runner/plans/matrix-variants.ts";
+import { findByName } from "../plans/matrix-variants.ts";
 import type { VersionJob } from "./version-jobs.ts";
+import { examine } from "../examine/examine.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
@@ -49,7 +49,8 @@ async function runTask({
   const loaded = findByName(await loadFile(path, checks), scenarioName);
   if (loaded === undefined) throw new Error(`${path} contains no scenario "${scenarioName}".`);
   const writer = new WriterOf(writerOf ?? -1);
-  const { result, trace } = await runScenario((await resolveTimingSeed(loaded, seed)).loaded, {
+  const { result, trace } = await examine({
+    scenario: (await resolveTimingSeed(loaded, seed)).loaded,
     seed,
     keepTrace: true,
     ...(isJudged ? {} : { createOtherRuns: undefined }),

@@ -34,7 +34,7 @@ async function checkWithPlace(loaded: LoadedScenario): Promise<void> {
   try {
     for (const group of loaded.scenario.nodes)
       if (group.command !== undefined) await findSoftware(loaded.scenario, group);
-    if (loaded.scenario.plan !== undefined) (await import("../runner/plans/random-plan.ts")).drawPlan(loaded, "1");
+    if (loaded.scenario.plan !== undefined) (await import("../plans/random-plan.ts")).drawPlan(loaded, "1");
   } catch (error) {
     if (!(error instanceof ScenarioError) || loaded.source === undefined) throw error;
     const { path } = loaded.source;

@@ -28,10 +28,10 @@
 //   noise.ts, compare.ts  Compare two observations.
 //   references.ts         Judges an observation, and requests only the references that the verdict needs.
 //   violation.ts          Turns a verdict into a headline and a table.
-//   run-compared.ts       Judges a scenario that has an `overlap` or an `interrupt`, with a fresh run for each experiment.
+//
+// `examine/runs/compared.ts` judges a scenario that has an `overlap` or an `interrupt`, with a fresh run for each experiment.
 //
 // A judge is a generator that yields experiments and receives observations. The same judge therefore works with fresh runs, and
 // with the rollbacks by which `search/strategies/pairs` screens many pairs in one run.
 
-export { runCompared } from "./run-compared.ts";
 export { followWrittenExperiment } from "./scripted-client.ts";

@@ -7,9 +7,9 @@ import type { Trace } from "../trace/trace.ts";
 import type { ProgramError } from "../sim/process/node-world.ts";
 import { recordText } from "../trace/text-trace.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { runScenario } from "./run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { placeOf, programFrames } from "../lab/run/stack-frames.ts";
+import { examine } from "../examine/examine.ts";
 
 /** One place at which a program lets something in that no seed decides. */
 export interface Leak {
@@ -76,7 +76,8 @@ export async function checkUp(loaded: LoadedScenario, options: { readonly seed: 
   const unwatch = isTick ? watchResources() : () => undefined;
   try {
     let rejections: readonly ProgramError[] = [];
-    const run = await runScenario(loaded, {
+    const run = await examine({
+      scenario: loaded,
       seed: options.seed,
       keepTrace: true,
       batchEvents: SLICE_EVENTS,

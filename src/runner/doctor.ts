@@ -3,7 +3,6 @@ import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import { checkUp, formatEvent, WriterOf, type Leak } from "./checkup.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
-import { runScenario } from "./run-scenario.ts";
 import { HTTP2_NOTE } from "../lab/run/notes.ts";
 import { placeOf } from "../lab/run/stack-frames.ts";
 import { firstDivergence } from "./verify.ts";
@@ -11,7 +10,8 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { Trace } from "../trace/trace.ts";
 import { runElsewhere, type Elsewhere, type Runtime } from "../lab/run/elsewhere.ts";
 import { ALL_SURROUNDINGS, SURROUNDINGS, type Surroundings } from "../lab/run/surroundings.ts";
-import { generatePlan } from "./run-scenario.ts";
+import { generatePlan } from "../examine/draw-faults.ts";
+import { examine } from "../examine/examine.ts";
 
 interface DoctorOptions {
   readonly seed: string;
@@ -69,9 +69,9 @@ export function isClean({ leaks, checks }: Pick<Examination, "leaks" | "checks">
  * Finds dependencies of a run on anything but its seed. It first looks for non-deterministic calls. Without any, it
  * compares the run with runs in other environments.
  */
-export async function examine(loaded: LoadedScenario, options: DoctorOptions): Promise<Examination> {
+export async function diagnose(loaded: LoadedScenario, options: DoctorOptions): Promise<Examination> {
   if (loaded.source === undefined) throw new Error("Only scenarios from files can run in another process.");
-  return new Doctor(await generatePlan(loaded, options.seed), loaded.source.path, options).examine();
+  return new Doctor(await generatePlan(loaded, options.seed), loaded.source.path, options).diagnose();
 }
 
 interface Other {
@@ -94,7 +94,7 @@ class Doctor {
     this.#mask = findScenarioSecrets(loaded.input).maskValues;
   }
 
-  async examine(): Promise<Examination> {
+  async diagnose(): Promise<Examination> {
     const { leaks, run } = await checkUp(this.#loaded, this.#options);
     const { events } = run.result.counts;
     const escapes = leaks.filter(({ kind }) => kind !== "rejection");
@@ -139,7 +139,7 @@ class Doctor {
 
   #run(writer?: WriterOf): Promise<FinishedRun> {
     const listeners = writer === undefined ? [] : [writer];
-    return runScenario(this.#loaded, { seed: this.#options.seed, keepTrace: true, listeners });
+    return examine({ scenario: this.#loaded, seed: this.#options.seed, keepTrace: true, listeners });
   }
 
   async #elsewhere(name: Check["name"], first: Other, how: Pick<Elsewhere, "runtime" | "surroundings">): Promise<void> {

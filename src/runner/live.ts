@@ -1,7 +1,7 @@
 // What a caller may ask before a live run. The host itself loads only when it is needed.
 import { findLiveRule } from "../lab/run/checks.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import type { LiveOptions } from "./run-options.ts";
+import type { LiveOptions } from "../examine/run-spec.ts";
 
 /**
  * Lists what keeps a scenario from running live on this machine, one sentence for each thing. It starts no node.
@@ -9,12 +9,12 @@ import type { LiveOptions } from "./run-options.ts";
  * @returns an empty list if it can run.
  */
 export async function findLiveObstacles(loaded: LoadedScenario, options: LiveOptions = {}): Promise<string[]> {
-  return (await import("./live/obstacles.ts")).listObstacles(loaded.scenario, options);
+  return (await import("../examine/live/obstacles.ts")).listObstacles(loaded.scenario, options);
 }
 
 /** The options that a run needs if an extension adds the faults that this scenario lists. */
 export async function findLiveOptions({ scenario }: LoadedScenario): Promise<LiveOptions> {
-  const { listGroupsWithDisks, needsHeldSyncs } = await import("./live/obstacles.ts");
+  const { listGroupsWithDisks, needsHeldSyncs } = await import("../examine/live/obstacles.ts");
   const hasPowerLoss = listGroupsWithDisks(scenario, {}).length > 0;
   return { hasPowerLoss, ...(needsHeldSyncs(scenario) && { holdsSyncs: true }) };
 }

@@ -1,12 +1,16 @@
+// What is done with a run besides examining it. This file repeats a stored run and compares the two.
+//
+// `verify.ts` compares a run with a second one in another process, and `doctor.ts` looks for the cause of a difference. `script` and
+// `steering` suspend a run for a test or a shell. `failures` and `faults` have what tables and searches share.
 import type { RunResult } from "../results/result.ts";
 import { computeDigest, type Trace } from "../trace/trace.ts";
-import { runScenario } from "./run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { firstDivergence, type Divergence } from "./verify.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { NOT_REPEATABLE } from "../results/live-words.ts";
+import { examine } from "../examine/examine.ts";
 
 /** The result of a run, and its records if they were kept. */
 export interface RecordedRun {
@@ -51,6 +55,6 @@ export async function replayRun(first: RecordedRun & { readonly result: RunResul
   const { seed, live } = first.result;
   if (live !== undefined) throw new ScenarioError({ code: "RESULT_LIVE", message: `A live run ${NOT_REPEATABLE}.` });
   const scenario = await findWholeScenario(first);
-  const run = await runScenario(scenario as unknown as ScenarioInput, { seed, keepTrace: true });
+  const run = await examine({ scenario: scenario as unknown as ScenarioInput, seed, keepTrace: true });
   return { ...compareRuns(first, run), run };
 }

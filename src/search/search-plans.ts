@@ -2,7 +2,7 @@
 //
 // An example. `faultline explore` gets a shop that must never charge an order twice:
 //
-// 1. `runner/survey` makes one run without faults. It lists the *sites* for a fault, such as `api -> pay POST /charges`.
+// 1. `survey` makes one run without faults. It lists the *sites* for a fault, such as `api -> pay POST /charges`.
 // 2. `strategies/search-table.ts` gives each seed to a *strategy*, and `strategies/seed.ts` makes a *trial* with that. In `sites`, the seed
 //    chooses a *family*, such as kills, and an *action* for a few sites: kill the caller after its second charge.
 //    `strategies/shares.ts` has every share and probability.
@@ -14,13 +14,13 @@
 //
 // The folders import each other in one direction: `sweep` → `shrink` → `strategies` → `findings`. The incidents come from `../suite`.
 import { hashText } from "../data/hash.ts";
-import type { Budget } from "../runner/plans/budget.ts";
-import { toLoadedScenario, surveyScenario } from "../runner/run-scenario.ts";
+import type { Budget } from "../plans/budget.ts";
+import { toLoadedScenario } from "../examine/run-spec.ts";
+import { surveyScenario } from "../examine/discovery.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import type { Failure } from "../runner/failures/failure.ts";
-import { runExclusively } from "../runner/run-alone.ts";
+import type { Failure } from "../examine/failure/failure.ts";
 import { sweep } from "./sweep/sweep.ts";
 import { runsIn, describeWarnings } from "./sweep/result.ts";
 import { findListSurvey, listPairSeeds, parsePairSeed } from "./strategies/pairs/pair-seeds.ts";
@@ -90,13 +90,13 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
   const template = toLoadedScenario(scenario);
   const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;
   if (signal?.aborted === true || wanted < 1) return { runs: 0 };
-  const surveyed = await runExclusively(() => surveyScenario(template));
+  const surveyed = await surveyScenario(template);
   const obstacle = findSearchProblem(template, surveyed);
   if (obstacle !== undefined) throw new ScenarioError(obstacle);
   // The runs of pairs come first, with the paths `pairs-1` and so on.
-  const allPairs = listPairSeeds([await runExclusively(() => findListSurvey(template))]);
+  const allPairs = listPairSeeds([await findListSurvey(template)]);
   const pairs = options.path === undefined ? allPairs : allPairs.slice(parsePairSeed(options.path) ?? Infinity);
-  const survey = await runExclusively(() => withIncidentSurvey(template, surveyed.survey));
+  const survey = await withIncidentSurvey(template, surveyed.survey);
   const paths = [...pairs, ...listPaths(listOpeningRuns([[template, survey]]), options.path, wanted)];
   const seeds = paths.map((path) => (typeof path === "string" ? path : nameSeed(options.seed, path))).join();
   const local = { budget, assert };

@@ -9,7 +9,7 @@
 // 4. `profile.ts` learns from a run without faults which *sites*, or places in the code, always have which leases.
 //
 // Following promises is expensive, so an ordinary run only guesses. If that leaves a doubt, `effects/judge-calls.ts` in the components'
-// pack asks for the followed tasks, and the run is repeated. `service/runs/following.ts` saves that repetition where it expects the question.
+// pack asks for the followed tasks, and the run is repeated. `examine/runs/following.ts` saves that repetition where it expects the question.
 import type { Call, CallEvent } from "../trace/calls/call.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { HeldLease } from "../trace/tasks/lease.ts";

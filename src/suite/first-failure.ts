@@ -4,12 +4,13 @@ import { readAccount } from "../results/account.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { endAtViolation } from "../runner/failures/early-end.ts";
-import { withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../runner/plans/generate-plan.ts";
-import { runWritten, surveyWatched } from "../runner/run-scenario.ts";
-import { SURVEY_SEED } from "../runner/survey/survey.ts";
+import { withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../plans/generate-plan.ts";
+import { surveyWatched } from "../examine/discovery.ts";
+import { SURVEY_SEED } from "../survey/survey.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../results/result.ts";
 import { formatDuration, parseDuration } from "../text/units.ts";
+import { examine } from "../examine/examine.ts";
 
 const SECOND: Micros = 1_000_000;
 
@@ -30,7 +31,12 @@ export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSig
   const written = endingAt(input, (Math.floor(cut.endTime / SECOND) + 1) * SECOND);
   const short = checkScenario(written, scenario.catalog).loaded;
   if (short === undefined) return undefined;
-  const { result } = await runWritten(short, { purpose: "discovery", seed: SURVEY_SEED, ...(signal && { signal }) });
+  const { result } = await examine({
+    scenario: short,
+    purpose: "discovery",
+    seed: SURVEY_SEED,
+    ...(signal && { signal }),
+  });
   // A rule may tolerate in the end what has looked like a violation, such as a failed start that a restart cures.
   const isSame = readAccount(result)?.main.violation.record === first.violation.record;
   // Whatever is unfinished at that early end says nothing about the scenario.

@@ -1,6 +1,6 @@
 // From the timings of a row to its verdict, its cost and its change.
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
-import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
+import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { isDamage } from "../results/damage.ts";
 import { plural } from "../text/words.ts";

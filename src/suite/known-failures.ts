@@ -2,7 +2,7 @@
 // version 0.12 stored only the cost, and a row stores the costs of more timings than its failures.
 import { PROMISES, type PromiseName } from "../history/promises/audit.ts";
 import { DAMAGE_RULES } from "../results/damage.ts";
-import { formatFailureId } from "../runner/failures/failure-ids.ts";
+import { formatFailureId } from "../examine/failure/failure-ids.ts";
 import type { Accepted, Cost } from "./suite.ts";
 
 export function listKnownFailures(cost: Cost | undefined): string[] {

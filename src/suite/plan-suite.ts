@@ -6,14 +6,13 @@ import { describeCommandServices } from "../lab/scenario/services.ts";
 import { isStartOrder } from "../lab/scenario/start-order.ts";
 import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import { measureFailover } from "../runner/faults/failover.ts";
-import { runExclusively } from "../runner/run-alone.ts";
-import { surveyScenario, type Surveyed } from "../runner/run-scenario.ts";
-import { hasPassed } from "../runner/faults/variations.ts";
+import { surveyScenario, type Surveyed } from "../examine/discovery.ts";
+import { hasPassed } from "../examine/without.ts";
 import { describeData, type BrokenPromise } from "./incidents/audited-table.ts";
 import { learnPromises } from "./incidents/incident-run.ts";
 import { listAcceptedPromises } from "./known-failures.ts";
-import { SURVEY_SEED, type Survey } from "../runner/survey/survey.ts";
-import { forgetRequests } from "../service/runs/following.ts";
+import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
+import { forgetRequests } from "../examine/runs/following.ts";
 import type { RunResult } from "../results/result.ts";
 import { readAccepted } from "./accepted-file.ts";
 import { describeFaults, describeLoad, describeSettings, findMargins } from "./conditions.ts";
@@ -68,7 +67,7 @@ export async function planSuite(
 
   checkIncidentNames(loaded);
   if (endsAtFailure && isSurveyedAsWritten(loaded)) {
-    const failure = await runExclusively(() => findFirstFailure(loaded, signal));
+    const failure = await findFirstFailure(loaded, signal);
     if (failure !== undefined) return { ...withoutRows, faultless: failure.result, failedStart: failure.written };
     if (signal?.aborted === true) return withoutRows;
   }
@@ -91,9 +90,9 @@ async function planIncidents(
   { skipsPromises }: { readonly skipsPromises: boolean },
 ): Promise<SuitePlan> {
   const { scenario } = loaded;
-  const surveyed = await runExclusively(() => surveyScenario(loaded));
-  const measured = await runExclusively(() => measureFailover(loaded, surveyed.survey));
-  const survey = await runExclusively(() => withIncidentSurvey(loaded, measured));
+  const surveyed = await surveyScenario(loaded);
+  const measured = await measureFailover(loaded, surveyed.survey);
+  const survey = await withIncidentSurvey(loaded, measured);
   const base = findIncidentBase(loaded, survey);
   // Under the key `explore`, the first survey has kept the written faults.
   const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
@@ -106,7 +105,7 @@ async function planIncidents(
   const accepted = applyRenames(stored, renames);
   const acceptedPromises = listAcceptedPromises(accepted);
   const hasRuns = !skipsPromises && incidents.length > 0 && hasPassed(faultless);
-  const taught = hasRuns ? await runExclusively(() => learnPromises(base, { seed: SURVEY_SEED })) : undefined;
+  const taught = hasRuns ? await learnPromises(base, { seed: SURVEY_SEED }) : undefined;
   const isUpgrade = accepted.size > 0 && precedesPromises(accepted);
   const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught, { isUpgrade }) : undefined;
   return {

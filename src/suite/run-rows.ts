@@ -1,6 +1,6 @@
 // Runs the timings of rows. The timings of one row follow each other and depend on no other row, so any number of workers,
 // any shard and any choice of rows give a row the same result.
-import type { Survey } from "../runner/survey/survey.ts";
+import type { Survey } from "../survey/survey.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, JobProgress, PlayedTiming } from "./suite-jobs.ts";
 import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";

@@ -1,14 +1,10 @@
 // The simulations of a suite. A worker does each as one job, from plain data to plain data, and keeps nothing but its caches.
-import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
-import { findFailureKey, identifyFailures, type IdentifiedFailure } from "../runner/failures/failure-ids.ts";
-import { findReason } from "../runner/failures/failure.ts";
-import { recheck } from "../runner/plans/generate-plan.ts";
-import { runAlone, runExclusively } from "../runner/run-alone.ts";
-import { SURVEY_SEED, type Survey } from "../runner/survey/survey.ts";
-import { withoutFaults } from "../service/runs/related-scenarios.ts";
+import { nameFailedCalls, identifyFailures, type IdentifiedFailure } from "../examine/failure/failure-ids.ts";
+import { recheck } from "../plans/generate-plan.ts";
+import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
 import { nearest } from "../text/nearest.ts";
 import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
 import type { RunResult } from "../results/result.ts";
@@ -23,7 +19,7 @@ import {
   writeOutControl,
   type IncidentRun,
 } from "./incidents/incident-run.ts";
-import { blameLoad, judgeTiming } from "./incidents/judge-timing.ts";
+import { judgeLoad, judgeTiming } from "./incidents/judge-timing.ts";
 import { VERDICT_WORDS } from "./incidents/row-words.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
@@ -32,8 +28,9 @@ import { findShownPart, joinParts, playParts } from "./sweep-parts.ts";
 import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
-import { exportSharedRuns, importSharedRuns } from "../service/runs/run-cache.ts";
+import { exportSharedRuns, importSharedRuns } from "../examine/runs/run-cache.ts";
 import { COVERAGE_VARIABLE } from "./coverage/coverage.ts";
+import { failsWithout } from "../examine/without.ts";
 
 export interface TimingJob {
   readonly row: PlannedRow;
@@ -65,7 +62,7 @@ export interface PlayedTiming {
   readonly files: readonly string[];
   /** Of the first timing of written faults. */
   readonly result?: RunResult;
-  /** See {@link findFailureKey}. */
+  /** See {@link nameFailedCalls}. */
   readonly failureKey?: string | undefined;
 }
 
@@ -129,8 +126,8 @@ async function makeSharedRuns(
 ): Promise<string> {
   const base = findIncidentBase(loaded, survey);
   const options = { seed: SURVEY_SEED, signal };
-  if (base.obstacle === undefined) await runExclusively(() => readUsual(base, options));
-  await runExclusively(() => learnPromises(base, options));
+  if (base.obstacle === undefined) await readUsual(base, options);
+  await learnPromises(base, options);
   return exportSharedRuns(loaded.scenario.catalog);
 }
 
@@ -176,15 +173,15 @@ async function runPart(
     confirmedCounts,
     ...watch,
   };
-  const run = await runExclusively(() =>
-    subject ? playTiming(subject.base, { incident: subject.incident, timing }, options) : playWritten(loaded, options),
-  );
+  const run = await (subject
+    ? playTiming(subject.base, { incident: subject.incident, timing }, options)
+    : playWritten(loaded, options));
   const { result } = run.trial;
   const written = run.trial.written();
   const judged = result.verdicts.flatMap(({ checker, judged: count }) => (count > 0 ? checker : []));
   const advised = subject && {
     ...subject,
-    incident: await runExclusively(() => fitRemedies(subject.incident, run.trial, options)),
+    incident: await fitRemedies(subject.incident, run.trial, options),
   };
   const outcome: TimingOutcome = { ...judgeTiming(run, advised), failures: [], judged };
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
@@ -196,7 +193,7 @@ async function runPart(
   if (outcome.verdict !== "failed" || signal.aborted) return finish({});
   if (result.outcome !== "violated") return finish({ exitCode: result.exitCode });
 
-  const failureKey = findFailureKey(result);
+  const failureKey = nameFailedCalls(result);
   const failures =
     identified.find(({ key }) => key === failureKey)?.failures ??
     (await identifyFailures(run.trial, { written, known, signal, isAimed: incident?.ways !== undefined }));
@@ -205,20 +202,14 @@ async function runPart(
   if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
     return runPart(loaded, { ...job, confirmed: [] }, watch);
   if (base !== undefined) {
-    const ofLoad = await runExclusively(() => blameLoad(run.trial, base, options));
+    const ofLoad = await judgeLoad(run.trial, base, signal);
     return ofLoad === undefined ? failed : finish(ofLoad);
   }
-  if (!(await failsWithoutFaults(written, run.trial))) return failed;
+  if ((await failsWithout({ written, result }, "all", { signal })) !== "fails too") return failed;
   return finish({
     exitCode: result.exitCode,
     reason: `it fails without faults too, which cannot be accepted: ${outcome.reason ?? ""}`,
   });
-}
-
-async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRun): Promise<boolean> {
-  const calm = withoutFaults(loaded, "all");
-  const other = calm && (await runAlone(calm, { purpose: "control", seed: result.seed })).result;
-  return other?.outcome === "violated" && findReason(other).what.some((rule) => findReason(result).what.includes(rule));
 }
 
 /** Runs a timing that another version of the code has written out. */
@@ -235,7 +226,7 @@ async function replayTiming(
 ): Promise<TimingOutcome> {
   const written = recheck(loaded, input);
   const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), confirmedCounts, signal };
-  const run = await runExclusively(() => playWritten(written, options));
+  const run = await playWritten(written, options);
   const outcome = judgeTiming(run);
   const failures = outcome.verdict === "failed" ? await identifyFailures(run.trial, { written, known, signal }) : [];
   return { ...outcome, failures, judged: [] };
@@ -250,6 +241,8 @@ export interface ResolvedTiming {
   readonly loaded: LoadedScenario;
   /** What its table says about it, without accepted results. Present if it was judged. */
   readonly row?: NonNullable<RunResult["row"]>;
+  /** Why the table takes the timing for inconclusive, whatever its rules say. */
+  readonly doubt?: string;
 }
 
 /** Plays the timing for which a seed stands, as its table does. @throws {ScenarioError} `SEED` if it names no incident that can run. */
@@ -280,12 +273,10 @@ export async function writeOutTiming(
           ),
     });
   const play = (number: number, finishedSites?: readonly string[]): Promise<IncidentRun> =>
-    runExclusively(() =>
-      playTiming(
-        base,
-        { incident: { ...incident, finishedSites }, timing: number },
-        { seed: nameTimingSeed(incident.name, number), ...(!isJudged && { createOtherRuns: undefined }) },
-      ),
+    playTiming(
+      base,
+      { incident: { ...incident, finishedSites }, timing: number },
+      { seed: nameTimingSeed(incident.name, number), ...(!isJudged && { createOtherRuns: undefined }) },
     );
   const runs =
     incident.ways === undefined
@@ -293,7 +284,7 @@ export async function writeOutTiming(
       : await playParts(play, { readBreaks: ({ cost }) => cost.breaks, last: timing });
   const run = runs.at(-1) as IncidentRun;
   if (!isJudged) return { loaded: run.trial.written() };
-  const { verdict, reason } = judgeTiming(run, { base, incident });
+  const { verdict, reason } = (await judgeLoad(run.trial, base)) ?? judgeTiming(run, { base, incident });
   const row = { name: incident.name, verdict: VERDICT_WORDS[verdict].verdictText, ...(reason && { reason }) };
-  return { loaded: run.trial.written(), row };
+  return { loaded: run.trial.written(), row, ...(verdict === "inconclusive" && { doubt: reason ?? "" }) };
 }

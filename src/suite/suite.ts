@@ -18,7 +18,7 @@ import type { PromiseName } from "../history/promises/audit.ts";
 import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
-import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
+import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";

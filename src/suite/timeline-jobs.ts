@@ -4,15 +4,14 @@ import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findSecrets, maskRun } from "../catalog/find-secrets.ts";
 import { writeRun } from "../report/write-run.ts";
-import { explainRun } from "../runner/explain-run.ts";
-import { recheck } from "../runner/plans/generate-plan.ts";
-import { runAlone } from "../runner/run-alone.ts";
+import { recheck } from "../plans/generate-plan.ts";
 import type { Regression, RunSketch } from "../results/regression.ts";
 import type { RunResult } from "../results/result.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import type { Trace } from "../trace/trace.ts";
 import { isLossProven, type WorkCount } from "../results/work-counts.ts";
 import { leadsRulesOf } from "../lab/scenario/check-schema.ts";
+import { examine } from "../examine/examine.ts";
 
 /** The options with which the runs of a job are interrupted. */
 export interface JobWatch {
@@ -53,7 +52,7 @@ export async function writeTimeline(
   const options = { ...detail, seed, keepTrace: true, purpose: "timeline", confirmedCounts } as const;
   const checked = withCheck(loaded, job);
   const confirmedRules = listProvenRules(checked, job);
-  const run = await explainRun(await runAlone(checked, { ...options, confirmedRules }), detail);
+  const run = await examine({ ...options, scenario: checked, confirmedRules }, "explanation");
   const result = { ...run.result, ...(regression && { regression }) };
   // A replay of this seed compares nothing, and its page must not replace this one.
   const name = regression === undefined ? output?.name : `${output?.name ?? result.scenarioName}-worse`;
@@ -84,7 +83,7 @@ export async function sketchTiming(
 ): Promise<RunSketch> {
   const { sketchRun } = await import("../report/model/sketch.ts");
   const options = { seed, keepTrace: true, strict: false, signal, purpose: "timeline" } as const;
-  const { result, trace } = await runAlone(recheck(loaded, written), options);
+  const { result, trace } = await examine({ ...options, scenario: recheck(loaded, written) });
   const run = { result, trace: trace as Trace };
   return maskTexts(sketchRun(run, regression), findSecrets(run).mask);
 }

@@ -1,5 +1,5 @@
 // Chooses the timing that a row shows.
-import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
+import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import { omitUsualDelay, selectOutageMetrics, type Measurement, type Metrics } from "../results/metrics.ts";
 import { findFloor } from "./ranges.ts";
 import type { Margins, Move, RowResult, TimingOutcome } from "./suite.ts";

@@ -10,7 +10,7 @@ import * as validate from "../../src/cli/validate.ts";
 import { writeRun } from "../../src/report/write-run.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/results/result.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { createStrategy } from "../../src/search/strategies/strategies.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 
@@ -63,7 +63,7 @@ describe("faultline diff", () => {
 
   it("gives the first record in which two runs part, with both values, exit 1", async () => {
     const out = written();
-    expect(await diff.run({ ...args, first: at("a"), second: at("b", 2), json: true })).toBe(1);
+    expect(await diff.run({ ...args, first: at("a"), second: at("b", 2), json: true, once: false })).toBe(1);
     expect(out.stderr).toContain("seed: 1 → 2\n");
     const [, record = "", first = "", second = ""] =
       /first divergence: record (\d+)\n {2}- (.*)\n {2}\+ (.*)\n/.exec(out.stderr) ?? [];

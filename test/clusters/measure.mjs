@@ -127,7 +127,7 @@ async function shrink(source, failure, dist) {
 
 async function load({ file, work, isHttp }, dist) {
   const [{ input }] = await (await dist("cli/scenario-files.js")).loadScenarios([file]);
-  const { toLoadedScenario } = await dist("runner/run-scenario.js");
+  const { toLoadedScenario } = await dist("examine/run-spec.js");
   const fix = (group) => (work === "find" || group.program ? group : { ...group, env: { ...group.env, FIXED: "1" } });
   const toSteps = ({ target = input.nodes[0].name, rate }) => {
     return { kind: "http", target: `http://${target}:8000`, after: target, rate, steps: HTTP_STEPS };

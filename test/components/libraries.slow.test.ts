@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 
 const OUTAGE = { kind: "partition", shape: "isolate", node: "redis", at: "2s", for: "3s" };
 

@@ -1,6 +1,6 @@
 // The locks of other libraries, which are recognised from their calls.
 import { describe, expect, it } from "vitest";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { createCatalog } from "../../src/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { checkAtAllSeeds } from "../../src/search/findings/corpus.ts";

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runScenario, simulate, type ScenarioInput, type SimScenario } from "../../src/index.ts";
-import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { toLoadedScenario } from "../../src/examine/run-spec.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { createBaselineInput } from "../../src/service/runs/related-scenarios.ts";
 import { formatSeconds } from "../../src/text/units.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { createMisuse, createService, MISUSES, PLAN, SERVICES } from "./services.ts";
 import { longCount } from "../long-count.ts";
 

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { listMarks } from "../explain/first-screen.ts";
 
 async function run(scenario: object) {

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { FaultText } from "../../src/sim/faults/registry.ts";
 import { Hosts } from "../../src/sim/tcp/hosts.ts";
 

@@ -6,7 +6,7 @@ import { parseDuration } from "../../src/text/units.ts";
 import { MAX_OFFSET_MS_DEFAULT, resolvePosAdapterConfig } from "../../src/programs/pos-adapter/config.ts";
 import { CAPACITY_DEFAULT } from "../../src/components/receipts/receipt-command.ts";
 import { raftConfig } from "../../src/components/raft/raft-config.ts";
-import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../src/examine/run-spec.ts";
 
 /** Defaults that docs/reference/programs.md states for a program, by setting, as the program gets them. */
 function statedDefaults(program: string): Map<string, unknown> {

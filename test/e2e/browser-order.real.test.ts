@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { EffectOrder, Verdict } from "../../src/results/verdict.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";

@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { runScenario, type ScenarioInput } from "../../src/index.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { syntheticRun } from "../report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";
 import { WATCH_CANVAS } from "./browser-labels.ts";

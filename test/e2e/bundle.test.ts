@@ -16,7 +16,7 @@ const sources = scripts.flatMap((script) => script.sources);
 
 describe("the bundle", () => {
   it("has each module once", () => {
-    expect(sources).toContain("src/runner/run-scenario.ts");
+    expect(sources).toContain("src/examine/examine.ts");
     expect(sources).toHaveLength(new Set(sources).size);
   });
 
@@ -27,7 +27,7 @@ describe("the bundle", () => {
     );
     expect(wrong).toEqual([]);
     expect(isShown("src/components/raft/raft-node.ts")).toBe(true);
-    expect(isShown("src/runner/run-scenario.ts")).toBe(false);
+    expect(isShown("src/examine/examine.ts")).toBe(false);
   });
 
   it("has source maps that lead to the line of an error", async () => {

@@ -30,7 +30,7 @@ const FILES = {
     // ${"Large enough to be worth saving. ".repeat(2_000)}`,
 };
 const COMMAND = `
-  const { runScenario } = await import(process.env.DIST + "/runner/run-scenario.js");
+  const { runScenario } = await import(process.env.DIST + "/examine/examine.js");
   const printed = [];
   const listeners = [{ triggers: ["point:stdout"], on: ({ fields }) => printed.push(fields.text) }];
   const scenario = { name: "cached", nodes: [{ run: "./main.mjs" }], duration: "1s" };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../src/index.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { findMainVerdict } from "../../src/results/account/main-failure.ts";
 import { createScenario, load } from "../service/recovery/scenarios.ts";
 

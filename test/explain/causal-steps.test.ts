@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../src/output/console/console-report.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { bullies } from "../results/why/planted-programs.ts";
 
 describe("the console's report of a violation", () => {

@@ -11,7 +11,7 @@ import { RecordedOperations } from "../../src/lab/checkers/history/recorded-oper
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { createCatalog } from "../../src/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { isInference, type ClusterExplanation } from "../../src/results/cluster-explanation.ts";
 import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 import { listMarks } from "./first-screen.ts";

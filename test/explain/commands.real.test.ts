@@ -9,11 +9,11 @@ import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { renderHtml } from "../../src/report/page/html.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { groupFailures, listHeadlines } from "../../src/search/findings/groups.ts";
-import { createJudgedFailure } from "../../src/runner/failures/signatures.ts";
-import { fingerprintOf } from "../../src/runner/failures/failure.ts";
+import { createJudgedFailure } from "../../src/examine/failure/signatures.ts";
+import { fingerprintOf } from "../../src/examine/failure/failure.ts";
 import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-summaries-"));

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { defineInvariant, defineProgram, defineScenario, every } from "../../src/index.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 
 /** n2 leads while n1 is cut off, and n1 leads again afterwards. */
 const rotating = defineProgram("rotating-leader", ({ id, peers, clock, timers, transport, observer }) => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { runScenario } from "../../src/index.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 
 const FILES = {
   "hub.cjs": `const polls = [];

@@ -4,9 +4,10 @@ import { listAccountParts } from "../../src/output/console/account-lines.ts";
 import { joinParts } from "../../src/output/console/line-budget.ts";
 import { readAccount } from "../../src/results/account.ts";
 import type { RunResult } from "../../src/results/result.ts";
-import { toLoadedScenario, runScenario } from "../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../src/examine/run-spec.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 
 /** Runs a scenario that fails. @returns its explanation, and the console's text of it. */
 export async function explainFailure(input: ScenarioInput, seed = "1") {

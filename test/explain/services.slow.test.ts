@@ -8,7 +8,7 @@ import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { renderHtml } from "../../src/report/page/html.ts";
 import { renderOverview } from "../../src/report/picture/svg-overview.ts";
 import { loadSvgRenderer } from "../../src/report/picture/svg-renderer.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { whySlice } from "../../src/results/why/slice.ts";
 import { createScenario, createScripted } from "../service/recovery/scenarios.ts";
 import { formatRounded } from "../../src/text/words.ts";

@@ -8,7 +8,7 @@ const dist = new URL("../../dist/", import.meta.url);
 const modules = await Promise.all(
   [
     "cli/scenario-files.js",
-    "runner/run-scenario.js",
+    "examine/examine.js",
     "lab/scenario/patch.js",
     "trace/text-trace.js",
     "report/model/build-model.js",

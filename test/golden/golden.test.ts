@@ -4,7 +4,7 @@ import { loadFile } from "../../src/cli/scenario-files.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import { encodeModel } from "../../src/report/packed/data-block.ts";
 import { recordText } from "../../src/trace/text-trace.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { patchScenario, type ScenarioPatch } from "../../src/lab/scenario/patch.ts";
 import { renderGolden, type GoldenPage } from "./render.mjs";
 import { readText } from "../read-text.mjs";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { assemble, type AssembledRun } from "../../src/lab/run/assemble.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { computeDigest, type Trace } from "../../src/trace/trace.ts";
 import { formatDuration, parseDuration } from "../../src/text/units.ts";

@@ -82,7 +82,7 @@ export async function judged({ id, isFull }) {
 async function loadPackage(from) {
   const { loadFile } = await from("cli/scenario-files.js");
   const { runScenario } = await from("index.js");
-  const { drawPlan } = await from("runner/plans/random-plan.js");
+  const { drawPlan } = await from("plans/random-plan.js");
   const { runRegressionCase } = await from("search/findings/corpus.js");
   return {
     async kept(path) {

@@ -11,7 +11,7 @@ export { catalogue, root } from "./catalogue.mjs";
 
 let hasHooks = false;
 
-/** Imports a file of dist, such as `runner/run-scenario.js`. */
+/** Imports a file of dist, such as `examine/examine.js`. */
 export function clean(path) {
   return import(pathToFileURL(join(root, "dist", path)).href);
 }

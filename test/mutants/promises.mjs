@@ -116,7 +116,7 @@ function formatCounts(counts) {
 async function run(scenario, seed, active, { untilSecond = Infinity } = {}) {
   const from = withBug(PROBED);
   const { loadFile } = await from("cli/scenario-files.js");
-  const { drawPlan } = await from("runner/plans/random-plan.js");
+  const { drawPlan } = await from("plans/random-plan.js");
   const { runScenario } = await from("index.js");
   if (!scenarios.has(scenario))
     scenarios.set(scenario, (await loadFile(join(root, `scenarios/random/${scenario}.yaml`)))[0]);

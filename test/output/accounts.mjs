@@ -8,7 +8,7 @@ import { nameOf, pairs } from "../verdicts/metamorphic/pairs.mjs";
 
 const api = await loadApi();
 const from = withBug(PAIRED);
-const { explainRun } = await from("runner/explain-run.js");
+const { explainRun } = await from("examine/explain-run.js");
 const { consoleReport } = await from("output/console/console-report.js");
 const { failureTitle } = await from("integrations/tests/scenario-failure.js");
 const { fromRun } = await from("output/results/from-run.js");

@@ -1,4 +1,4 @@
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { RunResult } from "../../src/results/result.ts";
 import { bullies } from "../results/why/planted-programs.ts";
 

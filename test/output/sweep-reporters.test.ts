@@ -4,7 +4,7 @@ import { sweepJsonl, sweepText, reportSweep } from "../../src/output/sweep-repor
 import { sweepJunit } from "./formats.ts";
 import { replayOf, type ReportedSweep } from "../../src/output/console/sweep-report.ts";
 import { uncovered } from "../../src/search/sweep/result.ts";
-import type { Failure } from "../../src/runner/failures/failure.ts";
+import type { Failure } from "../../src/examine/failure/failure.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { createSweepResult, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "../../src/search/sweep/statistics.ts";

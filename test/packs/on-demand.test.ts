@@ -5,7 +5,7 @@ import { buildCatalog } from "../../src/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { PACKS } from "../../src/packs/list.ts";
 import { listSimulatedNames, loadPacksOf } from "../../src/packs/on-demand.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { Pack } from "../../src/lab/pack/pack.ts";
 
 const cluster = { name: "cluster", nodes: [{ program: "ha-node", count: 3 }], duration: "2s" };

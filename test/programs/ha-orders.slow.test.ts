@@ -1,6 +1,6 @@
 // What an ha-node makes of its group: as founded, as an operator orders it, and when its leader is not well.
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/results/result.ts";
 import type { TraceRecord } from "../../src/trace/record.ts";

@@ -1,6 +1,6 @@
 // An ha-node that leads by the lease of a store: who leads, how long, and how a lease goes from node to node.
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/results/result.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../src/trace/record.ts";

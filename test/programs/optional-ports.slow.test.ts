@@ -2,7 +2,7 @@
 import sqlite from "node-sqlite3-wasm";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { nodeId, type NodeEnv, type Program } from "../../src/ports/node.ts";
 import { silentObserver } from "../../src/ports/observer.ts";
 import { type SqlEngine, SqlError, type SqlRow } from "../../src/ports/sql-engine.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { loadScenarios } from "../../src/cli/scenario-files.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 
 const runs = await loadScenarios([join(import.meta.dirname, "rare-runs")]);
 

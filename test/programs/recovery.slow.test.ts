@@ -1,6 +1,6 @@
 // Groups that must find a leader again, and mild faults that must raise no alarm.
 import { expect, it } from "vitest";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 
 /** @returns the messages of the rules that do not hold. */

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { recheck } from "../../src/runner/plans/generate-plan.ts";
+import { recheck } from "../../src/plans/generate-plan.ts";
 import { runReliably } from "../../src/lab/run/run-reliably.ts";
 import { followScript } from "../../src/races/scripted-client.ts";
 import { List } from "../../src/search/strategies/pairs/list.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { defineScenario, sweep } from "../../src/index.ts";
-import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../src/examine/run-spec.ts";
 import { shrinkRun } from "../../src/search/sweep/shrink-failures.ts";
 import { findListSurvey, listPairSeeds } from "../../src/search/strategies/pairs/pair-seeds.ts";
 

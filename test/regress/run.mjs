@@ -61,7 +61,7 @@ function seedsOf({ input }) {
 export async function runOne({ path, name, seed, reports }) {
   const [{ loadFile }, { runScenario }, { writeRun }, { asRegressionResult, checkRegressionCase, runRegressionCase }] =
     await Promise.all(
-      ["cli/scenario-files.js", "runner/run-scenario.js", "report/write-run.js", "search/findings/corpus.js"].map(load),
+      ["cli/scenario-files.js", "examine/examine.js", "report/write-run.js", "search/findings/corpus.js"].map(load),
     );
   const loaded = (await loadFile(path)).find(({ scenario }) => scenario.name === name);
   const { found } = loaded.input;

@@ -15,7 +15,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { compareRuns } from "../../src/runner/replay.ts";
 import { checkRegressionCase, runRegressionCase } from "../../src/search/findings/corpus.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { loadStoredRun, readStored } from "../../src/cli/stored-run.ts";
 import { writeReport } from "../../src/report/write-report.ts";

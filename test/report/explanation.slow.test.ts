@@ -1,9 +1,10 @@
 import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { formatLine, formatLocation, CodeLocator } from "../../src/explain/code-locations.ts";
-import { toLoadedScenario, runScenario } from "../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../src/examine/run-spec.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
 import type { Row } from "../../src/results/explanation.ts";
 import { explainFailure, formatAccount } from "../explain/screen.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { runScenario } from "../../src/index.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { hasServer } from "../hosts/threaded/installed.ts";
 
 it.skipIf(!hasServer("redis-server"))("shows both holders of a lock that two primaries have granted", async () => {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { explainRun } from "../../src/runner/explain-run.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import type { RunResult } from "../../src/results/result.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 

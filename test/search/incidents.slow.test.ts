@@ -1,7 +1,8 @@
 import { queryObjects } from "node:v8";
 import { describe, expect, it } from "vitest";
 import { sweepHtml, sweepText } from "../../src/output/sweep-reporters.ts";
-import { runScenario, surveyScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
+import { surveyScenario } from "../../src/examine/discovery.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { IncidentSearch } from "../../src/search/strategies/incidents/incident-search.ts";
 import { listOpeningRuns, planIncidents } from "../../src/search/strategies/incidents/incident-seeds.ts";

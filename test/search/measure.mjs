@@ -31,7 +31,7 @@ export async function main(args) {
 async function load(name, isFixed) {
   const [{ input }] = await (await dist("cli/scenario-files.js")).loadScenarios([`${FOLDER}${name}.yaml`]);
   const nodes = input.nodes.map((group) => (isFixed && group.run ? { ...group, env: { FIXED: "1" } } : group));
-  return (await dist("runner/run-scenario.js")).toLoadedScenario({ ...input, nodes });
+  return (await dist("examine/run-spec.js")).toLoadedScenario({ ...input, nodes });
 }
 
 export async function find({ name }) {

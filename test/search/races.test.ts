@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { SiteSearch } from "../../src/search/strategies/sites/site-search.ts";
 import { shrink } from "../../src/search/shrink/shrink.ts";
-import { surveyScenario } from "../../src/runner/run-scenario.ts";
+import { surveyScenario } from "../../src/examine/discovery.ts";
 import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
 
 it("lets writes overtake the calls whose ids another call writes, and no session look-up", async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { searchPlans } from "../../src/search/search-plans.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { quiet, split } from "../integrations/vitest/bully.ts";
 
 describe("a search of plans", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { surveyScenario } from "../../src/runner/run-scenario.ts";
+import { surveyScenario } from "../../src/examine/discovery.ts";
 import { abbreviatePattern, createStepMatcher, parseCallPattern } from "../../src/trace/calls/pattern.ts";
 import { createMessageStep } from "../../src/trace/calls/step.ts";
 import { project } from "../lab/stack/project.ts";

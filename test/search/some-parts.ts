@@ -1,4 +1,4 @@
-import type { Failure } from "../../src/runner/failures/failure.ts";
+import type { Failure } from "../../src/examine/failure/failure.ts";
 import { sumOutcomes, type BatchResult } from "../../src/search/sweep/statistics.ts";
 import type { RunRange, SweepPlan } from "../../src/search/sweep/plan.ts";
 import { RunIndex } from "../../src/search/sweep/plan.ts";

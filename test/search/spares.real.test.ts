@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { recheck } from "../../src/runner/plans/generate-plan.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { recheck } from "../../src/plans/generate-plan.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { findGoal } from "../../src/search/confirm/goal.ts";
 import { judgeViolations } from "../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";

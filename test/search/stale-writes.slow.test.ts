@@ -1,7 +1,8 @@
 // The tactics that hold a protected write back across a takeover.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { surveyScenario, toLoadedScenario } from "../../src/runner/run-scenario.ts";
+import { surveyScenario } from "../../src/examine/discovery.ts";
+import { toLoadedScenario } from "../../src/examine/run-spec.ts";
 import { SHARES } from "../../src/search/strategies/shares.ts";
 import { pickFamily } from "../../src/search/strategies/sites/families.ts";
 import { SiteSearch } from "../../src/search/strategies/sites/site-search.ts";

@@ -139,7 +139,8 @@ export class Bench {
 
   /** Runs a correct service with the random plans of the seeds from 1 to `count`, as `sweep --plans random` does. */
   async runPlans(service, count) {
-    const { regeneratePlan, runScenario } = await this.#import("runner/run-scenario.js");
+    const { runScenario } = await this.#import("examine/examine.js");
+    const { regeneratePlan } = await this.#import("examine/draw-faults.js");
     const loaded = await this.#load(join(this.#write({ service }), "scenario.yaml"));
     const runs = [];
     for (let seed = 1; seed <= count; seed++) {

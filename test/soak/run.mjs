@@ -151,8 +151,8 @@ export async function runOne({ entry, seed }) {
   const [{ loadFile }, { runScenario }, { drawPlan }, { patchScenario }, { Rng }] = await Promise.all(
     [
       "cli/scenario-files.js",
-      "runner/run-scenario.js",
-      "runner/plans/random-plan.js",
+      "examine/examine.js",
+      "plans/random-plan.js",
       "lab/scenario/patch.js",
       "sim/kernel/rng.js",
     ].map((path) => import(new URL(path, dist).href)),

@@ -2,7 +2,7 @@
 //
 //   node test/stores/measure.mjs [STORE …] [--as run,command] [--only mistakes|fixes] [--from 1] [--runs 60]
 import { parseArgs } from "node:util";
-import { toLoadedScenario } from "../../dist/runner/run-scenario.js";
+import { toLoadedScenario } from "../../dist/examine/run-spec.js";
 import { sweep } from "../../dist/search/sweep/sweep.js";
 import { describeStore, STORES } from "./scenario.mjs";
 

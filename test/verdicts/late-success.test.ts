@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { runScenario } from "../../src/runner/run-scenario.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { project } from "../lab/stack/project.ts";
 
 const { load, run } = project({

@@ -1,6 +1,5 @@
 // Starts a draft once in the simulator, to learn its port and the first thing that stops it.
 import { resolve } from "node:path";
-import { runScenario } from "../../runner/run-scenario.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -16,6 +15,7 @@ import { findErrorLine, findNativeUse, findObstacle, type BootObservations } fro
 import { findUnprepared } from "./preparation.ts";
 import { isProcess, type NodeDraft, type Obstacle, type StackDraft } from "./stack-draft.ts";
 import { CAN_RUN_COMMANDS, withRealNode } from "./real-node.ts";
+import { examine } from "../../examine/examine.ts";
 
 export interface Boot {
   /** The draft, with the port and the account of the database that its service was seen to use. */
@@ -183,7 +183,8 @@ async function observe(
     },
   };
   const input = JSON.parse(JSON.stringify(createScenario(stack, resolve(), load))) as ScenarioInput;
-  const { result } = await runScenario(input, {
+  const { result } = await examine({
+    scenario: input,
     seed: "1",
     extensions: [() => ({ connect })],
     listeners: [listener],

@@ -18,7 +18,7 @@ import { SecretFilter } from "./secrets.ts";
 import { chooseFile, formatRecording, listVariables, type StackScenario } from "./stack-scenario.ts";
 import type { Keys } from "./step-keys.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { surveyScenario } from "../../runner/run-scenario.ts";
+import { surveyScenario } from "../../examine/discovery.ts";
 import { withIncidentSurvey } from "../../suite/incidents/incident-base.ts";
 
 export interface StackRecording {

@@ -96,7 +96,7 @@ export class FlowReplayer {
   /** @returns the flow with the borrowed requests that fit it; `undefined` if none does. */
   async tryBorrowing({ flow, borrowed }: Borrowing): Promise<Flow | undefined> {
     this.#title = "Trying the requests of other tests in a flow";
-    const { kept } = await dropDifferences(flow, (requests) => this.#runOnce(requests, LATER));
+    const { kept } = await dropDifferences(flow, (requests) => this.#replayOnce(requests, LATER));
     return kept[0] === flow[0] && kept.some((request) => borrowed.has(request)) ? kept : undefined;
   }
 
@@ -129,7 +129,7 @@ export class FlowReplayer {
     this.#isPrefixKnown = isMissing || request.isWrite;
     if (!isMissing) return replay;
     const prefixes = listPrefixes(readText(stack.entry.file) ?? "", request);
-    const { results } = await this.#runOnce(prefixes.map((prefix) => addPrefix(request, prefix)));
+    const { results } = await this.#replayOnce(prefixes.map((prefix) => addPrefix(request, prefix)));
     const answering = prefixes.filter((_, i) => (results[i]?.status ?? NOT_FOUND) !== NOT_FOUND);
     for (const prefix of answering) {
       stack.prefix = prefix;
@@ -163,19 +163,19 @@ export class FlowReplayer {
   /** Where a flow differs, it also tries the addresses as the tests had them, and goes on with the better ones. */
   async #run(flow: Flow): Promise<Replay> {
     const stack = this.#stack;
-    const replay = await this.#runOnce(flow);
+    const replay = await this.#replayOnce(flow);
     const isAtOtherPort = replay.ports.get(APP)?.includes(stack.port) === false;
     const isInDoubt = this.#addressTrialsLeft > 0 && !isAtOtherPort && findDifference(flow, replay) >= 0;
     if (!isInDoubt || !stack.namesOtherDatabase(flow)) return replay;
     stack.keepsDatabaseNames = true;
-    const other = await this.#runOnce(flow);
+    const other = await this.#replayOnce(flow);
     const gain = measureProgress(flow, other) - measureProgress(flow, replay);
     this.#addressTrialsLeft = gain === 0 ? this.#addressTrialsLeft - 1 : 0;
     stack.keepsDatabaseNames = gain > 0;
     return gain > 0 ? other : replay;
   }
 
-  async #runOnce(flow: Flow, timing: Keys = {}): Promise<Replay> {
+  async #replayOnce(flow: Flow, timing: Keys = {}): Promise<Replay> {
     const scenario = this.#stack.createScenario(flow, this.#stack.createSteps(flow), resolve());
     const [workload] = scenario["workload"] as [Keys];
     const { loaded, problems } = checkScenario(

@@ -4,13 +4,13 @@ import type { Steering } from "../../lab/run/extension.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { createMask } from "../../catalog/find-secrets.ts";
 import { STEP_POINT } from "../../packs/http/workload/client.ts";
-import { runScenario } from "../../runner/run-scenario.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { RunResult } from "../../results/result.ts";
 import { shorten } from "../../text/words.ts";
 import type { Terminal } from "../terminal.ts";
 import type { Keys } from "./step-keys.ts";
+import { examine } from "../../examine/examine.ts";
 
 export interface StepResult {
   /** 0 without an answer. */
@@ -62,7 +62,8 @@ export async function replaySteps(loaded: LoadedScenario, terminal: Terminal, ti
     };
   };
   const { result } = await terminal.withStatus(({ signal, show }) =>
-    runScenario(loaded, {
+    examine({
+      scenario: loaded,
       seed: "1",
       extensions: [() => ({ connect })],
       listeners: () => (watcher = new ReplayWatcher(loaded)).listeners,

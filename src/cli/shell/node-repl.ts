@@ -11,7 +11,7 @@ import type { Terminal } from "./terminal.ts";
 const AWAIT_MAX: Micros = 600_000_000;
 
 const ONLY_EXPORTS =
-  'Only globals and the exports of modules are visible, as in (await import("./FILE")).NAME. For a module\'s other variables, export them, or set a breakpoint and run Faultline under node --inspect-brk.';
+  'Only globals and the exports of modules are visible, as in (await import("./FILE")).NAME. For a module\'s other variables, export them, or set a breakpoint and run faultline replay --once under node --inspect-brk.';
 
 /** The value of a line is in a list, so that a promise is shown and not awaited. */
 type CompiledLine = (variables: object) => Promise<[unknown] | undefined>;

@@ -1,11 +1,11 @@
 // A run that is replayed up to a moment, and then waits for its visitor.
 import type { RunHooks } from "../../lab/run/extension.ts";
-import { runReliably } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { Moment, RunEnded, VISITED_RUN } from "../../runner/steering/moment.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
+import { examine } from "../../examine/examine.ts";
+import { ONE_SIMULATION } from "../../examine/run-spec.ts";
 
 /** A year, which no visit reaches. */
 const FOREVER: Micros = 366 * 86_400_000_000;
@@ -41,11 +41,8 @@ export async function visitMoment(
       visit = enter(moment);
       moment.wake();
     });
-  const compared = hasComparedStep(loaded.scenario)
-    ? [(await import("../../races/races.ts")).followWrittenExperiment]
-    : [];
-  const extensions = [...compared, () => ({ connect })];
-  const { result } = await runReliably(loaded, { ...VISITED_RUN, seed, extensions });
+  const extensions = [() => ({ connect })];
+  const { result } = await examine({ ...VISITED_RUN, ...ONE_SIMULATION, scenario: loaded, seed, extensions });
   moment?.onRunEnd();
   const { code, error } = (await visit) ?? {};
   if (error instanceof Error) throw error;

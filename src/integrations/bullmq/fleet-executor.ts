@@ -5,6 +5,7 @@ import type { RunEvent } from "../../search/sweep/run-batch.ts";
 
 import { unitIdOf, type SweepOrder } from "./sweep-order.ts";
 import type { QueueEvent, BatchQueue } from "./batch-queue.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 export interface FleetOptions {
   readonly queue: BatchQueue;
@@ -157,7 +158,7 @@ export class FleetExecutor implements Executor {
     const failures = new Map(part.failures.map((failure) => [failure.place, failure]));
     for (let place = unit.from; place < unit.to; place++) {
       const failure = failures.get(place);
-      onRun({ place, exitCode: failure?.exitCode ?? 0, what: failure?.what[0] ?? "" });
+      onRun({ place, exitCode: failure?.exitCode ?? 0, what: failure === undefined ? "" : readMainItem(failure) });
     }
     resolve(part);
   }

@@ -9,9 +9,7 @@ import { requireListedRules } from "../../lab/run/listed-rules.ts";
  * @throws {ScenarioFailure} with the story, what was broken and why, and the seed.
  * @throws {Error} for a rule that the run did not judge, with those that it did.
  * @example
- * const run = await runScenario(scenario, { seed: "7", keepTrace: true });
- * assertHolds(run);
- * assertHolds(run, ["election-safety"]);
+ * simTest("elects one leader", scenario, { mustHold: false }, (run) => assertHolds(run, ["election-safety"]));
  */
 export function assertHolds(run: JudgedRun, rules?: readonly string[]): void {
   const finished = finishedRun(run);

@@ -4,7 +4,7 @@ import { addAccount } from "../../explain/add-account.ts";
 import { listFailureParts } from "../../output/console/failure-block.ts";
 import { joinParts } from "../../output/console/line-budget.ts";
 import { formatStory } from "../../output/console/failure-lines.ts";
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -62,9 +62,9 @@ export function failureText(given: FinishedRun): string {
 
 /** `one-leader failed at 2.300 s`: the main failure. */
 export function failureTitle(result: RunResult): string {
-  const { what, time: reasonTime } = findReason(result);
+  const { rule, what, time: reasonTime } = findReason(result);
   const { time = reasonTime } = readAccount(result)?.moment ?? {};
-  const [first = result.outcome] = what;
+  const first = rule === "" ? result.outcome : rule;
   const more = what.length > 1 ? ` and ${String(what.length - 1)} more` : "";
   switch (result.outcome) {
     case "violated":

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { loadWithPackage, withStrict } from "../../runner/files/load-file.ts";
-import { toLoadedScenario } from "../../runner/run-scenario.ts";
+import { toLoadedScenario } from "../../examine/run-spec.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { isStrictEnv } from "./settings.ts";

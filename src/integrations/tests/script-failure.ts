@@ -11,9 +11,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createMask } from "../../catalog/find-secrets.ts";
-import { canNoteOrigins, explainExpiredWait, explainRun } from "../../runner/explain-run.ts";
-import { runExclusively } from "../../runner/run-alone.ts";
-import { runWithOrigins, runWritten } from "../../runner/run-scenario.ts";
+import { canNoteOrigins, explainExpiredWait, explainRun } from "../../examine/explain-run.ts";
 import { describeThrown, ScriptError } from "../../runner/script/script-error.ts";
 import type { ScriptFailure, ScriptOutcome } from "../../runner/script/script-run.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -31,6 +29,8 @@ import { maskSecrets } from "../../text/secrets/masks.ts";
 import { maskTexts } from "../../text/secrets/secrets.ts";
 import { formatTestCommand } from "./test-identity.ts";
 import { readAccount } from "../../results/account.ts";
+import { examine } from "../../examine/examine.ts";
+import { WITH_ORIGINS } from "../../examine/run-spec.ts";
 
 const REPORT_NAME_MAX = 64;
 /** The report takes a second run. After a first one of this length, the runner's timeout might then hide the failure. */
@@ -186,8 +186,8 @@ async function addRecords({ run, loaded: { scenario } }: FailedScript): Promise<
   const { result } = run;
   const { loaded } = checkScenario(result.scenario, scenario.catalog);
   if (loaded === undefined || run.trace !== undefined) return run;
-  const repeat = canNoteOrigins(result) ? runWithOrigins : runWritten;
-  const again = await runExclusively(() => repeat(loaded, { seed: result.seed, keepTrace: true }));
+  const detail = canNoteOrigins(result) ? WITH_ORIGINS : { keepTrace: true };
+  const again = await examine({ ...detail, scenario: loaded, seed: result.seed });
   if (again.result.digest === result.digest && again.trace !== undefined) {
     const verdicts = result.verdicts.map((verdict, i) => ({ ...again.result.verdicts[i], ...verdict }));
     return { result: { ...result, verdicts }, trace: again.trace };

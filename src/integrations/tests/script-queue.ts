@@ -1,11 +1,11 @@
 // Scripts of one process run one after the other. A script that never ends must not keep the later ones waiting.
-import { runExclusively } from "../../runner/run-alone.ts";
 import { refuseFakeTimers } from "../../runner/script/fake-timers.ts";
 import { ScriptError } from "../../runner/script/script-error.ts";
 import { ScriptRun, type ScriptOutcome, type ScriptRunOptions } from "../../runner/script/script-run.ts";
 import type { Sim } from "../../runner/script/sim.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { CurrentTest } from "./current-test.ts";
+import { type StartRun, holdTurn } from "../../examine/runs/runs.ts";
 
 /** Captured before a test can install fake timers. */
 const realTimers = { setInterval, clearInterval };
@@ -48,14 +48,14 @@ export interface QueuedScript extends Omit<ScriptRunOptions, "signal"> {
 export function runQueued(queued: QueuedScript): Promise<ScriptOutcome> {
   waiting++;
   watchdog?.ref();
-  return runExclusively(() => {
+  return holdTurn((start) => {
     waiting--;
     refuseFakeTimers();
-    return runWatched(queued);
+    return runWatched(queued, start);
   });
 }
 
-async function runWatched({ loaded, script, test, ...options }: QueuedScript): Promise<ScriptOutcome> {
+async function runWatched({ loaded, script, test, ...options }: QueuedScript, start: StartRun): Promise<ScriptOutcome> {
   const abandoned = new AbortController();
   const signal = test.signal === undefined ? abandoned.signal : AbortSignal.any([abandoned.signal, test.signal]);
   const run = new ScriptRun(loaded, (sim) => callFaultlineScript(script, sim), { ...options, signal });
@@ -72,7 +72,7 @@ async function runWatched({ loaded, script, test, ...options }: QueuedScript): P
   // A process whose only work is a script that hangs may end, which `node:test` then reports.
   watchdog = waiting > 0 ? timer : timer.unref();
   try {
-    return await run.run();
+    return await run.run(start);
   } finally {
     watchdog = undefined;
     realTimers.clearInterval(timer);

@@ -10,8 +10,7 @@
 import "../../catalog/all-packs.ts";
 import { asNonDeterministic, firstDivergence } from "../../runner/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { explainRun } from "../../runner/explain-run.ts";
-import { runAlone } from "../../runner/run-alone.ts";
+import { explainRun } from "../../examine/explain-run.ts";
 import type { SeedList } from "../../runner/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type RunningTest } from "./declare-test.ts";
@@ -25,6 +24,7 @@ import type { RunResult } from "../../results/result.ts";
 import { printWarnings } from "./judged-run.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import type { Runner } from "./test-identity.ts";
+import { examine } from "../../examine/examine.ts";
 
 export interface SimTestOptions {
   readonly scenario: ScenarioSource;
@@ -142,11 +142,11 @@ async function recorded({ loaded, test: { signal } }: SeedRun, seed: string, kee
   if (signal.aborted) stop();
   try {
     const options = { seed, signal: abort.signal };
-    const first = await runAlone(loaded, { ...options, keepTrace });
+    const first = await examine({ scenario: loaded, ...options, keepTrace });
     if (keepTrace || first.result.exitCode === 0 || abort.signal.aborted) return first;
-    const again = await runAlone(loaded, { ...options, keepTrace: true });
+    const again = await examine({ scenario: loaded, ...options, keepTrace: true });
     if (again.result.digest === first.result.digest) return again;
-    return differing(again, await runAlone(loaded, { ...options, keepTrace: true }));
+    return differing(again, await examine({ scenario: loaded, ...options, keepTrace: true }));
   } finally {
     signal.removeEventListener("abort", stop);
   }

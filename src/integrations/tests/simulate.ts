@@ -6,9 +6,8 @@ import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { recheck } from "../../runner/plans/generate-plan.ts";
-import { runExclusively } from "../../runner/run-alone.ts";
-import { generatePlan } from "../../runner/run-scenario.ts";
+import { recheck } from "../../plans/generate-plan.ts";
+import { generatePlan } from "../../examine/draw-faults.ts";
 import { requireOptions } from "../../runner/script/arguments.ts";
 import { CallSite, ScriptError } from "../../runner/script/script-error.ts";
 import type { Sim } from "../../runner/script/sim.ts";
@@ -188,7 +187,7 @@ export async function findFailingSeed(
   for (let index = 0; index < seeds.count; index++) {
     const seed = seeds.at(index);
     const hasPlan = template.scenario.plan !== undefined;
-    const loaded = hasPlan ? await runExclusively(() => generatePlan(template, seed)) : template;
+    const loaded = hasPlan ? await generatePlan(template, seed) : template;
     const outcome = await runQueued({ loaded, script, test, seed, keepTrace });
     const isLast = index === seeds.count - 1 && outcome.failure === undefined;
     const result = isLast ? requireListedRules(outcome.run.result, earlier) : outcome.run.result;

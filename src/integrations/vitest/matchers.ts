@@ -1,5 +1,4 @@
 import { compareRuns } from "../../runner/replay.ts";
-import { runAlone } from "../../runner/run-alone.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -8,6 +7,7 @@ import { finishedRun, verdictOf, verdictText, printWarnings } from "../tests/jud
 import { createMask } from "../../catalog/find-secrets.ts";
 import { maskTexts } from "../../text/secrets/secrets.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
+import { examine } from "../../examine/examine.ts";
 
 export interface Matched {
   readonly pass: boolean;
@@ -62,7 +62,11 @@ export const matchers = {
   async toBeDeterministic(received: unknown): Promise<Matched> {
     const first = finishedRun(received);
     const { result } = first;
-    const second = await runAlone(result.scenario as unknown as ScenarioInput, { seed: result.seed, keepTrace: true });
+    const second = await examine({
+      scenario: result.scenario as unknown as ScenarioInput,
+      seed: result.seed,
+      keepTrace: true,
+    });
     const { isSame, divergence } = maskTexts(compareRuns(first, second), createMask(first, second));
     const digests = `digest ${result.digest}, then ${second.result.digest}`;
     return {

@@ -1,7 +1,7 @@
 // The console's lines about the cluster of a search: what the survey found, and what the nemesis tried.
 import type { LeaderEvidence } from "../../topology/leadership.ts";
 import { formatCount, listWords, plural, shortSeconds } from "../../text/words.ts";
-import type { ClusterSurvey } from "../../runner/survey/survey.ts";
+import type { ClusterSurvey } from "../../survey/survey.ts";
 import { describeTactic, listTacticNames } from "../../search/strategies/nemesis/tactics.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
 import type { RunStatistics } from "../../search/sweep/statistics.ts";

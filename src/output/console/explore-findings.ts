@@ -6,7 +6,7 @@ import { stripMarks } from "./explanation-lines.ts";
 import { findTitle, readAccount } from "../../results/account.ts";
 import { plural } from "../../text/words.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import {
   chooseFinding,
   listFurtherCauses,

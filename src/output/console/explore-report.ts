@@ -1,10 +1,10 @@
-import { type Failure, createFailure } from "../../runner/failures/failure.ts";
+import { type Failure, createFailure, findReason } from "../../examine/failure/failure.ts";
 import { stringify } from "yaml";
 import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { needsRecording } from "../../adopt/record/recording-folder.ts";
 import { isReached, listCoverage, type SiteCoverage } from "../../search/sweep/coverage.ts";
 import { FAMILY_WORDS } from "../../search/strategies/sites/families.ts";
-import { findHarshness } from "../../runner/failures/harshness.ts";
+import { findHarshness } from "../../plans/harshness.ts";
 import { listMildestFirst } from "../../search/sweep/shrink-failures.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
 import { findQuickest, groupUndecided, scenarioAt } from "../../search/sweep/result.ts";
@@ -12,9 +12,8 @@ import { sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { plural } from "../../text/words.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { findSecrets } from "../../catalog/find-secrets.ts";
+import { findSecrets, maskRun } from "../../catalog/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
-import { findReason } from "../../runner/failures/failure.ts";
 import { describeRunsWithout } from "../../results/findings.ts";
 import { findTitle } from "../../results/account.ts";
 import { describeCluster, describeSessions, formatTactics } from "./cluster-report.ts";
@@ -33,10 +32,9 @@ import {
   describeAbsence,
 } from "./sweep-report.ts";
 import { abbreviatePattern } from "../../trace/calls/pattern.ts";
-import { SURVEY_SEED } from "../../runner/survey/survey.ts";
+import { SURVEY_SEED } from "../../survey/survey.ts";
 import { haveSameDisruptions, isInGroup, type FailureGroup } from "../../search/findings/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../sim/faults/actions.ts";
-import { maskRun } from "../../catalog/find-secrets.ts";
 import { formatPairs } from "./pairs-report.ts";
 import { formatVerdict } from "./verdict-lines.ts";
 import { join } from "../../text/paths.ts";
@@ -45,6 +43,7 @@ import { findIncidentTable } from "./explore-incidents.ts";
 import { formatKnown } from "./known-lines.ts";
 import { formatIncidents } from "./incident-lines.ts";
 import { describeChecked, listSearchedRules } from "./checked.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
@@ -136,14 +135,14 @@ function formatSecondary(report: ReportedSweep): string[] {
   const { groups } = report.result;
   // Each finding names the other rules that its run broke.
   const named = [
-    ...listWeakerRules(groups.map(({ what }) => what[0] ?? "")),
+    ...listWeakerRules(groups.map(readMainItem)),
     ...(report.findings ?? []).flatMap(({ run }) => findReason(run.result).what),
   ];
   return groups
-    .filter(({ isSecondary, what }) => isSecondary === true && !named.includes(what[0] ?? ""))
+    .filter((group) => group.isSecondary === true && !named.includes(readMainItem(group)))
     .filter((group) => listFindings(report, group).length === 0)
     .flatMap((group) => [
-      `${pc.red("✗")} ${pc.bold(group.what[0] ?? "")} failed too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
+      `${pc.red("✗")} ${pc.bold(readMainItem(group))} failed too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
       `  ${group.message}`,
       `  replay   ${replayOf({ result: report.result }, findQuickest(report.result, group))}`,
     ]);
@@ -237,7 +236,7 @@ function formatFinding(report: ReportedSweep, { group, finding, runs }: ShownFin
   const family = isBootstrap ? BOOTSTRAP_WORDS : FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
   const shrunk = finding && maskRun(finding.run).result;
   const headline = shrunk === undefined ? failure.headline : (findTitle(shrunk) ?? createFailure(shrunk, "").headline);
-  const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${headline ?? failure.what[0] ?? group.fingerprint}`)}`;
+  const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${headline ?? (readMainItem(failure) || group.fingerprint)}`)}`;
   const own = finding?.family ?? failure.family;
   const { incidents = [] } = report.result.plan.scenarios[scenarioAt(report.result, failure)] ?? {};
   const incident = findBySeed(incidents, failure.seed)?.name;

@@ -1,4 +1,4 @@
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import { fitLine } from "../../trace/log-lines.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";

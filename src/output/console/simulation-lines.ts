@@ -1,5 +1,7 @@
 // The simulations of a command in words: the one that is under way, and the list of `--reporter verbose`.
 import { watchSimulations, type EndedSimulation, type Purpose, type Simulation } from "../../lab/run/simulations.ts";
+import { commandLine } from "../../results/replay-line.ts";
+import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import { formatCount, plural, shortSeconds } from "../../text/words.ts";
 import type { ReporterChoice } from "../names.ts";
 import { stderr } from "./output.ts";
@@ -47,11 +49,32 @@ export function formatSimulations(all: readonly EndedSimulation[]): string {
   return `\n${format("", "simulated s", "CPU s")}${body.join("")}`;
 }
 
-/** Does the work of a command, and then lists its simulations on stderr if the reporter is verbose. */
+/** A breakpoint is reached in each simulation, so its user must know which one has stopped. */
+function announceToDebugger(): (simulation: Simulation) => void {
+  let last: string | undefined;
+  return ({ purpose, seed }) => {
+    const aim = AIMS[purpose];
+    const line = `simulating: ${purpose}, seed ${seed}${aim === undefined ? "" : `, ${aim}`}
+`;
+    if (last === undefined)
+      stderr.write(`${describeDebugging()}
+`);
+    if (line !== last) stderr.write(line);
+    last = line;
+  };
+}
+
+function describeDebugging(): string {
+  return `One result may take several simulations. To stop in only one, debug ${commandLine("replay FOLDER --once")}, with the folder of its report.`;
+}
+
+/** Does the work of a command. A verbose reporter then lists its simulations on stderr, and under a debugger each is named as it begins. */
 export async function listingSimulations<Value>({ names }: ReporterChoice, work: () => Promise<Value>): Promise<Value> {
-  if (!names.includes("verbose")) return work();
   const all: EndedSimulation[] = [];
-  const unwatch = watchSimulations({ onEnd: (simulation) => all.push(simulation) });
+  const unwatch = watchSimulations({
+    ...(names.includes("verbose") && { onEnd: (simulation: EndedSimulation) => all.push(simulation) }),
+    ...(mayBeDebugged() && { onProgress: announceToDebugger() }),
+  });
   try {
     return await work();
   } finally {

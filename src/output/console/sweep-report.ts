@@ -1,6 +1,6 @@
 import type { RunResult } from "../../results/result.ts";
 import { isInconclusive } from "../../results/findings.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import {
   findQuickest,
   scenarioAt,
@@ -21,6 +21,7 @@ import { formatRuleLines, formatWarningLine, type RuleRow } from "./rule-lines.t
 import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
 import { listComparisons } from "../../search/sweep/comparisons.ts";
 import { formatComparison } from "./metric-lines.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
 export interface ReportedSweep extends SweepEnding {
@@ -219,7 +220,7 @@ function failures(told: ReportedSweep): string[] {
   const { result } = told;
   const lines: string[] = [];
   for (const group of result.groups.slice(0, GROUPS_SHOWN)) {
-    const name = group.what[0] ?? group.fingerprint;
+    const name = readMainItem(group) || group.fingerprint;
     // The headline of a run is that of the rule which broke first.
     const quickest = findQuickest(result, group);
     const headline = group.isSecondary ? undefined : quickest.headline;

@@ -2,7 +2,7 @@
 import { dirname } from "node:path";
 import { describeFailure } from "../../report/suite/describe-failure.ts";
 import type { RunLink } from "../../report/suite/suite-model.ts";
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import { countRun } from "../../search/sweep/statistics.ts";
 import { hasJudged, isInconclusive } from "../../results/findings.ts";
 import { commandLine, formatRepeatLine, replayLine, shellWord } from "../../results/replay-line.ts";

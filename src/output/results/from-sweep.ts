@@ -1,5 +1,5 @@
 // A sweep or a search as test results, one for each scenario.
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import { listComparisons } from "../../search/sweep/comparisons.ts";
 import {
   countVerdicts,
@@ -16,6 +16,7 @@ import { repeatLine, replayOf, type ReportedSweep } from "../console/sweep-repor
 import { sweepCases } from "./sweep-cases.ts";
 import { SweptRuns } from "./swept-runs.ts";
 import type { RunGroup, SweepTotals, TestNote, TestResult, TestResults } from "./test-result.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 export function fromSweep(sweep: ReportedSweep): TestResults {
   const { result, startedAt, timing } = sweep;
@@ -96,7 +97,7 @@ function findCaveat(sweep: ReportedSweep): string | undefined {
 function listGroups(sweep: ReportedSweep): RunGroup[] {
   const { result } = sweep;
   const failed = result.groups.map((group) => ({
-    what: group.what[0] ?? "",
+    what: readMainItem(group),
     count: group.count,
     firstSeed: group.first,
     message: group.message,

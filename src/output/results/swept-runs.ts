@@ -1,7 +1,7 @@
 // The runs of a sweep or a search, scenario by scenario: their cells in the grid, their failures and their notes.
 import { describeFailure } from "../../report/suite/describe-failure.ts";
 import { SEEDS_SHOWN_MAX, type RunLink, type VerdictCounts } from "../../report/suite/suite-model.ts";
-import { findReason, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
+import { findReason, type Failure, type RunNumber } from "../../examine/failure/failure.ts";
 import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../../search/findings/groups.ts";
 import { RunIndex } from "../../search/sweep/plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "../../search/sweep/result.ts";

@@ -1,8 +1,8 @@
 import type { RunResult } from "../../results/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { asNonDeterministic } from "../verify.ts";
-import { createFailure } from "./failure.ts";
-import { createJudgedFailure, separateCrash } from "./signatures.ts";
+import { createFailure } from "../../examine/failure/failure.ts";
+import { createJudgedFailure, separateCrash } from "../../examine/failure/signatures.ts";
 import type { Judge, Judgement, Rerun, Trial } from "./trial.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 

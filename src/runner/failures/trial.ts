@@ -2,13 +2,13 @@
 // shrinker differ only in these two.
 import type { RunResult } from "../../results/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { RunOptions } from "../run-options.ts";
+import type { RunOptions } from "../../examine/run-spec.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import type { Failure } from "./failure.ts";
-import { runAlone } from "../run-alone.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { PairReport } from "../../races/pair-model.ts";
 import type { IncidentOutcome } from "./incident-outcome.ts";
+import { examine } from "../../examine/examine.ts";
+import type { JudgedFailure } from "../../examine/failure/signatures.ts";
 
 /** A run that a strategy made. */
 export interface Trial extends FinishedRun {
@@ -64,18 +64,6 @@ export interface Judgement {
   readonly known?: readonly string[];
 }
 
-export interface JudgedFailure {
-  readonly failure: Omit<Failure, "place">;
-  /** Finer than the fingerprint, with the program's own words. A shrunk scenario must keep it. */
-  readonly identity: string;
-  /** Of a crash: its error or assertion, without numbers, nodes and secrets. */
-  readonly crash?: string;
-  /** The error that a test's own judge threw. */
-  readonly thrown?: { readonly error: unknown };
-  /** Its scenario, where that is not the one of the trial. */
-  readonly written?: () => LoadedScenario;
-}
-
 export function createRerun(
   seed: string,
   signal?: AbortSignal,
@@ -85,7 +73,8 @@ export function createRerun(
   > = {},
 ): Rerun {
   return async (scenario) =>
-    (await runAlone(scenario, {
+    (await examine({
+      scenario,
       purpose: "explanation",
       ...more,
       seed,

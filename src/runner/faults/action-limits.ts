@@ -1,8 +1,8 @@
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import { parseRole } from "../../sim/faults/targets.ts";
-import { createPermissions, type FindPermissions } from "../survey/fault-permissions.ts";
-import { isSession, type Site, type Survey } from "../survey/survey.ts";
+import { createPermissions, type FindPermissions } from "../../survey/fault-permissions.ts";
+import { isSession, type Site, type Survey } from "../../survey/survey.ts";
 import { isFair, type SearchAction } from "./actions.ts";
 
 /** The actions that a scenario permits: by fairness, by its key `explore`, or else by the kinds and targets of its plan. */

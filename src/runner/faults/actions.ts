@@ -1,7 +1,7 @@
 import type { Phase } from "../../sim/faults/trigger.ts";
 import type { StepType } from "../../trace/calls/step.ts";
 import type { Plain } from "../../data/plain.ts";
-import type { FaultPermissions } from "../survey/fault-permissions.ts";
+import type { FaultPermissions } from "../../survey/fault-permissions.ts";
 import type { SearchFamily, FaultAction, Strength } from "../../sim/faults/actions.ts";
 import type { AnyKind, FaultKinds } from "../../sim/faults/registry.ts";
 

@@ -7,12 +7,12 @@ import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenar
 import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
 import { endsWithWorkloads, hasGenerator, judgesLateEffects, workloadUntil } from "../../lab/scenario/timeline.ts";
-import { recheck, withoutPlan } from "../plans/generate-plan.ts";
-import { measureDisruption, withTimeToSettle } from "../plans/settling.ts";
-import type { Survey, ClusterSurvey } from "../survey/survey.ts";
+import { recheck, withoutPlan } from "../../plans/generate-plan.ts";
+import { measureDisruption, withTimeToSettle } from "../../plans/settling.ts";
+import type { Survey, ClusterSurvey } from "../../survey/survey.ts";
 import { pick } from "./pick.ts";
-import { withSettledDisks, withWindow } from "./variations.ts";
-import { canEndLoad } from "../survey/load-end.ts";
+import { withSettledDisks, withWindow } from "../../plans/variations.ts";
+import { canEndLoad } from "../../survey/load-end.ts";
 
 /** Operations in a second. Below the first value, a fault seldom meets a write. */
 const RATE_MIN = 30;

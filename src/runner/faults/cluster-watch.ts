@@ -5,8 +5,8 @@ import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../trace/re
 import { isAnswered, readFacts } from "../../lab/checkers/history/recorded-operations.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
-import { StepLog } from "../survey/step-log.ts";
-import type { ClusterSurvey } from "../survey/survey.ts";
+import { StepLog } from "../../survey/step-log.ts";
+import type { ClusterSurvey } from "../../survey/survey.ts";
 
 /** A step, with what the run so far says about it. */
 export interface SeenStep {

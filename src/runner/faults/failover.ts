@@ -4,13 +4,13 @@ import type { LeaderEvidence } from "../../topology/leadership.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
-import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../plans/generate-plan.ts";
-import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } from "../survey/survey.ts";
-import { runWritten } from "../run-scenario.ts";
+import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../plans/generate-plan.ts";
+import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } from "../../survey/survey.ts";
 import { ClusterMembers } from "./cluster-members.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter } from "../steering/fault-writer.ts";
 import { drawWorld, withMoreLoad } from "./cluster-load.ts";
+import { examine } from "../../examine/examine.ts";
 
 /** The cut comes after this much of the load, by when the leader shows. */
 const SETTLING: Micros = 3_000_000;
@@ -78,7 +78,7 @@ async function runProbe(template: LoadedScenario, survey: SurveyWithCluster, see
   const extensions = [() => ({ addsFaults: true, connect })];
   // Only the times of its own violations are read. Its baseline would last for all of WAIT_MAX, under the raised load.
   const options = { seed, strict: false, extensions, createOtherRuns: undefined };
-  const { result } = await runWritten(loaded, { ...options, purpose: "failover probe" });
+  const { result } = await examine({ scenario: loaded, ...options, purpose: "failover probe" });
   return (
     probe?.finish(result.verdicts.flatMap(({ violation }) => violation?.time ?? [])) ?? { findings: {}, isSlow: false }
   );

@@ -18,8 +18,7 @@ import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import { inquiryView } from "../../service/recovery/inquiry.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { createOtherRuns } from "../../service/runs/related-runs.ts";
-import { runReliably } from "../../lab/run/run-reliably.ts";
+import { createOtherRuns } from "../../examine/runs/related-runs.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { parseStep } from "../../lab/scenario/script-schema.ts";
 import { workloadUntil } from "../../lab/scenario/timeline.ts";
@@ -47,8 +46,8 @@ import type { TestScript, TestStep } from "../../results/test-script.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
-import { analyseService } from "../../service/analyse-service.ts";
 import type { JudgedRun } from "../../service/runs/judged-run.ts";
+import type { StartRun } from "../../examine/runs/runs.ts";
 
 const FAILURE_TEXT_MAX = 200;
 
@@ -104,7 +103,7 @@ export class ScriptRun {
   }
 
   /** @throws the reason of the signal, and a `ScriptError` if fake timers made the run unusable. */
-  async run(): Promise<ScriptOutcome> {
+  async run(start: StartRun): Promise<ScriptOutcome> {
     const { seed, keepTrace, signal } = this.#options;
     const stop = new AbortController();
     const onAbort = (): void => {
@@ -118,11 +117,11 @@ export class ScriptRun {
     let run: FinishedRun;
     try {
       const options = { ...VISITED_RUN, seed, keepTrace, signal: stop.signal, extensions: [this.#extension] };
-      const analysis = analyseService({ createOtherRuns: this.#createOtherRuns });
+      const judging = { createOtherRuns: this.#createOtherRuns, skipsComparison: true };
       const assumption = { isWrong: false };
       const onWrongAssumption = (): void => void (assumption.isWrong = true);
-      run = await runReliably(this.#loaded, { ...options, analysis, onWrongAssumption });
-      if (assumption.isWrong && !signal.aborted) run = await runReliably(this.#loaded, { ...options, analysis });
+      run = await start(this.#loaded, { ...options, ...judging, onWrongAssumption });
+      if (assumption.isWrong && !signal.aborted) run = await start(this.#loaded, { ...options, ...judging });
     } finally {
       signal.removeEventListener("abort", onAbort);
       this.#endScript();

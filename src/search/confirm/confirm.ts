@@ -13,17 +13,17 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { findLiveObstacles, findLiveOptions } from "../../runner/live.ts";
-import { runAlone } from "../../runner/run-alone.ts";
-import type { LiveOptions, RunOptions } from "../../runner/run-options.ts";
+import type { LiveOptions, RunOptions } from "../../examine/run-spec.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { RunResult } from "../../results/result.ts";
 import { plural, shortSeconds } from "../../text/words.ts";
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import { estimateChance } from "../findings/recurrence.ts";
 import { noteCues } from "./cues.ts";
 import { findGoal, type Goal } from "./goal.ts";
 import { prepareScenario, SchedulePlayer } from "./schedule-player.ts";
 import { describeSchedule, listSchedules, type Schedule } from "./schedule.ts";
+import { examine } from "../../examine/examine.ts";
 
 /** Simulated runs of a variant before its first live try. */
 const REHEARSALS = 4;
@@ -101,7 +101,8 @@ export async function confirmFinding(finding: LoadedScenario, options: ConfirmOp
   if (obstacles.length > 0) return { ...nothing, answer: "cannot run live", obstacles };
   onProgress?.({ step: "replay" });
   const { cues, extension } = noteCues();
-  const run = await runAlone(finding, {
+  const run = await examine({
+    scenario: finding,
     seed,
     keepTrace: true,
     notesOrigins: true,
@@ -186,7 +187,7 @@ async function runCandidate(variant: Candidate, goal: Goal, options: RunOptions)
   let player: SchedulePlayer | undefined;
   const extensions =
     schedule === undefined ? [] : [() => (player = new SchedulePlayer(loaded.scenario, schedule)).hooks];
-  const ended = await runAlone(loaded, { ...options, extensions, keepTrace: true, strict: false });
+  const ended = await examine({ scenario: loaded, ...options, extensions, keepTrace: true, strict: false });
   const scenario = (player?.write(loaded.input, ended.result.endTime) ?? loaded.input) as Plain;
   const run = { ...ended, result: { ...ended.result, scenario } };
   const shortfall = player?.describeShortfall(run.result.faults);

@@ -6,9 +6,10 @@ import { createMask } from "../../catalog/find-secrets.ts";
 import { CRASH_RULES, listOwnVerdicts } from "../../results/findings.ts";
 import { describeViolation } from "../../results/headline.ts";
 import type { RunResult } from "../../results/result.ts";
-import type { Verdict } from "../../results/verdict.ts";
-import { isFingerprintOf, listBrokenRules } from "../../runner/failures/failure.ts";
-import { nameCrash } from "../../runner/failures/signatures.ts";
+import { type Verdict, isViolated } from "../../results/verdict.ts";
+import { isFingerprintOf } from "../../examine/failure/stored-names.ts";
+import { nameCrash } from "../../examine/failure/signatures.ts";
+import { findNamedVerdict } from "../../examine/failure/failure.ts";
 
 export interface Goal {
   /** A rule, or an expectation. */
@@ -22,16 +23,14 @@ export interface Goal {
 
 /** @returns `undefined` if the replay has no failure, and the file names none. */
 export function findGoal(finding: LoadedScenario, replay: FinishedRun): Goal | undefined {
-  const { result, trace } = replay;
-  const own = listOwnVerdicts(result);
-  const all = (trace === undefined ? [] : listBrokenRules(result, trace)).filter(({ verdict }) =>
-    own.includes(verdict),
-  );
-  const broken = all.find(({ verdict }) => isCheckedLive(finding, verdict.checker)) ?? all[0];
+  const { result } = replay;
+  const own = listOwnVerdicts(result).filter(isViolated);
+  const named = findNamedVerdict(result);
+  const all = named === undefined ? own : [named, ...own];
+  const broken = all.find(({ checker }) => isCheckedLive(finding, checker)) ?? named;
   const missed = result.expects.findIndex(({ held, undecided }) => !held && undecided !== true);
-  const rule = broken?.verdict.checker ?? findSavedRule(finding, result);
-  const crash =
-    broken === undefined ? finding.input.found?.crash : nameCrash(broken.verdict, result, createMask(replay));
+  const rule = broken?.checker ?? findSavedRule(finding, result);
+  const crash = broken === undefined ? finding.input.found?.crash : nameCrash(broken, result, createMask(replay));
   const goal =
     missed >= 0 && broken === undefined ? awaitMiss(replay, missed) : rule && awaitRule(finding, { rule, crash });
   return goal ? { ...goal, simulated: goal.findIn(replay) } : undefined;

@@ -4,7 +4,7 @@
 // the time between them, counted from a milestone of the start-up.
 import type { LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import { workloadsEnd } from "../../lab/scenario/timeline.ts";
-import type { LiveOptions } from "../../runner/run-options.ts";
+import type { LiveOptions } from "../../examine/run-spec.ts";
 import { isAtCall, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
 import type { Micros } from "../../trace/record.ts";

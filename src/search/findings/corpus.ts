@@ -2,10 +2,11 @@ import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { CRASH_RULES, KEPT_FAILURE } from "../../results/findings.ts";
 import { plural } from "../../text/words.ts";
 import type { RunResult } from "../../results/result.ts";
-import { runScenario, surveyScenario } from "../../runner/run-scenario.ts";
+import { surveyScenario } from "../../examine/discovery.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { isAboutLostLocks, LockLosses } from "./lost-locks.ts";
-import { fingerprintOf, isFingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
+import { fingerprintOf } from "../../examine/failure/failure.ts";
+import { isFingerprintOf, isSameSignature } from "../../examine/failure/stored-names.ts";
 import { showsBug } from "../../runner/failures/judges.ts";
 import { listNewSeeds } from "./recurrence.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
@@ -16,6 +17,7 @@ import { listWarnings } from "../../results/warnings.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { editDistance } from "../../text/nearest.ts";
+import { examine } from "../../examine/examine.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
@@ -54,11 +56,11 @@ export async function runRegressionCase(
   seed: string,
   losses?: LockLosses,
 ): Promise<RegressionRun> {
-  const { result } = await runScenario(loaded, { seed, ...(losses && { extensions: [losses.extension] }) });
+  const extensions = losses === undefined ? [] : [losses.extension];
+  const { result, trace } = await examine({ scenario: loaded, seed, extensions }, "identity");
   if (result.exitCode === 0) return { result, fingerprint: undefined };
-  const again = await runScenario(loaded, { seed, keepTrace: true });
-  if (again.trace === undefined) throw new Error("A run with records has a trace.");
-  return { result: again.result, trace: again.trace, fingerprint: fingerprintOf(again.result, again.trace) };
+  if (trace === undefined) throw new Error("A run with records has a trace.");
+  return { result, trace, fingerprint: fingerprintOf(result, trace) };
 }
 
 /** An open case must fail with its recorded fingerprint; a fixed one must pass. */

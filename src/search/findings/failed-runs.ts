@@ -1,8 +1,8 @@
 // The latest failed runs of a search in this process. Shrinking begins with them, so it need not repeat them.
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
-import type { JudgedFailure } from "../../runner/failures/trial.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
+import type { JudgedFailure } from "../../examine/failure/signatures.ts";
 
 /** One failure of a seed, with its scenario. */
 export interface FailedRun extends JudgedFailure {

@@ -1,4 +1,4 @@
-import { maskNumbers, type Failure } from "../../runner/failures/failure.ts";
+import { maskNumbers, type Failure } from "../../examine/failure/failure.ts";
 import { plural } from "../../text/words.ts";
 
 /** Failures of one fingerprint. */

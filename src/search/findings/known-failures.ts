@@ -5,10 +5,11 @@ import { ALWAYS_JUDGED } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Verdict } from "../../results/verdict.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
-import { identifyFailures, type IdentifiedFailure } from "../../runner/failures/failure-ids.ts";
-import { isThrownByProject } from "../../runner/failures/failure-subjects.ts";
-import { findLeadingRule } from "../../runner/failures/failure.ts";
-import type { Judge, JudgedFailure } from "../../runner/failures/trial.ts";
+import { identifyFailures, type IdentifiedFailure } from "../../examine/failure/failure-ids.ts";
+import { isThrownByProject } from "../../examine/failure/failure-subjects.ts";
+import type { Judge } from "../../runner/failures/trial.ts";
+import type { JudgedFailure } from "../../examine/failure/signatures.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 export interface KnownOptions {
   readonly known: readonly string[];
@@ -38,7 +39,7 @@ export function withFailureIds(base: Judge, { known, groupsCrashes }: KnownOptio
 
 function withId(judged: JudgedFailure, fresh: readonly IdentifiedFailure[], groupsCrashes: boolean): JudgedFailure {
   const { failure } = judged;
-  const own = fresh.find(({ rule }) => rule === findLeadingRule(failure));
+  const own = fresh.find(({ rule }) => rule === readMainItem(failure));
   if (own === undefined) return judged;
   const isGrouped = groupsCrashes && own.rule === ALWAYS_JUDGED && own.handler !== undefined;
   const grouped = isGrouped && { fingerprint: own.handler.replace(": ", ":"), symptom: failure.fingerprint };

@@ -6,15 +6,16 @@ import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { runAlone } from "../../runner/run-alone.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
 import { formatDuration } from "../../text/units.ts";
-import { identifyFailures } from "../../runner/failures/failure-ids.ts";
-import { fingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
+import { identifyFailures } from "../../examine/failure/failure-ids.ts";
+import { fingerprintOf } from "../../examine/failure/failure.ts";
+import { isSameSignature } from "../../examine/failure/stored-names.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
 import { TARGET_KEYS } from "./variants.ts";
 import { isService } from "../../lab/scenario/services.ts";
+import { examine } from "../../examine/examine.ts";
 
 interface FailedCase {
   readonly loaded: LoadedScenario;
@@ -33,7 +34,7 @@ export async function findLastingCase(
       const { loaded } = checkScenario(candidate, base.scenario.catalog);
       if (loaded === undefined || signal.aborted) continue;
       // With its origins, the run need not be repeated to identify its failures.
-      const run = await runAlone(loaded, { seed: found.seed, keepTrace: true, isForPage: true, signal });
+      const run = await examine({ scenario: loaded, seed: found.seed, keepTrace: true, isForPage: true, signal });
       if (
         run.result.exitCode !== 0 &&
         run.trace !== undefined &&

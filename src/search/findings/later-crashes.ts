@@ -2,13 +2,12 @@
 // allows the first crash shows the next one.
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { recheck } from "../../runner/plans/generate-plan.ts";
-import { CRASH_RULES } from "../../results/findings.ts";
+import { recheck } from "../../plans/generate-plan.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, LastLines } from "../../trace/process-ends.ts";
 import type { RunResult } from "../../results/result.ts";
-import { listBrokenRules, withoutNodes } from "../../runner/failures/failure.ts";
-import { hasCrashed, separateCrash } from "../../runner/failures/signatures.ts";
-import type { Judge, JudgedFailure, Rerun } from "../../runner/failures/trial.ts";
+import { withoutNodes, findNamedVerdict } from "../../examine/failure/failure.ts";
+import { hasCrashed, separateCrash, type JudgedFailure } from "../../examine/failure/signatures.ts";
+import type { Judge, Rerun } from "../../runner/failures/trial.ts";
 
 const LATER_CRASHES_MAX = 3;
 
@@ -23,9 +22,7 @@ export async function findLaterCrashes(
   let loaded = written();
   let run = first;
   for (let turn = 0; turn < LATER_CRASHES_MAX; turn++) {
-    const [reported] = listBrokenRules(run.result, run.trace).filter(({ verdict }) =>
-      CRASH_RULES.includes(verdict.checker),
-    );
+    const reported = findNamedVerdict(separateCrash(run.result).find(hasCrashed) ?? run.result);
     const words = findFixedWords(crashes.get(reported?.violation.record ?? -1) ?? "", run.result);
     const { allowErrors = [] } = loaded.input;
     const allowed = [...(typeof allowErrors === "boolean" ? [] : allowErrors), words];

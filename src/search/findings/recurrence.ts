@@ -1,8 +1,9 @@
 // How often a failure recurs on other seeds. Any edit of a program shifts its timing as another seed does, so this is also the
 // chance that one run notices when the bug returns.
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { runAlone } from "../../runner/run-alone.ts";
-import { fingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
+import { fingerprintOf } from "../../examine/failure/failure.ts";
+import { isSameSignature } from "../../examine/failure/stored-names.ts";
+import { examine } from "../../examine/examine.ts";
 
 export interface Recurrence {
   readonly runs: number;
@@ -35,7 +36,7 @@ export async function measureRecurrence(loaded: LoadedScenario, options: Recurre
   let sofar: Recurrence = { runs: 0, failures: 0, elapsedMs: 0 };
   for (const seed of seeds) {
     if (isAborted()) break;
-    const { result, trace } = await runAlone(loaded, { seed, keepTrace: true, ...(signal && { signal }) });
+    const { result, trace } = await examine({ scenario: loaded, seed, keepTrace: true, ...(signal && { signal }) });
     if (isAborted()) break;
     const hasFailed = result.exitCode !== 0 && trace !== undefined;
     const isSame = hasFailed && isSameSignature(fingerprint, fingerprintOf(result, trace));

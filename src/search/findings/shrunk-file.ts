@@ -4,9 +4,10 @@ import { plural } from "../../text/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
-import type { JudgedFailure } from "../../runner/failures/trial.ts";
-import { findLeadingRule, type Failure } from "../../runner/failures/failure.ts";
+import type { JudgedFailure } from "../../examine/failure/signatures.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import { asWritten } from "../../lab/scenario/run-files.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */
 export type FindingOrigin = {
@@ -51,7 +52,7 @@ export function nameShrunkScenario(scenario: string, seed: string, what: string)
 /** The finding of a pair is named after the ends of its paths: `shop-orders-pay-and-orders-cancel`. */
 export function nameFinding(scenario: string, { seed, what, verdict }: Omit<Failure, "place">): string {
   const requests = verdict?.violation?.comparison?.requests;
-  if (requests === undefined) return nameShrunkScenario(scenario, seed, what[0] ?? "");
+  if (requests === undefined) return nameShrunkScenario(scenario, seed, readMainItem({ what }));
   const words = requests.map(({ text }) =>
     text
       .split(/[ ?]/)[1]
@@ -113,7 +114,7 @@ function describeOrigin({ faults = [] }: ScenarioInput, run: string, reduction: 
 
 /** The `rule` of a finding: the one that the signature of its failure names, unless the run breaks no other. */
 export function nameOwnRule({ verdicts }: RunResult, failure: JudgedFailure["failure"]): Pick<FindingOrigin, "rule"> {
-  const rule = findLeadingRule(failure);
+  const rule = readMainItem(failure);
   const broken = verdicts.filter(({ violation }) => violation !== undefined);
   return broken.length > 1 && broken.some(({ checker }) => checker === rule) ? { rule } : {};
 }

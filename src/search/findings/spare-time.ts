@@ -2,7 +2,6 @@
 // misses a bug that returns with a longer period. A kept case therefore has only the faults that it needs, but gets its time back.
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { runAlone } from "../../runner/run-alone.ts";
 import { CRASH_RULES } from "../../results/findings.ts";
 import type { Micros } from "../../trace/record.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";
@@ -10,8 +9,10 @@ import type { Trace } from "../../trace/trace.ts";
 import { hasLostLock, isAboutLostLocks } from "./lost-locks.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
-import { findReason, fingerprintOf, isFingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
+import { findReason, fingerprintOf } from "../../examine/failure/failure.ts";
+import { isFingerprintOf, isSameSignature } from "../../examine/failure/stored-names.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
+import { examine } from "../../examine/examine.ts";
 
 /** The spare time is twice the time of the violation, so that it may come three times as late, within these bounds. */
 const SPARE_US = { min: 5_000_000, max: 30_000_000 };
@@ -40,7 +41,7 @@ export async function withSpareTime({ input, result, original }: ShrunkCase, sig
   for (const candidate of candidates) {
     const { loaded } = checkScenario(candidate, original.loaded.scenario.catalog);
     if (loaded === undefined || (isFinding && candidate === restored)) continue;
-    const run = await runAlone(loaded, { seed, keepTrace: true, signal });
+    const run = await examine({ scenario: loaded, seed, keepTrace: true, signal });
     if (signal.aborted) break;
     const hasFailed = run.result.exitCode !== 0 && run.trace !== undefined;
     if (hasFailed && isSameSignature(fingerprint, fingerprintOf(run.result, run.trace))) return candidate;

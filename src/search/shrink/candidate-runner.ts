@@ -1,4 +1,5 @@
 // Runs changed forms of a failed scenario, and recognises its failure in them.
+import type { RunCache } from "../../examine/runs/run-cache.ts";
 import { assert } from "../../ports/errors.ts";
 import { canonicalJson } from "../../data/plain.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
@@ -8,26 +9,19 @@ import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts"
 import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
-import { canNoteOrigins } from "../../runner/explain-run.ts";
+import { canNoteOrigins } from "../../examine/explain-run.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
-import { runAlone } from "../../runner/run-alone.ts";
-import { findLeadingRule } from "../../runner/failures/failure.ts";
-import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../../runner/failures/trial.ts";
-import {
-  createReference,
-  hasAnomaly,
-  isSound,
-  listCollisions,
-  withEvenLatency,
-  type SearchedScenario,
-  isCrowd,
-} from "../../runner/faults/variations.ts";
+import { createRerun, type Judge, type Rerun } from "../../runner/failures/trial.ts";
+import type { JudgedFailure } from "../../examine/failure/signatures.ts";
+import { listCollisions, withEvenLatency, type SearchedScenario, isCrowd } from "../../plans/variations.ts";
+import { hasAnomaly, openControlCache, blameClients } from "../../examine/without.ts";
 import { withFaults } from "./candidates.ts";
 import { endAtViolation } from "../../runner/failures/early-end.ts";
 import { collectEvidence, type Evidence } from "./evidence.ts";
 import { pinFiles, removeFaults, withoutAbsentNodes } from "./refit.ts";
 import { listTidyForms } from "./tidy.ts";
 import { isMissedAfterLoad } from "../strategies/sites/overtime.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 const COLLISIONS_TRIED = 3;
 
@@ -94,7 +88,7 @@ export async function openRunner(
   if (target === undefined) return undefined;
   const aim = {
     signature: target.failure.fingerprint,
-    rule: findLeadingRule(target.failure),
+    rule: readMainItem(target.failure) || undefined,
     isViolated: target.failure.outcome === "violated",
     ignored,
     lacksOperations: lacksOperations(judged),
@@ -107,8 +101,8 @@ export class CandidateRunner {
   readonly aim: Aim;
   readonly #written: LoadedScenario;
   readonly #options: CandidateOptions;
-  /** The results of references, by their scenario. Many candidates share one. */
-  readonly #references = new Map<string, RunResult>();
+  /** Many candidates share one control. */
+  #controls: RunCache | undefined;
   readonly #evidence = new WeakMap<JudgedRun, Evidence>();
 
   constructor(written: LoadedScenario, aim: Aim, options: CandidateOptions) {
@@ -150,7 +144,7 @@ export class CandidateRunner {
       const run = await createRerun(seed, end.signal, { ...aimed, extensions: [end.extension] })(loaded);
       const judged = { ...(await judgeRun(loaded, run, { judge, rerun, ignored })), isWhole: !end.hasEnded() };
       // Another rule may take the early end itself for a failure.
-      const isOwn = judged.failures.some(({ failure }) => findLeadingRule(failure) === rule);
+      const isOwn = judged.failures.some(({ failure }) => readMainItem(failure) === rule);
       if (judged.isWhole || isOwn) return judged;
     }
     return judgeRun(loaded, await createRerun(seed, signal, aimed)(loaded), { judge, rerun, ignored });
@@ -168,17 +162,13 @@ export class CandidateRunner {
 
   /** The failure of a candidate, unless its reference shows that the candidate itself is at fault. */
   async confirm(judged: JudgedRun): Promise<JudgedFailure | undefined> {
-    const { seed, searched, signal } = this.#options;
+    const { searched, signal } = this.#options;
     const failure = signal?.aborted === true ? undefined : this.select(judged);
     if (failure === undefined || searched === undefined || hasAnomaly(judged.run.result)) return failure;
     if (isMissedAfterLoad(judged.loaded.scenario, judged.run.result, searched.survey)) return undefined;
-    const reference = createReference(judged.loaded, searched);
-    if (reference === undefined) return failure;
-    const key = JSON.stringify(reference.input);
-    const options = { seed, strict: false, ...(signal && { signal }) };
-    const result = this.#references.get(key) ?? (await runAlone(reference, { ...options, purpose: "control" })).result;
-    this.#references.set(key, result);
-    return isSound(result, judged.run.result, searched) ? failure : undefined;
+    const failed = { written: judged.loaded, result: judged.run.result };
+    const cache = (this.#controls ??= openControlCache(failed, signal));
+    return (await blameClients(failed, searched, { signal, cache })) === undefined ? failure : undefined;
   }
 
   /** A scenario of the same search that fails in the same way with a milder cause. */

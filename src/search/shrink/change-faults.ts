@@ -3,7 +3,7 @@ import type { FaultInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../data/plain.ts";
-import { inheritGenerated } from "../../runner/failures/generated-faults.ts";
+import { inheritGenerated } from "../../plans/generated-faults.ts";
 import {
   atNthCall,
   isRepetition,

@@ -9,7 +9,7 @@
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import type { Micros } from "../../trace/record.ts";
-import { withoutPowerLoss } from "../../runner/failures/harshness.ts";
+import { withoutPowerLoss } from "../../plans/harshness.ts";
 import { withoutFaults } from "./candidates.ts";
 import type { Evidence } from "./evidence.ts";
 import { pinFiles, removeFaults, type Timing } from "./refit.ts";

@@ -1,13 +1,13 @@
 // From a failed run to a finding. Shrinking can pause after each of its stages, and go on later in any process.
 import type { RunResult } from "../../results/result.ts";
-import { isServiceStack } from "../../runner/survey/fault-permissions.ts";
+import { isServiceStack } from "../../survey/fault-permissions.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
-import { fingerprintOf } from "../../runner/failures/failure.ts";
-import { nameGeneratedFaults } from "../../runner/failures/generated-faults.ts";
-import type { Disruption } from "../../runner/failures/harshness.ts";
+import { fingerprintOf } from "../../examine/failure/failure.ts";
+import { nameGeneratedFaults } from "../../plans/generated-faults.ts";
+import type { Disruption } from "../../plans/harshness.ts";
 import {
   asFound,
   nameOwnRule,
@@ -17,7 +17,7 @@ import {
   describeDraft,
   nameBaseFile,
 } from "../findings/shrunk-file.ts";
-import type { JudgedFailure } from "../../runner/failures/trial.ts";
+import type { JudgedFailure } from "../../examine/failure/signatures.ts";
 import { isExplained, listDisruptions, withPausesForRestarts } from "../strategies/disruptions.ts";
 import {
   CandidateRunner,
@@ -36,6 +36,7 @@ import {
   type ShrinkStep,
   type Shrunk,
 } from "./shrink.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 /** A failure, reduced to an ordinary scenario. */
 export interface Finding {
@@ -106,7 +107,7 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   const { runner, start } = begun;
   const faultsBefore = earlier?.faultsBefore ?? written.scenario.faults.length;
   const faultsTried = earlier?.faultsTried ?? (start.isTrimmed === true ? countFaults(start.input) : faultsBefore);
-  const what = start.target.failure.what[0] ?? "";
+  const what = readMainItem(start.target.failure);
   const name = options.name ?? nameShrunkScenario(written.scenario.name, seed, what);
   const { shrunk, best, shrinks } = await runTrials(runner, start, { ...options, name, faultsTried });
 

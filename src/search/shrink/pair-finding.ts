@@ -2,15 +2,15 @@
 import type { RunResult } from "../../results/result.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { fingerprintOf, type Failure } from "../../runner/failures/failure.ts";
+import { fingerprintOf, type Failure } from "../../examine/failure/failure.ts";
 import type { Finding } from "./finding.ts";
 import { asFound, nameFinding } from "../findings/shrunk-file.ts";
-import { recheck } from "../../runner/plans/generate-plan.ts";
+import { recheck } from "../../plans/generate-plan.ts";
 import { List } from "../strategies/pairs/list.ts";
 import type { ExperimentRef } from "../../races/pair-model.ts";
-import { runExclusively } from "../../runner/run-alone.ts";
-import { runWithOrigins } from "../../runner/run-scenario.ts";
-import { withVerdict } from "../../races/run-compared.ts";
+import { withVerdict } from "../../examine/runs/compared.ts";
+import { examine } from "../../examine/examine.ts";
+import { WITH_ORIGINS } from "../../examine/run-spec.ts";
 
 /** @returns `undefined` if it does not fail again. */
 export async function createPairFinding(
@@ -25,7 +25,7 @@ export async function createPairFinding(
     ...asFound(written.input, name, { seed, fingerprint, version: toolVersion() }),
     about: `Found in ${loaded.scenario.name}: ${headline ?? ""}.`,
   });
-  const { result: own, trace } = await runExclusively(() => runWithOrigins(recheck(written, create("-")), { seed }));
+  const { result: own, trace } = await examine({ ...WITH_ORIGINS, scenario: recheck(written, create("-")), seed });
   if (trace === undefined || own.digest !== failure.digest) return undefined;
   const result = verdict === undefined ? own : withVerdict(own, verdict);
   const input = create(fingerprintOf(result, trace));

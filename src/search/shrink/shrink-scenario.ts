@@ -1,10 +1,10 @@
-import { generatePlan, toLoadedScenario } from "../../runner/run-scenario.ts";
+import { generatePlan } from "../../examine/draw-faults.ts";
+import { toLoadedScenario } from "../../examine/run-spec.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { ShrinkStep } from "./shrink.ts";
 import { shrinkFailure } from "./finding.ts";
 import { judgeEveryExit } from "../../runner/failures/judges.ts";
-import { runExclusively } from "../../runner/run-alone.ts";
 
 export interface ShrinkScenarioOptions {
   /** A seed at which it fails. */
@@ -39,7 +39,7 @@ export async function shrinkScenario(
   options: ShrinkScenarioOptions,
 ): Promise<ShrunkScenario> {
   const { seed } = options;
-  const loaded = await runExclusively(() => generatePlan(toLoadedScenario(scenario), seed));
+  const loaded = await generatePlan(toLoadedScenario(scenario), seed);
   const finding = await shrinkFailure(loaded, { ...options, judge: judgeEveryExit });
   if (finding === undefined)
     throw new ScenarioError({

@@ -1,11 +1,11 @@
 // Takes the traces of a search out of its finding.
 import type { RunResult } from "../../results/result.ts";
-import { isServiceStack } from "../../runner/survey/fault-permissions.ts";
-import { measureDisruption, withTimeToSettle } from "../../runner/plans/settling.ts";
+import { isServiceStack } from "../../survey/fault-permissions.ts";
+import { measureDisruption, withTimeToSettle } from "../../plans/settling.ts";
 import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
 import { canonicalJson } from "../../data/plain.ts";
-import type { SearchedScenario } from "../../runner/faults/variations.ts";
+import type { SearchedScenario } from "../../plans/variations.ts";
 
 /** The forms of a shrunk scenario, the tidiest first. The last one changes nothing that its failure may need. @param result  Of its run. */
 export function listTidyForms(shrunk: ScenarioInput, result: RunResult, searched: SearchedScenario): ScenarioInput[] {

@@ -12,7 +12,7 @@ import { findExtension, findScenarioCode } from "../findings/shrunk-file.ts";
 import { findListWorkload, hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { findComparedStep } from "../../lab/scenario/list-rules.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
-import { recheck } from "../../runner/plans/generate-plan.ts";
+import { recheck } from "../../plans/generate-plan.ts";
 import { KEYS } from "../../lab/run/machines.ts";
 import { join, relative } from "../../text/paths.ts";
 import { hashSource } from "../../data/source-hash.ts";

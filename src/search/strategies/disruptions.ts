@@ -10,7 +10,7 @@ import { byCodeUnit } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatDuration } from "../../text/units.ts";
-import type { Disruption } from "../../runner/failures/harshness.ts";
+import type { Disruption } from "../../plans/harshness.ts";
 import { findFamily } from "../../runner/faults/fault-family.ts";
 
 const OF_FAMILY: Readonly<Partial<Record<SearchFamily, Disruption>>> = {

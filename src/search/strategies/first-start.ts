@@ -2,10 +2,10 @@
 // without it.
 import { hashText } from "../../data/hash.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { surveyScenario } from "../../runner/run-scenario.ts";
-import { SURVEY_SEED } from "../../runner/survey/survey.ts";
-import type { Budget } from "../../runner/plans/budget.ts";
-import { recheck } from "../../runner/plans/generate-plan.ts";
+import { surveyScenario } from "../../examine/discovery.ts";
+import { SURVEY_SEED } from "../../survey/survey.ts";
+import type { Budget } from "../../plans/budget.ts";
+import { recheck } from "../../plans/generate-plan.ts";
 import { isInShare, SHARES } from "./shares.ts";
 import { SiteSearch } from "./sites/site-search.ts";
 

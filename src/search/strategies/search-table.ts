@@ -1,13 +1,13 @@
 // The strategies of a search. A seed goes to the first row that takes it.
 import { hashText } from "../../data/hash.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
+import { SURVEY_SEED, type Survey } from "../../survey/survey.ts";
 import type { Strategy } from "../../runner/failures/trial.ts";
 import { searchFirstStart, skipsSnapshot } from "./first-start.ts";
 import { ClusterSearch } from "./nemesis/cluster-search.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import { takesSeed } from "./pairs/pair-seeds.ts";
-import type { Budget } from "../../runner/plans/budget.ts";
+import type { Budget } from "../../plans/budget.ts";
 import { trySeed, type SearchStrategy } from "./seed.ts";
 import { assignRun, NEMESIS_SHARES, RANDOM_INCIDENTS_FROM } from "./shares.ts";
 import { parseSeed } from "./sites/families.ts";

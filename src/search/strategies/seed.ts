@@ -1,7 +1,8 @@
 // The life of one seed of a search, whichever strategy has it. `sweep/run-batch.ts` then judges and counts the trial.
 import { quoteFailure } from "../../suite/incidents/incident-base.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
-import { isOwnFailure, type SearchedScenario } from "../../runner/faults/variations.ts";
+import type { SearchedScenario } from "../../plans/variations.ts";
+import { blameClients } from "../../examine/without.ts";
 
 /** One way to make the runs of a search. A run depends on its seed and on the survey alone. */
 export interface SearchStrategy<Run extends Trial = Trial> {
@@ -37,7 +38,9 @@ export async function trySeed<Run extends Trial>(
 
   // Blame: a failure counts only if the changed load passes without the faults. Otherwise the seed runs with the load as it is written.
   const { searched } = strategy;
-  if (searched === undefined || (await isOwnFailure(trial, searched, options))) return trial;
+  if (searched === undefined || trial.result.exitCode === 0) return trial;
+  const failed = { written: trial.written(), result: trial.result };
+  if ((await blameClients(failed, searched, { signal: options.signal })) === undefined) return trial;
   return {
     ...(await strategy.run(options, { number, isVaried: false })),
     droppedVariation: quoteFailure(trial.result),

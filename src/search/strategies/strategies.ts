@@ -1,13 +1,14 @@
-import type { Budget } from "../../runner/plans/budget.ts";
-import { withoutPlan } from "../../runner/plans/generate-plan.ts";
-import { regeneratePlan, runWritten } from "../../runner/run-scenario.ts";
-import type { Survey } from "../../runner/survey/survey.ts";
+import type { Budget } from "../../plans/budget.ts";
+import { withoutPlan } from "../../plans/generate-plan.ts";
+import { regeneratePlan } from "../../examine/draw-faults.ts";
+import type { Survey } from "../../survey/survey.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Strategy, Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
-import { drawVariations } from "../../runner/plans/variation.ts";
+import { drawVariations } from "../../plans/variation.ts";
+import { examine } from "../../examine/examine.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
@@ -50,5 +51,5 @@ export async function applyPlans(loaded: LoadedScenario, plans: PlanMode, seed: 
 }
 
 async function runTrial(loaded: LoadedScenario, options: TrialOptions): Promise<Trial> {
-  return { ...(await runWritten(loaded, options)), written: () => loaded };
+  return { ...(await examine({ ...options, scenario: loaded })), written: () => loaded };
 }

@@ -1,11 +1,12 @@
 // Turns the rows of a sweep into the comparisons that its console and its page show.
 import type { ComparedCell, ComparedRow, Comparison, RunPoint } from "../../report/suite/comparison-model.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import { countSampledRuns, findQuantile, type Distribution, type Sample } from "./distribution.ts";
 import { RunIndex } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import { listMetrics, listRows, type SourcedRow } from "./rows.ts";
 import { canonicalJson } from "../../data/plain.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 /** The points of one plot, which its rows share. */
 const POINTS_MAX = 240;
@@ -98,7 +99,7 @@ function findCommonFailure(
     (a, b) => b.length - a.length,
   );
   const [first] = runs;
-  return first && { name: first.what[0] ?? first.fingerprint, seed: first.seed, command: commandOf(first) };
+  return first && { name: readMainItem(first) || first.fingerprint, seed: first.seed, command: commandOf(first) };
 }
 
 /** The settings whose values all gave the very same runs, as a mistyped variable does. */

@@ -6,7 +6,7 @@ import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
 import { isInconclusive } from "../../results/findings.ts";
 import { OUTAGE_TITLES, type Measurement } from "../../results/metrics.ts";
 import type { RunResult } from "../../results/result.ts";
-import type { RunNumber } from "../../runner/failures/failure.ts";
+import type { RunNumber } from "../../examine/failure/failure.ts";
 import { createDistribution, type Distributions } from "./distribution.ts";
 import { hashPair, type RunStatistics } from "./statistics.ts";
 

@@ -1,7 +1,7 @@
 // The values of one metric in many runs. Its size is bounded, and it does not depend on the order in which runs are added, so shards
 // and a resumed sweep give the same figures.
 import type { Measurement, MetricDefinition } from "../../results/metrics.ts";
-import type { RunNumber } from "../../runner/failures/failure.ts";
+import type { RunNumber } from "../../examine/failure/failure.ts";
 
 /** Above this many samples, neighbouring values are joined. */
 export const SAMPLES_MAX = 200;

@@ -5,7 +5,7 @@ import type { IncidentTable, RunLink } from "../../report/suite/suite-model.ts";
 import { findTitle } from "../../results/account.ts";
 import { runLine } from "../../results/replay-line.ts";
 import type { RunResult } from "../../results/result.ts";
-import { findReason, type Failure } from "../../runner/failures/failure.ts";
+import { findReason, type Failure } from "../../examine/failure/failure.ts";
 import { NOT_REACHED } from "../../suite/incidents/incident-base.ts";
 import { parseIncidentSeed } from "../strategies/incidents/incident-seeds.ts";
 import type { PlannedIncident } from "../../suite/incidents/incident.ts";

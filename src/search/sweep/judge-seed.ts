@@ -2,9 +2,9 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../results/result.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import type { FailedRun } from "../findings/failed-runs.ts";
-import { findHarshness } from "../../runner/failures/harshness.ts";
+import { findHarshness } from "../../plans/harshness.ts";
 import { findLaterCrashes } from "../findings/later-crashes.ts";
 import type { Judge, Rerun, Trial } from "../../runner/failures/trial.ts";
 import { listDisruptions } from "../strategies/disruptions.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../data/plain.ts";
 import { describeSoftware } from "../../lab/pack/lookups.ts";
-import type { RunNumber } from "../../runner/failures/failure.ts";
+import type { RunNumber } from "../../examine/failure/failure.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, VariantFacts } from "../../lab/scenario/model.ts";

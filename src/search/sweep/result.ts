@@ -1,7 +1,7 @@
 import { canonicalJson, type Plain } from "../../data/plain.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import { isReached, listCoverage } from "./coverage.ts";
 import {
   countRuns,

@@ -3,7 +3,7 @@ import type { ShownSetting } from "../../lab/scenario/model.ts";
 import { isInconclusive } from "../../results/findings.ts";
 import type { MetricUnit } from "../../results/metrics.ts";
 import { byCodeUnit } from "../../data/plain.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import { countSampledRuns, findQuantile, type Distribution, type Distributions, type Sample } from "./distribution.ts";
 import { RunIndex, type SweepPlan } from "./plan.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "./statistics.ts";

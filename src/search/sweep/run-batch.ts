@@ -1,15 +1,14 @@
 import type { RunResult } from "../../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import type { Failure, RunNumber } from "../../runner/failures/failure.ts";
-import { describeUndecided } from "../../runner/failures/signatures.ts";
+import type { Failure, RunNumber } from "../../examine/failure/failure.ts";
+import { describeUndecided } from "../../examine/failure/signatures.ts";
 import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
 import { ProbeSet } from "./probes.ts";
 import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
-import type { Budget } from "../../runner/plans/budget.ts";
+import type { Budget } from "../../plans/budget.ts";
 import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../../runner/failures/judges.ts";
 import { keepFailedRuns, type FailedRun } from "../findings/failed-runs.ts";
 import { judgeSeed, SeenFailures } from "./judge-seed.ts";
-import { runExclusively } from "../../runner/run-alone.ts";
 import { createStrategy } from "../strategies/strategies.ts";
 import { createRerun, type Judge, type Strategy, type Trial } from "../../runner/failures/trial.ts";
 import { describeDraft, nameShrunkScenario } from "../findings/shrunk-file.ts";
@@ -20,6 +19,7 @@ import { foldRuns } from "./fold-runs.ts";
 import { worstExitCode } from "../../lab/run/outcome.ts";
 import { selectOutageMetrics } from "../../results/metrics.ts";
 import { countMetrics, listDrawn } from "./count-metrics.ts";
+import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -128,7 +128,7 @@ async function runSeed(
   const event = {
     place,
     exitCode: worstExitCode(events.map(({ exitCode }) => exitCode)),
-    what: outcomes.failures[0]?.what[0] ?? "",
+    what: nameFirst(outcomes.failures),
     sites: events.flatMap(({ sites = [] }) => sites),
     found: outcomes.failures.map(({ fingerprint }) => fingerprint),
     ...(drafts.length > 0 && { drafts }),
@@ -157,7 +157,7 @@ async function runTrial(
   const isSweep = source.plan.plans !== "search";
   const confirmedRules = isSweep || parseTimingSeed(seed) !== undefined ? [] : (known?.rules ?? []);
   const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules };
-  const trial = await runExclusively(() => strategy.run(options));
+  const trial = await strategy.run(options);
   if (isOver()) return undefined;
   checkMachine(trial.result);
   const rerun = createRerun(seed, signal, { confirmedRules });
@@ -203,8 +203,12 @@ async function runTrial(
       failures,
       undecided,
     },
-    event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
+    event: { place, exitCode: result.exitCode, what: nameFirst(failures), ...search },
   };
+}
+
+function nameFirst([first]: readonly Failure[]): string {
+  return first === undefined ? "" : readMainItem(first);
 }
 
 function listReports(
@@ -234,9 +238,9 @@ function checkMachine({ error, seed }: RunResult): void {
 
 function listDrafts(failed: readonly FailedRun[], place: RunNumber): NonNullable<RunEvent["drafts"]> {
   return failed.map((run) => {
-    const { seed, what } = run.failure;
+    const { seed } = run.failure;
     const { input } = run.written();
-    const name = nameShrunkScenario(input.name, seed, what[0] ?? "");
+    const name = nameShrunkScenario(input.name, seed, readMainItem(run.failure));
     return { failure: { place, ...run.failure }, written: input, input: describeDraft(input, { name, seed }, run) };
   });
 }

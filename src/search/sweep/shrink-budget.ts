@@ -1,5 +1,5 @@
 // How much of a search goes into shrinking. Nothing here reads a clock, so a busy machine saves the same finding.
-import type { Failure } from "../../runner/failures/failure.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import { areAllNeeded } from "../shrink/finding.ts";
 import type { ShrinkStage } from "../shrink/shrink.ts";
 import { RunIndex, type SweepPlan } from "./plan.ts";

@@ -1,17 +1,16 @@
 // The findings of a search: for each failure signature, one of its runs, shrunk and explained.
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
-import { recheck, withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
-import type { Survey } from "../../runner/survey/survey.ts";
+import { recheck, withoutWrittenFaults } from "../../plans/generate-plan.ts";
+import type { Survey } from "../../survey/survey.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { explainRun } from "../../runner/explain-run.ts";
-import type { Failure } from "../../runner/failures/failure.ts";
+import { explainRun } from "../../examine/explain-run.ts";
+import type { Failure } from "../../examine/failure/failure.ts";
 import { takeFailedRun, type FailedRun } from "../findings/failed-runs.ts";
 import { haveSameDisruptions } from "../findings/groups.ts";
 import { createRerun } from "../../runner/failures/trial.ts";
 import { isExplained } from "../strategies/disruptions.ts";
 import { judgeSeed } from "./judge-seed.ts";
 import { NON_DETERMINISTIC } from "../../runner/failures/judges.ts";
-import { runExclusively } from "../../runner/run-alone.ts";
 import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "../shrink/finding.ts";
 import { compareFamilies } from "../strategies/sites/families.ts";
 import { findFamily } from "../../runner/faults/fault-family.ts";
@@ -20,7 +19,7 @@ import { createJudge, findStrategy, type SweepSource } from "./run-batch.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import { RunIndex } from "./plan.ts";
 import { isRepetition } from "../shrink/candidates.ts";
-import { findMildFamily } from "../../runner/faults/variations.ts";
+import { findMildFamily } from "../../plans/variations.ts";
 
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
@@ -197,7 +196,7 @@ async function repeatSeed(source: SweepSource, index: number, failure: Failure):
   const { seed, fingerprint } = failure;
   const strategy = await findStrategy(source, index);
   const judge = await createJudge(source, index);
-  const trial = await runExclusively(() => strategy.run({ seed, keepTrace: judge.readsAllRecords === true }));
+  const trial = await strategy.run({ seed, keepTrace: judge.readsAllRecords === true });
   const { failed } = await judgeSeed(trial, { judge, rerun: createRerun(seed) });
   return failed.find((run) => run.failure.fingerprint === fingerprint);
 }

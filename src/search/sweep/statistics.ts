@@ -3,7 +3,7 @@ import { byCodeUnit } from "../../data/plain.ts";
 import type { Outcome, RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import type { VerdictKind } from "../../results/verdict.ts";
-import { writtenExpect, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
+import { writtenExpect, type Failure, type RunNumber } from "../../examine/failure/failure.ts";
 import type { RunRange } from "./plan.ts";
 import type { PairReport } from "../../races/pair-model.ts";
 import { labelWarning, listWarnings } from "../../results/warnings.ts";

@@ -1,4 +1,5 @@
-import { toLoadedScenario, surveyScenario } from "../../runner/run-scenario.ts";
+import { toLoadedScenario } from "../../examine/run-spec.ts";
+import { surveyScenario } from "../../examine/discovery.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { inProcess, WorkerLostError, type Executor } from "./executor.ts";
 import { Journal } from "./journal.ts";
@@ -17,14 +18,13 @@ import {
 import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
-import { runExclusively } from "../../runner/run-alone.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
 import { findListSurvey } from "../strategies/pairs/pair-seeds.ts";
 import { sharePairs } from "../strategies/pairs/recorded-flows.ts";
 import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
-import { listVariants } from "../../runner/plans/matrix-variants.ts";
+import { listVariants } from "../../plans/matrix-variants.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -141,10 +141,10 @@ async function prepareSearches(
   const costs = [];
   for (const [index, loaded] of scenarios.entries()) {
     const { known = [], lengths } = accepted[index] ?? {};
-    const { survey: faultless, unsited, result } = await runExclusively(() => surveyScenario(loaded));
-    let survey = await runExclusively(() => measureFailover(loaded, faultless));
-    if (seeds.includes("incident")) survey = await runExclusively(() => withIncidentSurvey(loaded, survey));
-    lists.push(await runExclusively(() => findListSurvey(loaded)));
+    const { survey: faultless, unsited, result } = await surveyScenario(loaded);
+    let survey = await measureFailover(loaded, faultless);
+    if (seeds.includes("incident")) survey = await withIncidentSurvey(loaded, survey);
+    lists.push(await findListSurvey(loaded));
     costs.push(START_COST + result.counts.records);
     const { space } = new SiteSearch(loaded, survey);
     const incidents = planIncidents(findIncidentBase(loaded, survey), lengths);

@@ -1,7 +1,7 @@
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { WorkerLostError, type Executor } from "./executor.ts";
 import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
-import type { RunNumber } from "../../runner/failures/failure.ts";
+import type { RunNumber } from "../../examine/failure/failure.ts";
 import type { IncidentEvent, RunEvent } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import type { SentFinding, ShrinkJob, ShrinkNews } from "./worker-process.ts";

@@ -6,10 +6,10 @@ import { encodeTrace } from "../../trace/codec.ts";
 import type { Origins } from "../../trace/origins.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import type { Failure, RunNumber } from "../../runner/failures/failure.ts";
+import type { Failure, RunNumber } from "../../examine/failure/failure.ts";
 import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.ts";
 import type { ShrinkStep } from "../shrink/shrink.ts";
-import type { Surveyed } from "../../runner/run-scenario.ts";
+import type { Surveyed } from "../../examine/discovery.ts";
 import { assert } from "../../ports/errors.ts";
 import { watchSimulations, type EndedSimulation, type Simulation } from "../../lab/run/simulations.ts";
 

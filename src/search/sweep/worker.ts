@@ -2,7 +2,7 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
-import type { RunNumber } from "../../runner/failures/failure.ts";
+import type { RunNumber } from "../../examine/failure/failure.ts";
 import type { FromWorker, ToWorker } from "./worker-process.ts";
 import { announceEnd, areSimulationsListed } from "../../lab/run/simulations.ts";
 

@@ -15,7 +15,7 @@
 // `lasting.ts` takes failed requests, calls and exits through the same steps, and `leftovers.ts` looks at connections and balancers.
 //
 // `service/regular/normal.ts` says what is normal, for rules, scripts and incidents alike, and `service/times.ts` has the deadlines. Each
-// look into a longer run is a *probe* (`probes.ts`), which `runs/long-run.ts` carries out and `service/runs/long-runs.ts` caches.
+// look into a longer run is a *probe* (`probes.ts`), which `runs/long-run.ts` carries out and `examine/runs/long-runs.ts` caches.
 // `runs/open-world.ts` usually spares it a repetition of the run. Two other rules have their own logic: `recovers` follows calls that need
 // not be regular, and `effects/stalls.ts` in the components' pack follows our own elections and locks.
 import type { TraceListener } from "../../trace/listeners.ts";

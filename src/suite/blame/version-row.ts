@@ -1,5 +1,5 @@
 // One row of a suite on one version of the project. It keeps its timings, so no question is simulated twice.
-import { hasPassed } from "../../runner/faults/variations.ts";
+import { hasPassed } from "../../examine/without.ts";
 import { quoteFailure } from "../incidents/incident-base.ts";
 import { WRITTEN_ROW } from "../../lab/scenario/suite-schema.ts";
 import type { SuitePlan } from "../plan-suite.ts";

@@ -1,6 +1,6 @@
 // Breaks each call site of a dependency in each way, one after another in the same run. A *site* is a kind of call together with the
 // lines of the project that make it, so the same statement in two functions is broken twice.
-import type { Follower } from "../../service/runs/following.ts";
+import type { Follower } from "../../examine/runs/following.ts";
 import type { CallPlace } from "../../sim/faults/trigger.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { BrokenCall, CallBreaks } from "../../runner/failures/incident-outcome.ts";

@@ -2,7 +2,7 @@
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readIncidentChoice, type OwnIncident } from "../../lab/scenario/suite-schema.ts";
-import { measureDisruption } from "../../runner/plans/settling.ts";
+import { measureDisruption } from "../../plans/settling.ts";
 import { nearest } from "../../text/nearest.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";

@@ -1,12 +1,12 @@
 // The calls that a service makes only while it shuts down. The run without faults never shows them, so one more run sends SIGTERM.
 import type { Steering } from "../../lab/run/extension.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { recheck, withoutPlan } from "../../runner/plans/generate-plan.ts";
-import { runWritten } from "../../runner/run-scenario.ts";
-import { StepLog } from "../../runner/survey/step-log.ts";
-import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
+import { recheck, withoutPlan } from "../../plans/generate-plan.ts";
+import { StepLog } from "../../survey/step-log.ts";
+import { SURVEY_SEED, type Survey } from "../../survey/survey.ts";
 import { GRACE } from "../../sim/faults/process/outage.ts";
 import { formatDuration } from "../../text/units.ts";
+import { examine } from "../../examine/examine.ts";
 
 /** SIGTERM comes after this much of the load. */
 const SETTLING = 5_000_000;
@@ -40,7 +40,7 @@ export async function withFarewells(template: LoadedScenario, survey: Survey): P
       cluster.at(time + (spec.stopGrace ?? GRACE), () => cluster.kernel.stop());
     };
     const options = { seed: SURVEY_SEED, strict: false, createOtherRuns: undefined, extensions: [() => ({ connect })] };
-    await runWritten(loaded, { ...options, purpose: "discovery" });
+    await examine({ scenario: loaded, ...options, purpose: "discovery" });
   }
   return farewells.size === 0 ? survey : { ...survey, farewells: Object.fromEntries(farewells) };
 }

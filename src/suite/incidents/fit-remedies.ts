@@ -1,12 +1,12 @@
 // An incident names the usual cures of its failures. Further runs show whether they fit the failure at hand.
 import { readAccount } from "../../results/account.ts";
 import type { Obstacle } from "../../results/verdict.ts";
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
-import { runWritten } from "../../runner/run-scenario.ts";
-import { withoutFaults } from "../../service/runs/related-scenarios.ts";
 import type { Incident } from "./incident.ts";
 import { chooseRemedy, findSymptom } from "./remedy.ts";
+import { examine } from "../../examine/examine.ts";
+import { failsWithout } from "../../examine/without.ts";
 
 /** They follow from the evidence, whatever the incident. A kept lock has too many causes for one. */
 const OBSTACLE_REMEDIES: Readonly<Partial<Record<Obstacle, string>>> = {
@@ -37,7 +37,7 @@ async function findObstacleOf({ result, trace, written }: Trial, options: TrialO
     strict: false,
     confirmedRules: findReason(result).what,
   } as const;
-  const records = trace ?? (await runWritten(written(), { ...options, ...repeat })).trace;
+  const records = trace ?? (await examine({ scenario: written(), ...options, ...repeat })).trace;
   if (records === undefined || options.signal?.aborted === true) return undefined;
   const { findObstacle } = await import("../../explain/service/stall.ts");
   return findObstacle({ result, trace: records }, violation);
@@ -47,20 +47,12 @@ async function findObstacleOf({ result, trace, written }: Trial, options: TrialO
 async function omitUnfoundedRemedy(
   incident: Incident,
   { result, written }: Trial,
-  options: TrialOptions,
+  { signal }: TrialOptions,
 ): Promise<Incident> {
   const kind = chooseRemedy(incident, result)?.onlyAfter;
   const ids = result.faults.flatMap((fault) => (fault.kind === kind ? fault.id : []));
-  const rest = ids.length === 0 ? undefined : withoutFaults(written(), ids);
-  if (rest === undefined) return incident;
-  const { what } = findReason(result);
-  const other = await runWritten(rest, {
-    ...options,
-    purpose: "trial without a fault",
-    strict: false,
-    confirmedRules: what,
-  });
-  if (other.result.outcome !== "violated" || !findReason(other.result).what.some((rule) => what.includes(rule)))
+  const known = { signal, confirmedRules: findReason(result).what };
+  if (ids.length === 0 || (await failsWithout({ written: written(), result }, ids, known)) !== "fails too")
     return incident;
   return { ...incident, remedies: (incident.remedies ?? []).filter(({ onlyAfter }) => onlyAfter !== kind) };
 }

@@ -2,9 +2,9 @@
 import { faultLog } from "../../lab/checkers/faults/fault-log.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { INCIDENT_COUNTS, Metrics } from "../../results/metrics.ts";
-import type { Survey } from "../../runner/survey/survey.ts";
+import type { Survey } from "../../survey/survey.ts";
 import { requestLog } from "../../service/outages/requests.ts";
-import type { Follower } from "../../service/runs/following.ts";
+import type { Follower } from "../../examine/runs/following.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { Incident } from "./incident.ts";

@@ -4,17 +4,18 @@ import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts"
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
-import { withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
-import { surveyScenario } from "../../runner/run-scenario.ts";
-import { findFixedLoad } from "../../runner/survey/load-end.ts";
-import type { Survey } from "../../runner/survey/survey.ts";
+import { withoutWrittenFaults } from "../../plans/generate-plan.ts";
+import { surveyScenario } from "../../examine/discovery.ts";
+import { findFixedLoad } from "../../survey/load-end.ts";
+import type { Survey } from "../../survey/survey.ts";
 import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import { measureFailover } from "../../runner/faults/failover.ts";
-import { hasPassed, type SearchedScenario } from "../../runner/faults/variations.ts";
+import { hasPassed } from "../../examine/without.ts";
+import type { SearchedScenario } from "../../plans/variations.ts";
 import { withFarewells } from "./farewells.ts";
-import { withoutPeerServices } from "../../runner/survey/hidden-peers.ts";
+import { withoutPeerServices } from "../../survey/hidden-peers.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
 

@@ -4,10 +4,8 @@ import type { RunHooks } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
-import { recheck, withoutPlan } from "../../runner/plans/generate-plan.ts";
-import { withTimeToSettle } from "../../runner/plans/settling.ts";
-import { createOtherRuns } from "../../service/runs/related-runs.ts";
-import { runWritten } from "../../runner/run-scenario.ts";
+import { recheck, withoutPlan } from "../../plans/generate-plan.ts";
+import { withTimeToSettle } from "../../plans/settling.ts";
 import { judgesLateEffects } from "../../lab/scenario/timeline.ts";
 import { readOwnCalls } from "../../service/regular/own-calls.ts";
 import { USUAL } from "../../service/outages/usual.ts";
@@ -27,7 +25,7 @@ import { OpenEnd, withOpenEnd } from "./open-end.ts";
 import { ChartRecorder } from "./outage-chart.ts";
 import { IncidentPlayer, type PlayerOptions } from "./player.ts";
 import { aimTiming, findPhase, fixLength, type Aim } from "./timings.ts";
-import type { RunOptions } from "../../runner/run-options.ts";
+import type { RunOptions } from "../../examine/run-spec.ts";
 import { WatcherSpan, withProbes } from "./watcher-span.ts";
 import { isAudited, withAudit } from "./audited-table.ts";
 import type { Lesson } from "../../history/promises/learn.ts";
@@ -35,8 +33,10 @@ import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
 import { parseControlSeed } from "../../service/runs/control-seeds.ts";
 import { createControlInputs } from "../../service/runs/promise-controls.ts";
-import { createFollower } from "../../service/runs/following.ts";
+import { createFollower } from "../../examine/runs/following.ts";
 import { failsOver } from "../../service/serving/fails-over.ts";
+import { examine } from "../../examine/examine.ts";
+import { openRelatedRuns } from "../../examine/runs/related-runs.ts";
 
 /** An outage is measured from the first probe that fails, and a fault may end before the last one does. */
 const MEASURING: Micros = 1_000_000;
@@ -82,7 +82,7 @@ export async function playWritten(loaded: LoadedScenario, options: TrialOptions)
   const recorder = new ChartRecorder();
   const activity = new ActivityWatch();
   const extensions = [recorder.extension, activity.extension];
-  const run = await runWritten(loaded, { purpose: "timing", ...options, extensions });
+  const run = await examine({ scenario: loaded, purpose: "timing", ...options, extensions });
   const faults = loaded.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
   const trial = { ...run, family: findFamily(faults, loaded.scenario.catalog.faultKinds), written: () => loaded };
   const outcomes = run.result.faults.filter((_, i) => faults.includes(loaded.input.faults?.[i] as FaultInput));
@@ -155,7 +155,7 @@ export async function playIncidents(
     activity.extension,
     ...(options.extensions ?? []),
   ];
-  const run = await runWritten(open, { purpose: "timing", ...options, extensions });
+  const run = await examine({ scenario: open, purpose: "timing", ...options, extensions });
   const { played = [], faults: added = [], endedAt } = player ?? {};
   const { faultIds = [], preludeIds = [], cost = {}, doubt } = played[0] ?? {};
   const evidence = {
@@ -268,7 +268,7 @@ function startAt(fault: FaultDraft, start: Micros): object {
 /** The further runs that the rules of every timing read afterwards, from the cache. */
 function openSharedRuns(loaded: LoadedScenario, base: IncidentBase, { seed, signal }: TrialOptions): OtherRuns {
   const files = base.survey.service?.files;
-  return createOtherRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
+  return openRelatedRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
 }
 
 /** @returns `undefined` if the timings have no auditor. */

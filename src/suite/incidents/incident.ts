@@ -13,7 +13,7 @@
 import type { IncidentRemedies } from "../../lab/pack/incident-kind.ts";
 import type { LeaderEvidence } from "../../topology/leadership.ts";
 import type { OwnIncident } from "../../lab/scenario/suite-schema.ts";
-import type { Site } from "../../runner/survey/survey.ts";
+import type { Site } from "../../survey/survey.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Step } from "../../trace/calls/step.ts";

@@ -3,16 +3,14 @@ import { readAccount } from "../../results/account.ts";
 import { adviseOnListing } from "../../lab/run/listed-rules.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import { createMask } from "../../catalog/find-secrets.ts";
-import { runWritten } from "../../runner/run-scenario.ts";
 import { formatMeasurement, INCIDENT_COUNTS, maskLabels, type Metrics } from "../../results/metrics.ts";
 import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import type { IncidentCost, IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
 import { showsBug } from "../../runner/failures/judges.ts";
-import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
-import { createReference, isSound } from "../../runner/faults/variations.ts";
+import type { Trial } from "../../runner/failures/trial.ts";
 import { findMissingEvidence } from "./evidence.ts";
 import { quoteFailure, type IncidentBase } from "./incident-base.ts";
 import type { IncidentRun } from "./incident-run.ts";
@@ -21,10 +19,11 @@ import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
 import { hasTwoLeaders, NO_SPLIT_BRAIN } from "../../results/damage.ts";
 import { isPromiseRule } from "../../results/promises.ts";
-import { isLeaderless } from "../../runner/survey/survey.ts";
+import { isLeaderless } from "../../survey/survey.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
+import { blameClients } from "../../examine/without.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -123,12 +122,11 @@ function withDoubt({ verdict, reason }: Judged, text: string): Judged {
 
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */
 function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judged {
-  const { message, headline = message, what } = findReason(result);
+  const { message, headline = message, rule } = findReason(result);
   // The headline of a broken promise does not name the write.
-  if (showsBug(result))
-    return { verdict: "failed", reason: maskSecrets(isPromiseRule(what[0] ?? "") ? message : headline) };
+  if (showsBug(result)) return { verdict: "failed", reason: maskSecrets(isPromiseRule(rule) ? message : headline) };
   // In a strict run, a warning alone gives such an exit code.
-  if (result.exitCode !== 0 && what[0]?.startsWith("warning ") !== true)
+  if (result.exitCode !== 0 && !rule.startsWith("warning "))
     return { verdict: "inconclusive", reason: maskSecrets(message) };
   const warning = listWarnings(result).find((one) => !usualWarnings.includes(labelWarning(one)));
   return warning === undefined
@@ -137,22 +135,15 @@ function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judge
 }
 
 /** An incident takes more requests than the scenario has. @returns the verdict of a run that has failed by that alone. */
-export async function blameLoad(
+export async function judgeLoad(
   { result, written }: Trial,
   base: IncidentBase,
-  { seed, signal }: TrialOptions,
+  signal?: AbortSignal,
 ): Promise<Judged | undefined> {
   // A declared promise holds under any load, and a learned one has held in its controls.
-  if (findReason(result).what.every(isPromiseRule)) return undefined;
-  const reference = showsBug(result) && signal?.aborted !== true ? createReference(written(), base) : undefined;
-  if (reference === undefined) return undefined;
-  const { result: calm } = await runWritten(reference, {
-    purpose: "control",
-    seed,
-    strict: false,
-    ...(signal && { signal }),
-  });
-  if (!showsBug(calm) || isSound(calm, result, base)) return undefined;
-  const reason = `with more requests, the scenario fails even without faults: ${quoteFailure(calm)}`;
+  if (result.outcome !== "violated" || findReason(result).what.every(isPromiseRule)) return undefined;
+  const control = await blameClients({ written: written(), result }, base, { signal });
+  if (control === undefined || !showsBug(control)) return undefined;
+  const reason = `with more requests, the scenario fails even without faults: ${quoteFailure(control)}`;
   return { verdict: "inconclusive", reason };
 }

@@ -7,9 +7,9 @@ import type { Steering } from "../../lab/run/extension.ts";
 import type { Machines } from "../../lab/run/machines.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { endsWithWorkloads, workloadsEnd, workloadUntil } from "../../lab/scenario/timeline.ts";
-import { recheck } from "../../runner/plans/generate-plan.ts";
-import { findTimeToConverge } from "../../runner/plans/settling.ts";
-import { LoadEnd } from "../../runner/survey/load-end.ts";
+import { recheck } from "../../plans/generate-plan.ts";
+import { findTimeToConverge } from "../../plans/settling.ts";
+import { LoadEnd } from "../../survey/load-end.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../text/units.ts";
 

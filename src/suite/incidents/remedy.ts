@@ -4,7 +4,7 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { ClientLibrary, IncidentRemedies } from "../../lab/pack/incident-kind.ts";
 import type { RunResult } from "../../results/result.ts";
 import { listWarnings } from "../../results/warnings.ts";
-import { findReason } from "../../runner/failures/failure.ts";
+import { findReason } from "../../examine/failure/failure.ts";
 import type { Incident } from "./incident.ts";
 import { TWO_LEADERS_REMEDY } from "../../explain/remedies.ts";
 import { hasTwoLeaders, NO_REPEATED_WORK } from "../../results/damage.ts";

@@ -8,7 +8,7 @@ import { faultsEnd } from "../../lab/scenario/timeline.ts";
 import { findLastSuccess, Recovery, withOwnRate } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { successLog } from "../../service/regular/success-log.ts";
-import { findLongestLimit } from "../../runner/plans/settling.ts";
+import { findLongestLimit } from "../../plans/settling.ts";
 import { type NamedFault } from "../../runner/steering/fault-writer.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
@@ -20,7 +20,7 @@ import type { Aim } from "./timings.ts";
 import type { WatcherSpan } from "./watcher-span.ts";
 import type { CallSweep } from "./call-sweep.ts";
 import type { HiddenCounts } from "./hidden-counts.ts";
-import type { Follower } from "../../service/runs/following.ts";
+import type { Follower } from "../../examine/runs/following.ts";
 
 /** The longest wait for the step at which an incident is to begin. */
 export const AIM_MAX: Micros = 300_000_000;

@@ -1,7 +1,7 @@
 // The timings of an incident: their seeds, and the moment of the work at which each begins.
 import { findGapMax } from "../../service/recovery/control.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
-import type { Site, Survey } from "../../runner/survey/survey.ts";
+import type { Site, Survey } from "../../survey/survey.ts";
 import { hashText } from "../../data/hash.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Incident, Prelude } from "./incident.ts";

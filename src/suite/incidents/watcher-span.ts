@@ -5,11 +5,11 @@ import type { Steering } from "../../lab/run/extension.ts";
 import type { Machines } from "../../lab/run/machines.ts";
 import type { ClientConfig } from "../../lab/pack/workload.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isLeaderless, type Survey } from "../../runner/survey/survey.ts";
+import { isLeaderless, type Survey } from "../../survey/survey.ts";
 import { formatDuration } from "../../text/units.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { recheck } from "../../runner/plans/generate-plan.ts";
+import { recheck } from "../../plans/generate-plan.ts";
 
 const NEVER_MS = 20 * 3_600_000;
 const NEVER = formatDuration(1_000 * NEVER_MS);

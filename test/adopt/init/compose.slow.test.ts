@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { interpolate } from "../../../src/lab/scenario/compose/interpolate.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { PROJECTS } from "./compose-projects.ts";
 import { createInit, outcomeOf } from "./run-init.ts";
 

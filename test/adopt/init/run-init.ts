@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { expect } from "vitest";
 import { parse } from "yaml";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 

@@ -5,7 +5,7 @@ import { replayLine } from "../../../src/results/replay-line.ts";
 import { loadScenarios, scenarioFiles } from "../../../src/cli/scenario-files.ts";
 import { hashScenario, createSweepPlan } from "../../../src/search/sweep/plan.ts";
 import { sweepSource } from "../../../src/cli/sweep-source.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 
 const PATH = "scenarios/examples/split-2-3.yaml";
 

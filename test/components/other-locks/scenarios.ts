@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 
 const OUT = { name: "out", program: "http-stub", config: { routes: { "POST /pages": { takes: "200ms" } } } };
 

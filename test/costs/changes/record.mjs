@@ -1,7 +1,7 @@
 // Records the costs of generated programs, so that `score.ts` can judge a rule without any simulation.
 //
 //   node test/costs/changes/record.mjs SET FIRST END > FILE
-import { toLoadedScenario } from "../../../dist/runner/run-scenario.js";
+import { toLoadedScenario } from "../../../dist/examine/run-spec.js";
 import { chooseIncidents } from "../../../dist/suite/incidents/choose-incidents.js";
 import { findIncidentBase } from "../../../dist/suite/incidents/incident-base.js";
 import { playTiming } from "../../../dist/suite/incidents/incident-run.js";

@@ -1,6 +1,6 @@
 // Each classic mistake is reported by one row at six requests a second, and its correct form survives that row.
 import { describe, expect, it } from "vitest";
-import { runScenario, runWritten } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { MISTAKES, writeScenario } from "./generate.mjs";
 import { agrees, openCluster } from "./score.ts";
 
@@ -55,7 +55,7 @@ it("measures an overlap in a cluster without a leader, but shows no two leaders 
 it("writes the probes into the scenario, which then repeats the timing", async () => {
   const { play } = await openCluster({ ELECTION: "votes", STANDBY: "refuse", TELL: "term" });
   const { trial, measured } = await play("the leader of n is cut off behind slow links", 2);
-  const { result } = await runWritten(trial.written(), { seed: trial.result.seed });
+  const { result } = await runScenario(trial.written(), { seed: trial.result.seed });
   expect(result.nodes.map(({ id }) => id)).toContain("probe-n3");
   expect(result.digest).toBe(trial.result.digest);
   expect(result.metrics?.["failover"]?.value).toBe(measured.failover * 1e6);

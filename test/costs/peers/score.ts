@@ -1,5 +1,5 @@
 // Runs the incidents of generated clusters, and compares what Faultline says with their truth.
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { chooseIncidents } from "../../../src/suite/incidents/choose-incidents.ts";
 import { findIncidentBase } from "../../../src/suite/incidents/incident-base.ts";
 import { playTiming } from "../../../src/suite/incidents/incident-run.ts";

@@ -14,10 +14,11 @@ import { checkSchema, leadsRulesOf } from "../../../src/lab/scenario/check-schem
 import { LIST_RULES } from "../../../src/lab/scenario/list-rules.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
 import { findLiveObstacles, isCheckedLive } from "../../../src/runner/live.ts";
-import { LiveRules } from "../../../src/runner/live/live-rules.ts";
-import { listGroupsWithDisks } from "../../../src/runner/live/obstacles.ts";
+import { LiveRules } from "../../../src/examine/live/live-rules.ts";
+import { listGroupsWithDisks } from "../../../src/examine/live/obstacles.ts";
 import { replayRun } from "../../../src/runner/replay.ts";
-import { runScenario, toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import type { RunResult } from "../../../src/results/result.ts";
 import type { Verdict } from "../../../src/results/verdict.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { TestContext } from "vitest";
 import { probeLiveSupport } from "../../../src/hosts/live/probe.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 import type { RunResult } from "../../../src/results/result.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { z } from "zod";
 import { definePack } from "../../../src/index.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { defineServer, serverFields } from "../../../src/hosts/threaded/define-server.ts";
 import { defineStalls } from "../../../src/hosts/threaded/stalls.ts";
 import { testFolder } from "../../e2e/run-cli.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { replayLines } from "../../../src/integrations/tests/replay-lines.ts";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { split } from "../vitest/bully.ts";
 
 describe("the lines that run a failure again", () => {

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import "../../../src/integrations/vitest/index.ts";
 import { assertHolds } from "../../../src/integrations/tests/assert-holds.ts";
 import { ScenarioFailure } from "../../../src/integrations/tests/scenario-failure.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { FinishedRun } from "../../../src/lab/run/run-once.ts";
 import { quiet, split } from "./bully.ts";
 

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import { expect, it } from "vitest";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { collectBuffers } from "../../../src/lab/run/memory-guard.ts";
 import { outsideNodes } from "../../../src/sim/node/patches/sandbox.ts";
 import { project } from "../stack/project.ts";

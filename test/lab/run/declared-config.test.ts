@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import type { Program } from "../../../src/ports/node.ts";
 import { defineProgram } from "../../../src/programs/define-program.ts";

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { loadStoredRun } from "../../../src/cli/stored-run.ts";
 import { defineScenario, hosted } from "../../../src/index.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import { withSlashes } from "../../../src/text/paths.ts";
 

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from "vitest";
 import type { RunExtension } from "../../../src/lab/run/extension.ts";
 import { watchSimulations, type Simulation } from "../../../src/lab/run/simulations.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { project } from "../../lab/stack/project.ts";
 
 const { load } = project({

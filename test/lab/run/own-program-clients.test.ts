@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { ClientConfig } from "../../../src/lab/pack/workload.ts";
 import type { NodeEnv } from "../../../src/ports/node.ts";
 import type { Message, Plain } from "../../../src/ports/transport.ts";

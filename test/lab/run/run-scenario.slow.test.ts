@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { TraceListener } from "../../../src/trace/listeners.ts";
 import { computeDigest } from "../../../src/trace/trace.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { patchScenario } from "../../../src/lab/scenario/patch.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";

@@ -4,7 +4,7 @@ import { followShellScript } from "../../../src/adopt/init/commands/follow.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { adviceFor } from "../../../src/runner/doctor-advice.ts";
 import { checkUp } from "../../../src/runner/checkup.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 import { RUNTIME_CASES } from "../../sim/node/loader/runtime-cases.ts";
 

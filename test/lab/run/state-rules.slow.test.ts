@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fingerprintOf } from "../../../src/runner/failures/failure.ts";
+import { fingerprintOf } from "../../../src/examine/failure/failure.ts";
 import { shrinkScenario } from "../../../src/search/shrink/shrink-scenario.ts";
 import { casesOf } from "../../../src/output/results/run-cases.ts";
 import { consoleReport } from "../../../src/output/console/console-report.ts";

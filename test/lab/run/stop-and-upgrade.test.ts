@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 
 const KEEP = "const keep = setInterval(() => {}, 60000);";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { checkUp } from "../../../src/runner/checkup.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
 import { measureWireBytes } from "../../../src/sim/network/link-bandwidth.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import type { NodeEnv, RunningProgram } from "../../../src/ports/node.ts";
 import { registerProgram, registerWorkload } from "../../../src/catalog/register.ts";

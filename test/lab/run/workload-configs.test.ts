@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { ClientConfig } from "../../../src/lab/pack/workload.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { defineProgram } from "../../../src/programs/define-program.ts";

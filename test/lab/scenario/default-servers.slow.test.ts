@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { runScenario, toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 
 const ADAPTER = { program: "pos-adapter", prefix: "pos" };
 const OFD = { program: "ofd", name: "tax" };

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { loadFile, scenarioFiles } from "../../../src/cli/scenario-files.ts";
 import { filesBehind } from "../../../src/runner/files/files-behind.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "faultline-extends-")));
 afterAll(() => rmSync(root, { recursive: true }));

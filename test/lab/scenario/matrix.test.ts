@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../src/catalog/catalog.ts";
 import { formatProblem } from "../../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { listVariants } from "../../../src/runner/plans/matrix-variants.ts";
+import { listVariants } from "../../../src/plans/matrix-variants.ts";
 
 const BASE = {
   name: "base",

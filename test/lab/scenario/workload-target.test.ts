@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 
 const NODES = [
   { name: "redis", program: "redis" },

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { assertHolds } from "../../../src/integrations/tests/assert-holds.ts";
 import { matchers } from "../../../src/integrations/vitest/matchers.ts";
 import { replayRun } from "../../../src/runner/replay.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { maskRun } from "../../../src/catalog/find-secrets.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { listProtocolSecrets } from "../../../src/packs/http/websocket/protocols.ts";
 import { EXPORT_FORMATS } from "../../../src/report/exports/formats.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { project } from "../stack/project.ts";
 
 const { load } = project({

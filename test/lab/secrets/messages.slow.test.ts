@@ -8,7 +8,7 @@ import { EXPORT_FORMATS } from "../../../src/report/exports/formats.ts";
 import { writeRun } from "../../../src/report/write-run.ts";
 import { writeWhole } from "../../../src/report/write-whole.ts";
 import { replayRun } from "../../../src/runner/replay.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 
 const folder = testFolder();

@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
-import { isSameSignature } from "../../../src/runner/failures/failure.ts";
+import { isSameSignature } from "../../../src/examine/failure/stored-names.ts";
 import { restoreScenario } from "../../../src/lab/secrets/restore-scenario.ts";
 import { findScenarioSecrets, maskScenario } from "../../../src/lab/secrets/scenario-secrets.ts";
 import { Statement } from "../../../src/packs/stores/postgres/protocol/statement.ts";

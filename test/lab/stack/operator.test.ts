@@ -1,6 +1,6 @@
 // Mistakes in the keys of an operator, and the arithmetic of a membership in doubt.
 import { describe, expect, it } from "vitest";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { Membership, type Standing } from "../../../src/topology/membership.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../../src/results/result.ts";
 

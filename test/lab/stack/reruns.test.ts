@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 
 it("restarts a program that has finished, but no job that another node waited for", async () => {

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { StartUpCost } from "../../../src/runner/survey/start-up-cost.ts";
-import { surveyScenario } from "../../../src/runner/run-scenario.ts";
+import { StartUpCost } from "../../../src/survey/start-up-cost.ts";
+import { surveyScenario } from "../../../src/examine/discovery.ts";
 import { findSnapshot, SNAPSHOTS_MAX } from "../../../src/lab/run/snapshot/find-snapshot.ts";
 import { createStrategy } from "../../../src/search/strategies/strategies.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";

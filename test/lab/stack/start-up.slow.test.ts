@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { describeSlowRun } from "../../../src/cli/slow-run.ts";
 import { withoutFaults } from "../../../src/service/runs/related-scenarios.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { startRun } from "../../../src/examine/runs/runs.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { ScriptRun } from "../../../src/runner/script/script-run.ts";
 import type { Sim } from "../../../src/runner/script/sim.ts";
 import type { RunResult } from "../../../src/results/result.ts";
@@ -197,7 +198,7 @@ describe("a script", () => {
     const {
       run: { result },
       failure,
-    } = await new ScriptRun(await load(`nodes: [${nodes}]\nscript: []`), script, options).run();
+    } = await new ScriptRun(await load(`nodes: [${nodes}]\nscript: []`), script, options).run(startRun);
     if (failure !== undefined) throw failure.error;
     expect((await runScenario(result.scenario as never, { seed: "1" })).result.digest).toBe(result.digest);
   }

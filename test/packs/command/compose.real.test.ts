@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { findCatalog } from "../../../src/catalog/catalog.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { copyPrograms, writeLayout } from "../../hosts/image/build-image.ts";
 
 const top = fs.mkdtempSync(join(tmpdir(), "faultline-compose-"));

@@ -1,7 +1,7 @@
 // Small C programs and shell lines as guests.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { RunResult } from "../../../src/results/result.ts";
 
 /** Compiles a program of `programs` into a folder. */

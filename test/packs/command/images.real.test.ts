@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { loadImage } from "../../../src/hosts/image/image.ts";
 import { findCatalog } from "../../../src/catalog/catalog.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import {
   copyPrograms,
   formatArchive,

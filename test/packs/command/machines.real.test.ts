@@ -1,8 +1,8 @@
 // What differs between the machines of a run and between their starts.
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { withStaggeredBoots } from "../../../src/runner/plans/generate-plan.ts";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { withStaggeredBoots } from "../../../src/plans/generate-plan.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
 import { runGuests } from "./guests.ts";

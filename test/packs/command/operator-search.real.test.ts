@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { surveyScenario } from "../../../src/runner/run-scenario.ts";
+import { surveyScenario } from "../../../src/examine/discovery.ts";
 import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../src/search/strategies/seed.ts";
 import { searchPlans } from "../../../src/search/search-plans.ts";

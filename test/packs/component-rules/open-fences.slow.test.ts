@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runScenario } from "../../../src/index.ts";
-import { explainRun } from "../../../src/runner/explain-run.ts";
+import { explainRun } from "../../../src/examine/explain-run.ts";
 
 const CUT = { kind: "partition", shape: "isolate", node: "n1", at: "2s", for: "10s" };
 const SKEW = { kind: "skew", node: "n1", offset: "-8s", at: "2.2s", for: "10s" };

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { RunResult } from "../../../src/results/result.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 

@@ -5,7 +5,7 @@ import { sumCounts } from "../../../src/report/suite/suite-model.ts";
 import { renderSuite } from "../../../src/report/suite/suite-page.ts";
 import { groupLetter } from "../../../src/report/words.ts";
 import type { WrittenFinding } from "../../../src/output/console/explore-findings.ts";
-import type { Failure } from "../../../src/runner/failures/failure.ts";
+import type { Failure } from "../../../src/examine/failure/failure.ts";
 import { countVerdicts, parseSweep, runsIn, type SweepResult } from "../../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../../src/search/sweep/statistics.ts";
 import { listFacts } from "../../../src/output/page-facts.ts";

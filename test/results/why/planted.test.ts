@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { recordText } from "../../../src/trace/text-trace.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { whySlice } from "../../../src/results/why/slice.ts";
 import type { WhyRole } from "../../../src/results/why/why-slice.ts";

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { judgeEveryExit, reconcile } from "../../../src/runner/failures/judges.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { RunResult } from "../../../src/results/result.ts";
 
 describe("two runs of one seed", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { defineProgram, defineScenario } from "../../../src/index.ts";
 import type { FaultInput, LoadedScenario } from "../../../src/lab/scenario/model.ts";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { checkAtAllSeeds, runRegressionCase } from "../../../src/search/findings/corpus.ts";
 import {
   countSeedsNeeded,

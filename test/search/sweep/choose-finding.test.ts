@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Failure } from "../../../src/runner/failures/failure.ts";
+import type { Failure } from "../../../src/examine/failure/failure.ts";
 import { chooseFinding, type SearchFinding } from "../../../src/search/sweep/shrink-failures.ts";
 
 const FAILURES = [

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ProbeSet } from "../../../src/search/sweep/probes.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 
 function probed(write: (trace: TraceWriter) => void): Readonly<Record<string, boolean>> {
   const probes = new ProbeSet(

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { createSweepPlan } from "../../../src/search/sweep/plan.ts";
 import { WorkerPool } from "../../../src/search/sweep/worker-pool.ts";
 import { createFolder, SHOP } from "../../suite/folder.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { parse } from "yaml";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import type { RunResult } from "../../../src/results/result.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runScenario, simulate } from "../../../src/index.ts";
 import { createScenario, createScripted, judge, service } from "./scenarios.ts";
-import { explainRun } from "../../../src/runner/explain-run.ts";
+import { explainRun } from "../../../src/examine/explain-run.ts";
 
 const NODES = [{ name: "db", program: "postgres" }, service("advisory-lock", {}, { after: "db" })];
 

@@ -6,8 +6,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { LinePrinter } from "../../../src/output/console/printed-lines.ts";
 import { runScenario } from "../../../src/index.ts";
 import type { Steering } from "../../../src/lab/run/extension.ts";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
-import { createOtherRuns } from "../../../src/service/runs/related-runs.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
+import { createOtherRuns } from "../../../src/examine/runs/related-runs.ts";
 import { encodeTrace } from "../../../src/trace/codec.ts";
 import { createScenario } from "./scenarios.ts";
 

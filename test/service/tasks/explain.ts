@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import { buildRequestLog, type RequestLog, type RequestStep } from "../../../src/explain/request-log.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 
 export const fixture = (name: string): string => join(import.meta.dirname, "fixtures", name);

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
 import { asFound } from "../../../src/search/findings/shrunk-file.ts";
 import { programFiles } from "../node/loader/hosted-world.ts";
 

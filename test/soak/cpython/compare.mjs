@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { runScenario } from "../../../dist/runner/run-scenario.js";
+import { runScenario } from "../../../dist/examine/examine.js";
 
 const MODULES =
   `select epoll mmap selectors os shutil socket time signal resource subprocess fcntl posix threading`.split(" ");

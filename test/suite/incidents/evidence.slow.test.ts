@@ -2,7 +2,7 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { RunExtension } from "../../../src/lab/run/extension.ts";
-import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { chooseIncidents } from "../../../src/suite/incidents/choose-incidents.ts";
 import { findIncidentBase } from "../../../src/suite/incidents/incident-base.ts";
 import { playIncidents, playWritten } from "../../../src/suite/incidents/incident-run.ts";

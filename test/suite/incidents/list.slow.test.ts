@@ -1,6 +1,8 @@
 // The rows that a scenario gets, and the moments at which they strike.
 import { describe, expect, it } from "vitest";
-import { generatePlan, runScenario, toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { generatePlan } from "../../../src/examine/draw-faults.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { project } from "../../lab/stack/project.ts";
 import { createStack, listRows, LOAD, SERVICES } from "./play.ts";
 

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { surveyScenario, toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { surveyScenario } from "../../../src/examine/discovery.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { chooseIncidents } from "../../../src/suite/incidents/choose-incidents.ts";
 import { fitRemedies } from "../../../src/suite/incidents/fit-remedies.ts";
 import { findIncidentBase, withIncidentSurvey } from "../../../src/suite/incidents/incident-base.ts";

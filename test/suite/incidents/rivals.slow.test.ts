@@ -1,7 +1,8 @@
 // The rows about two leaders, lost answers, clients that leave and deployments.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { runScenario, toLoadedScenario } from "../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../src/examine/examine.ts";
+import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
 import { listRows, LOAD } from "./play.ts";
 
 const RIVALS = join(import.meta.dirname, "rivals.mjs");

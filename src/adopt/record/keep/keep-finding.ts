@@ -9,7 +9,6 @@ import type { FinishedRun } from "../../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.ts";
 import { ScenarioError } from "../../../lab/scenario/problems.ts";
 import { checkScenario } from "../../../lab/scenario/validate.ts";
-import { identifyFailure } from "../../../runner/failures/failure.ts";
 import type { Finding } from "../../../search/shrink/finding.ts";
 import { createRerun } from "../../../runner/failures/trial.ts";
 import { plural } from "../../../text/words.ts";
@@ -19,6 +18,7 @@ import { isDistinct } from "../secrets.ts";
 import { CaseFiles, type CaseContent, type Row } from "./case-files.ts";
 import { findSecrets, isSigned, replaceSecrets, type Secret } from "./case-secrets.ts";
 import { createPublicTest, listIgnored } from "./project-files.ts";
+import { quoteFingerprint } from "../../../examine/failure/failure.ts";
 
 export interface KeepOptions {
   /** The scenario that was shrunk. */
@@ -206,7 +206,7 @@ function describeFailure({ result, trace }: Required<FinishedRun>): string {
     const { places, rows } = violation?.comparison ?? {};
     return violation === undefined && verdict !== "inconclusive" ? [] : { checker, places, answers: rows?.[0]?.values };
   });
-  return JSON.stringify([identifyFailure(result, trace), broken]);
+  return JSON.stringify([quoteFingerprint(result, trace), broken]);
 }
 
 /**

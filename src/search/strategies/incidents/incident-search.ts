@@ -13,7 +13,7 @@ import { playIncidents, playTiming } from "../../../suite/incidents/incident-run
 import { divideAmongSeeds, nameIncidentSeed, parseIncidentSeed } from "./incident-seeds.ts";
 import type { Incident } from "../../../suite/incidents/incident.ts";
 import { fitRemedies } from "../../../suite/incidents/fit-remedies.ts";
-import { blameLoad, judgeTiming } from "../../../suite/incidents/judge-timing.ts";
+import { judgeLoad, judgeTiming } from "../../../suite/incidents/judge-timing.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed, type Aim } from "../../../suite/incidents/timings.ts";
 
 export class IncidentSearch implements SearchStrategy {
@@ -54,7 +54,7 @@ export class IncidentSearch implements SearchStrategy {
     const run = await (incident
       ? playTiming(base, { incident, timing }, options)
       : playIncidents(base, this.#drawAims(seed), options));
-    const ofLoad = await blameLoad(run.trial, base, options);
+    const ofLoad = await judgeLoad(run.trial, base, options.signal);
     const trial = ofLoad === undefined ? run.trial : await this.#runWithOwnLoad(options, run.trial);
     if (incident === undefined) return trial;
     const outcome = ofLoad ?? judgeTiming(run, { base, incident: await fitRemedies(incident, trial, options) });

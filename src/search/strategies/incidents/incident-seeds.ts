@@ -1,6 +1,6 @@
 // The runs that go through the list of incidents have seeds of their own. So the numbered seeds keep their runs whatever that list has.
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
-import type { Survey } from "../../../runner/survey/survey.ts";
+import type { Survey } from "../../../survey/survey.ts";
 import { RUNS_BEFORE_INCIDENTS } from "../shares.ts";
 import { chooseSearchedIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
 import { findIncidentBase, type IncidentBase } from "../../../suite/incidents/incident-base.ts";

@@ -4,21 +4,20 @@ import type { Micros } from "../../../trace/record.ts";
 import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
 import { workloadsEnd } from "../../../lab/scenario/timeline.ts";
-import { countVoters, resolveBudget, type Budget } from "../../../runner/plans/budget.ts";
-import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../runner/plans/generate-plan.ts";
-import type { ClusterSurvey, SurveyWithCluster } from "../../../runner/survey/survey.ts";
-import { runWritten } from "../../../runner/run-scenario.ts";
+import { countVoters, resolveBudget, type Budget } from "../../../plans/budget.ts";
+import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../plans/generate-plan.ts";
+import type { ClusterSurvey, SurveyWithCluster } from "../../../survey/survey.ts";
 import { findFamily } from "../../../runner/faults/fault-family.ts";
 import { AFTER_DOUBT } from "../sites/fault-lengths.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
 import { pick } from "../../../runner/faults/pick.ts";
 import { isInShare, NEMESIS_SHARES, SHARES } from "../shares.ts";
-import { withSettledDisks, type SearchedScenario } from "../../../runner/faults/variations.ts";
-import { hasCrashed } from "../../../runner/failures/signatures.ts";
+import { withSettledDisks, type SearchedScenario } from "../../../plans/variations.ts";
+import { hasCrashed } from "../../../examine/failure/signatures.ts";
 import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import { Members } from "./members.ts";
-import { canEndLoad, LoadEnd } from "../../../runner/survey/load-end.ts";
+import { canEndLoad, LoadEnd } from "../../../survey/load-end.ts";
 import { Nemesis, RECOVERY_WAIT, type NemesisOptions } from "./nemesis.ts";
 import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
 import { canPlay, drawEpisode, needsFollower, type Episode, type Timeouts } from "./episode.ts";
@@ -34,6 +33,7 @@ import {
   withMoreLoad,
 } from "../../../runner/faults/cluster-load.ts";
 import type { RunResult } from "../../../results/result.ts";
+import { examine } from "../../../examine/examine.ts";
 
 const SECOND: Micros = 1_000_000;
 /** Stands in for the failover of a cluster that has none: the usual time limit of a call between members. */
@@ -168,7 +168,7 @@ export class ClusterSearch implements SearchStrategy {
     if (trial.result.exitCode !== 3) return trial;
     // The faults may have taken up all the time that the clients had.
     const longer = withFaultsAndMoreLoad(base, survey, { faults: trial.faults, more: AFTER_DOUBT });
-    return { ...trial, ...(await runWritten(longer, options)), written: () => longer };
+    return { ...trial, ...(await examine({ ...options, scenario: longer })), written: () => longer };
   }
 
   /** The scenario with the settings that its plan varies. The nemesis leaves services alone, so the plan's faults of those stay. */
@@ -176,8 +176,8 @@ export class ClusterSearch implements SearchStrategy {
     const template = this.#template;
     if (template.scenario.plan === undefined) return template;
     const [{ drawPlan }, { drawVariations }] = await Promise.all([
-      import("../../../runner/plans/random-plan.ts"),
-      import("../../../runner/plans/variation.ts"),
+      import("../../../plans/random-plan.ts"),
+      import("../../../plans/variation.ts"),
     ]);
     const own = drawVariations(template, seed);
     const { faultKinds } = own.scenario.catalog;
@@ -309,7 +309,7 @@ export class ClusterSearch implements SearchStrategy {
       review: (findings) => (doubtsStall ? doubtLastStall(findings, nemesis?.stalls.at(-1)) : findings),
     };
     const endLoad = (): RunHooks => (load === undefined ? {} : (end = new LoadEnd(loaded.scenario)));
-    const run = await runWritten(loaded, { ...runOptions, extensions: [endLoad, () => hooks] });
+    const run = await examine({ scenario: loaded, ...runOptions, extensions: [endLoad, () => hooks] });
     const { played = [], faults = [], stalls = [] } = nemesis ?? {};
     return {
       ...run,

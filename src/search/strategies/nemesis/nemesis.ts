@@ -6,7 +6,7 @@
 //   2.6 s   n1 loses power for 3 s         its *trigger* is the healing of that cut; the victim is the leader of that moment
 //   5.6 s   the *recovery*: nothing happens until a client's write has been answered again, and then the next episode begins
 //
-// `runner/survey` finds the cluster, and `failover.ts` measures how fast it replaces a leader. `tactics.ts` is the table of
+// `survey` finds the cluster, and `failover.ts` measures how fast it replaces a leader. `tactics.ts` is the table of
 // tactics, and `faults.ts` makes ordinary faults of a move. `cluster-search.ts` gives the nemesis a run for each of its seeds, and
 // `recovery.ts` decides whether a cluster that did not recover in time is stuck.
 import type { Phase } from "../../../sim/faults/trigger.ts";
@@ -21,9 +21,9 @@ import { pick } from "../../../runner/faults/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";
 import { findDefinition, nameNodes, shuffle, split } from "./faults.ts";
 import { countMinority, Outages, type Members } from "./members.ts";
-import { watchSetUp } from "../../../runner/survey/set-up.ts";
-import type { ClusterSurvey, Survey } from "../../../runner/survey/survey.ts";
-import type { LoadEnd } from "../../../runner/survey/load-end.ts";
+import { watchSetUp } from "../../../survey/set-up.ts";
+import type { ClusterSurvey, Survey } from "../../../survey/survey.ts";
+import type { LoadEnd } from "../../../survey/load-end.ts";
 import { ClusterWatch, type SeenStep } from "../../../runner/faults/cluster-watch.ts";
 import { FaultWriter, type Moment, type NamedFault } from "../../../runner/steering/fault-writer.ts";
 import type { Episode, Move, Timeouts } from "./episode.ts";

@@ -10,9 +10,8 @@ import { formatDuration, formatSeconds } from "../../../text/units.ts";
 import { findWorkload, listedRules } from "../../../lab/pack/lookups.ts";
 import type { RunFindings, RunHooks } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
-import { recheck } from "../../../runner/plans/generate-plan.ts";
-import type { SurveyWithCluster } from "../../../runner/survey/survey.ts";
-import { runWritten } from "../../../runner/run-scenario.ts";
+import { recheck } from "../../../plans/generate-plan.ts";
+import type { SurveyWithCluster } from "../../../survey/survey.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
 import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import { ClusterWatch } from "../../../runner/faults/cluster-watch.ts";
@@ -20,6 +19,7 @@ import type { NamedFault } from "../../../runner/steering/fault-writer.ts";
 import { split } from "./faults.ts";
 import { RECOVERY_WAIT, type Stall } from "./nemesis.ts";
 import { withFaultsAndMoreLoad } from "../../../runner/faults/cluster-load.ts";
+import { examine } from "../../../examine/examine.ts";
 
 const RECOVERY_MIN: Micros = 30_000_000;
 /** The rule judges at the first failure after its bound, so the clients go on for one more time limit. */
@@ -96,7 +96,7 @@ export async function awaitRecovery(
       return isJudged ? findings : addDoubt(findings, stall, advice);
     },
   };
-  const run = await runWritten(loaded, { ...options, extensions: [() => hooks] });
+  const run = await examine({ scenario: loaded, ...options, extensions: [() => hooks] });
   const { outcome, error, endTime } = run.result;
   const wasInTime = isServed() && endTime < deadline;
   const isExplained = outcome !== "violated" && error === undefined && (isServed() || stall.hasEnded);

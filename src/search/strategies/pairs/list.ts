@@ -2,14 +2,14 @@
 import type { Plain } from "../../../data/plain.ts";
 import type { ListStep, PinnedRound, RequestList, StepFacts } from "../../../lab/pack/request-list.ts";
 import { isStartOrder } from "../../../lab/scenario/start-order.ts";
-import { recheck } from "../../../runner/plans/generate-plan.ts";
+import { recheck } from "../../../plans/generate-plan.ts";
 import { loadList } from "../../../races/scripted-client.ts";
 import { findListRules, findListWorkload } from "../../../lab/scenario/check-list-rules.ts";
 import type { ListRuleName, ListRuleOptions } from "../../../lab/scenario/list-rules.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.ts";
 import type { Experiment } from "../../../races/experiment.ts";
 import { writeExperiment } from "../../../races/written.ts";
-import { withEvenLatency } from "../../../runner/faults/variations.ts";
+import { withEvenLatency } from "../../../plans/variations.ts";
 import type { StepRef, TestCaseRef, ExperimentRef } from "../../../races/pair-model.ts";
 import { findScenarioSecrets } from "../../../lab/secrets/scenario-secrets.ts";
 

@@ -3,10 +3,8 @@ import type { RunResult } from "../../../results/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import type { Verdict } from "../../../results/verdict.ts";
 import { buildRequestLog, type CallStep, type LoggedRequest } from "../../../explain/request-log.ts";
-import { describeEarlyEnd, analyzeInFreshRuns, type FreshOptions } from "../../../races/run-compared.ts";
-import { runReliably } from "../../../lab/run/run-reliably.ts";
+import { describeEarlyEnd, analyzeInFreshRuns, type FreshOptions } from "../../../examine/runs/compared.ts";
 import { followScript } from "../../../races/scripted-client.ts";
-import { runWritten } from "../../../runner/run-scenario.ts";
 import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
 import { LIST_RULES } from "../../../lab/scenario/list-rules.ts";
 import { findScenarioSecrets } from "../../../lab/secrets/scenario-secrets.ts";
@@ -15,8 +13,8 @@ import { isViolation } from "../../../races/compare.ts";
 import type { Observation, Analysis } from "../../../races/experiment.ts";
 import { shareLocation } from "../../../races/gaps.ts";
 import { describeWarning, formatSilencer, namePair } from "../../../races/violation.ts";
-import { createJudgedFailure } from "../../../runner/failures/signatures.ts";
-import type { JudgedFailure, Trial, TrialOptions } from "../../../runner/failures/trial.ts";
+import { createJudgedFailure, type JudgedFailure } from "../../../examine/failure/signatures.ts";
+import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import type { SearchStrategy } from "../seed.ts";
 import type { List } from "./list.ts";
 import { parsePairSeed } from "./pair-seeds.ts";
@@ -30,6 +28,9 @@ import { exitCodeOf } from "../../../lab/run/outcome.ts";
 import { asChecked } from "../../../lab/run/warnings.ts";
 import { listRunWarnings } from "../../../results/warnings.ts";
 import type { Warning } from "../../../results/warning-kinds.ts";
+import { examine } from "../../../examine/examine.ts";
+import { ONE_SIMULATION } from "../../../examine/run-spec.ts";
+import { withoutPlan } from "../../../plans/generate-plan.ts";
 
 type Options = Pick<TrialOptions, "seed" | "signal">;
 
@@ -87,7 +88,12 @@ export class PairSearch implements SearchStrategy {
   /** All scenarios of a recording get the same seeds. One without pairs for a seed counts a run that ends before its first event. */
   async #skip(seed: string): Promise<Trial> {
     const { loaded } = this.#list;
-    const { result } = await runReliably(loaded, { seed, signal: AbortSignal.abort(exitCodeOf("interrupted")) });
+    const { result } = await examine({
+      scenario: withoutPlan(loaded),
+      ...ONE_SIMULATION,
+      seed,
+      signal: AbortSignal.abort(exitCodeOf("interrupted")),
+    });
     const judgement = { result: summarize(result, []), failures: [] };
     return { result: judgement.result, family: "collisions", written: () => loaded, judgement, pairs: {} };
   }
@@ -102,8 +108,10 @@ export class PairSearch implements SearchStrategy {
         tasks: tasks.slice(ends.length),
         createJudge: this.#createJudge,
       });
-      const { result } = await runReliably(this.#list.testbedScenario, {
+      const { result } = await examine({
+        scenario: withoutPlan(this.#list.testbedScenario),
         ...options,
+        ...ONE_SIMULATION,
         extensions: [followScript(script)],
         strict: false,
       });
@@ -179,7 +187,7 @@ export class PairSearch implements SearchStrategy {
   ): Promise<JudgedFailure | undefined> {
     for (const testCase of testCases) {
       const written = this.#list.write(testCase);
-      const { result, trace } = await runWritten(written, { ...options, keepTrace: true, notesOrigins: true });
+      const { result, trace } = await examine({ scenario: written, ...options, keepTrace: true, notesOrigins: true });
       if (result.outcome !== "violated" || trace === undefined) continue;
       const { failure, identity } = createJudgedFailure(result, trace);
       const fingerprint = findSignature({ result, trace }, site) ?? failure.fingerprint;

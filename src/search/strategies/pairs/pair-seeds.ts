@@ -2,10 +2,10 @@
 import { findListRules, hasComparedStep } from "../../../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import { ScenarioError } from "../../../lab/scenario/problems.ts";
-import { findReason } from "../../../runner/failures/failure.ts";
+import { findReason } from "../../../examine/failure/failure.ts";
 import { createEmptySurvey } from "./recorded-flows.ts";
 import type { ListSurvey } from "../../../races/pair-model.ts";
-import { surveyScenario } from "../../../runner/run-scenario.ts";
+import { surveyScenario } from "../../../examine/discovery.ts";
 
 /** @returns the index of its batch; `undefined` for any other seed. */
 export function parsePairSeed(seed: string): number | undefined {

@@ -1,8 +1,7 @@
 // The survey of a list: its footprints, its noise, the validity of a rollback, and the pairs to try.
 import { hashText } from "../../../data/hash.ts";
-import { SURVEY_SEED } from "../../../runner/survey/survey.ts";
-import { describeEarlyEnd, moveInTime, type TimedScenario } from "../../../races/run-compared.ts";
-import { runReliably } from "../../../lab/run/run-reliably.ts";
+import { SURVEY_SEED } from "../../../survey/survey.ts";
+import { describeEarlyEnd, moveInTime, type TimedScenario } from "../../../examine/runs/compared.ts";
 import { followScript } from "../../../races/scripted-client.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import { ScenarioError } from "../../../lab/scenario/problems.ts";
@@ -16,6 +15,9 @@ import { List } from "./list.ts";
 import { findLag, nameBackground, SequentialRun, type StepResult } from "./sequential-run.ts";
 import type { SurveyedStep, CallFilter, ListSurvey } from "../../../races/pair-model.ts";
 import { COMMON_SHARE, findBookkeeping } from "./bookkeeping.ts";
+import { examine } from "../../../examine/examine.ts";
+import { ONE_SIMULATION } from "../../../examine/run-spec.ts";
+import { withoutPlan } from "../../../plans/generate-plan.ts";
 
 const surveys = new WeakMap<LoadedScenario, Promise<ListSurvey>>();
 
@@ -87,7 +89,13 @@ async function sendList(
   script: SequentialRun,
   { scenario, delayMs, seed }: TimedScenario & { readonly seed: string },
 ): Promise<void> {
-  const { result } = await runReliably(scenario, { seed, extensions: [followScript(script, delayMs)], strict: false });
+  const { result } = await examine({
+    scenario: withoutPlan(scenario),
+    ...ONE_SIMULATION,
+    seed,
+    extensions: [followScript(script, delayMs)],
+    strict: false,
+  });
   if (script.isWhole) return;
   const { length } = script.results;
   const problem = script.results.at(-1)?.answer.problem;

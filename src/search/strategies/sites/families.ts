@@ -1,5 +1,5 @@
 import { hashText } from "../../../data/hash.ts";
-import { SURVEY_SEED } from "../../../runner/survey/survey.ts";
+import { SURVEY_SEED } from "../../../survey/survey.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../../sim/faults/actions.ts";
 import { FAMILY_CYCLE, FAMILY_CYCLE_WITH_COLLISIONS, FAMILY_CYCLE_WITH_SESSIONS } from "../shares.ts";
 

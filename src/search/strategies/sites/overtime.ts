@@ -2,9 +2,9 @@
 import { stateRulesIn } from "../../../lab/scenario/check-states.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../../lab/scenario/model.ts";
 import { endsWithWorkloads, hasGenerator, workloadUntil } from "../../../lab/scenario/timeline.ts";
-import { findLongestLimit } from "../../../runner/plans/settling.ts";
+import { findLongestLimit } from "../../../plans/settling.ts";
 import { findWorkload } from "../../../lab/pack/lookups.ts";
-import type { Survey } from "../../../runner/survey/survey.ts";
+import type { Survey } from "../../../survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../results/result.ts";
 import { formatDuration } from "../../../text/units.ts";

@@ -1,10 +1,10 @@
 import { hashText } from "../../../data/hash.ts";
 import { ActionLimits } from "../../../runner/faults/action-limits.ts";
-import type { Site, Survey } from "../../../runner/survey/survey.ts";
+import type { Site, Survey } from "../../../survey/survey.ts";
 import type { ScenarioInput } from "../../../lab/scenario/model.ts";
 import { isOvertaking, type SearchAction, ENGINE_ACTIONS, listSearchActions } from "../../../runner/faults/actions.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../../sim/faults/actions.ts";
-import { findLateWindow, listCollisions, type SearchedScenario } from "../../../runner/faults/variations.ts";
+import { findLateWindow, listCollisions, type SearchedScenario } from "../../../plans/variations.ts";
 import type { Micros } from "../../../trace/record.ts";
 
 /** The moment at which a contested call is held. */

@@ -1,18 +1,18 @@
 // One run of the search at sites. It depends only on its seed and on the survey.
 import { Rng } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { Budget } from "../../../runner/plans/budget.ts";
-import { isServiceStack } from "../../../runner/survey/fault-permissions.ts";
-import { recheck, withoutPlan, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
-import { withTimeToSettle } from "../../../runner/plans/settling.ts";
-import type { Survey } from "../../../runner/survey/survey.ts";
+import type { Budget } from "../../../plans/budget.ts";
+import { isServiceStack } from "../../../survey/fault-permissions.ts";
+import { recheck, withoutPlan, withoutWrittenFaults } from "../../../plans/generate-plan.ts";
+import { withTimeToSettle } from "../../../plans/settling.ts";
+import type { Survey } from "../../../survey/survey.ts";
 import { NO_FAULT } from "../../../lab/checkers/checker.ts";
 import type { RunHooks, Steering } from "../../../lab/run/extension.ts";
 import { adviseOnListing } from "../../../lab/run/listed-rules.ts";
-import { runWritten, type Surveyed } from "../../../runner/run-scenario.ts";
+import type { Surveyed } from "../../../examine/discovery.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Problem } from "../../../lab/scenario/problems.ts";
-import { findReason } from "../../../runner/failures/failure.ts";
+import { findReason } from "../../../examine/failure/failure.ts";
 import { pickFamily, type FamilyRun } from "./families.ts";
 import { leasesView } from "../../../service/leases.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
@@ -24,15 +24,11 @@ import { ActionLimits } from "../../../runner/faults/action-limits.ts";
 import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
-import {
-  hasPassed,
-  withEvenLatency,
-  withSettledDisks,
-  withWindow,
-  type SearchedScenario,
-} from "../../../runner/faults/variations.ts";
+import { hasPassed } from "../../../examine/without.ts";
+import { withEvenLatency, withSettledDisks, withWindow, type SearchedScenario } from "../../../plans/variations.ts";
 import { isInShare, SHARES } from "../shares.ts";
 import { findOvertime, isMissedAfterLoad, withOvertime } from "./overtime.ts";
+import { examine } from "../../../examine/examine.ts";
 
 export interface SearchTrial extends Trial {
   readonly family: SearchFamily;
@@ -137,7 +133,7 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
     };
     const views = strategy.next?.some(isAtHolder) === true ? [leasesView] : [];
     const extensions = strategy.actions.length > 0 ? [() => ({ addsFaults: true, views, connect, review })] : [];
-    const run = await runWritten(loaded, { ...options, extensions });
+    const run = await examine({ scenario: loaded, ...options, extensions });
     const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
     const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];
     const faults = [...(loaded.input.faults ?? []), ...hits.map(({ fault }) => fault)];
@@ -159,8 +155,8 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
     if (plan === undefined && !isPlanned)
       return { base: template, limits: new ActionLimits(template.scenario, survey), hasPlan: false };
     const [{ drawPlan }, { drawVariations }] = await Promise.all([
-      import("../../../runner/plans/random-plan.ts"),
-      import("../../../runner/plans/variation.ts"),
+      import("../../../plans/random-plan.ts"),
+      import("../../../plans/variation.ts"),
     ]);
     const own = drawVariations(template, seed);
     const base = isPlanned ? drawPlan(own, seed, this.#budget, survey) : withoutPlan(own);

@@ -1,10 +1,10 @@
 // Chooses the faults of one run. A tactic aims at one kind of bug, and takes a share of the runs of each family that has a target
 // for it. All other runs spread their faults over the targets of their family.
-import type { NodeSurvey } from "../../../runner/survey/survey.ts";
+import type { NodeSurvey } from "../../../survey/survey.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { isSession } from "../../../runner/survey/survey.ts";
+import { isSession } from "../../../survey/survey.ts";
 import { HANG_DISK, HOLD_CALLER, RESET_ALL, type SearchAction } from "../../../runner/faults/actions.ts";
 import type { FamilyRun } from "./families.ts";
 import { drawLongestPause, drawLongFault, type LongFault } from "./fault-lengths.ts";

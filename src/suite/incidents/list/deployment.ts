@@ -4,7 +4,7 @@
 // first, each usual replica is then replaced on its own machine, and the extra replica stops last.
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { nameExtra } from "../../../lab/scenario/nodes.ts";
-import type { SearchedScenario } from "../../../runner/faults/variations.ts";
+import type { SearchedScenario } from "../../../plans/variations.ts";
 import { GRACE } from "../../../sim/faults/process/outage.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../text/units.ts";

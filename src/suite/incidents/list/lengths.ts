@@ -1,9 +1,9 @@
 // The lengths of incidents, from the timers and locks that a survey has seen.
 import type { IncidentLength } from "../../../lab/pack/incident-kind.ts";
-import type { Site, Survey } from "../../../runner/survey/survey.ts";
+import type { Site, Survey } from "../../../survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
-import type { SearchedScenario } from "../../../runner/faults/variations.ts";
+import type { SearchedScenario } from "../../../plans/variations.ts";
 import { shortSeconds } from "../../../text/words.ts";
 
 const SECOND: Micros = 1_000_000;

@@ -1,14 +1,14 @@
 // The built-in incidents of a scenario: each row of the tables in this folder and in the packs, for each subject that it fits.
 import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
-import type { Site } from "../../../runner/survey/survey.ts";
+import type { Site } from "../../../survey/survey.ts";
 import type { FaultAction } from "../../../sim/faults/actions.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../../text/units.ts";
 import { listWords } from "../../../text/words.ts";
 import type { SearchAction } from "../../../runner/faults/actions.ts";
 import { ActionLimits } from "../../../runner/faults/action-limits.ts";
-import type { SearchedScenario } from "../../../runner/faults/variations.ts";
+import type { SearchedScenario } from "../../../plans/variations.ts";
 import { formatLength, type Incident } from "../incident.ts";
 import { CLUSTER_ROWS } from "./cluster-rows.ts";
 import { CONTROLLER_ROW, DEPENDENCY_ROWS } from "./dependency-rows.ts";

@@ -2,7 +2,7 @@
 import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { listFirstIds } from "../../../lab/scenario/nodes.ts";
-import type { Survey } from "../../../runner/survey/survey.ts";
+import type { Survey } from "../../../survey/survey.ts";
 import { isService } from "../../../lab/scenario/services.ts";
 
 /** Nodes that replace each other. */

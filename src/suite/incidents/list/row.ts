@@ -3,7 +3,7 @@ import type { IncidentKind, IncidentLength, IncidentParts, IncidentRemedies } fr
 import type { Draft } from "../../../lab/pack/incident.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Incident, Prelude } from "../incident.ts";
-import type { Site } from "../../../runner/survey/survey.ts";
+import type { Site } from "../../../survey/survey.ts";
 
 export interface Row<Subject>
   extends

@@ -11,12 +11,12 @@ import {
   type ServiceGroup,
   type Site,
   type Survey,
-} from "../../../runner/survey/survey.ts";
+} from "../../../survey/survey.ts";
 import { GRACE } from "../../../sim/faults/process/outage.ts";
 import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
-import type { SearchedScenario } from "../../../runner/faults/variations.ts";
+import type { SearchedScenario } from "../../../plans/variations.ts";
 import { findBriefPause, findLengths, outlastFailover, outlastTakeover, type Lengths } from "./lengths.ts";
 import { listReplicas, nameNodes, type Replicas } from "./replicas.ts";
 import type { Subject } from "./row.ts";

@@ -5,7 +5,7 @@ import type { ScenarioInput } from "../../../../src/lab/scenario/model.ts";
 import { maskRecords } from "../../../../src/catalog/find-secrets.ts";
 import { buildPageContent } from "../../../../src/report/model/page-content.ts";
 import { isHeartbeatType } from "../../../../src/report/words.ts";
-import { runScenario } from "../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
 import { emptyProject, isUnreachable, linkPackages, type Ended } from "../../../e2e/npm.ts";
 import { faultline, testFolder } from "../../../e2e/run-cli.ts";
 

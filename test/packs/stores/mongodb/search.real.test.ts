@@ -2,7 +2,7 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../../src/cli/scenario-files.ts";
-import { toLoadedScenario } from "../../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../../src/examine/run-spec.ts";
 import { runReliably } from "../../../../src/lab/run/run-reliably.ts";
 import { followScript } from "../../../../src/races/scripted-client.ts";
 import { List } from "../../../../src/search/strategies/pairs/list.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { createCatalog } from "../../../../src/catalog/catalog.ts";
-import { runScenario } from "../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
 import type { ScenarioInput } from "../../../../src/lab/scenario/model.ts";
 import type { Call } from "../../../../src/trace/calls/call.ts";
 import { CallTracker } from "../../../../src/trace/calls/tracker.ts";

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { loadFile } from "../../../../src/cli/scenario-files.ts";
-import { regeneratePlan } from "../../../../src/runner/run-scenario.ts";
-import { toLoadedScenario } from "../../../../src/runner/run-scenario.ts";
+import { regeneratePlan } from "../../../../src/examine/draw-faults.ts";
+import { toLoadedScenario } from "../../../../src/examine/run-spec.ts";
 import { findPostgres } from "../../../../src/packs/stores/postgres/host/programs.ts";
 import { testFolder } from "../../../e2e/run-cli.ts";
 import { createScenario, type Setup } from "./database.ts";

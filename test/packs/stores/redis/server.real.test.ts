@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { runScenario } from "../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
 import { faultlineInProcess } from "../../../e2e/in-process.ts";
 import { testFolder } from "../../../e2e/run-cli.ts";
 import { hasServer } from "../../../hosts/threaded/installed.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { Statement as MysqlStatement } from "../../../../src/packs/stores/mysql/protocol/statement.ts";
 import { Statement as PostgresStatement } from "../../../../src/packs/stores/postgres/protocol/statement.ts";
-import { runScenario } from "../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
 import { hasServer } from "../../../hosts/threaded/installed.ts";
 import { MYSQL, POSTGRES } from "./awkward-statements.ts";
 

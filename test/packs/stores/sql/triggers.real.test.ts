@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { toLoadedScenario } from "../../../../src/runner/run-scenario.ts";
+import { toLoadedScenario } from "../../../../src/examine/run-spec.ts";
 import { tryPairs } from "../../../races/shop.ts";
 
 const SCHEMA = `CREATE TABLE accounts (id int PRIMARY KEY, balance int);

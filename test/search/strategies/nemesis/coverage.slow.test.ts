@@ -1,7 +1,8 @@
 // What the survey sees, what the first runs of a search try, and what becomes of a finding when little time is left.
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { runWritten, surveyScenario } from "../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
+import { surveyScenario } from "../../../../src/examine/discovery.ts";
 import { judgeEveryExit } from "../../../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../../../src/search/shrink/finding.ts";
 import { ClusterSearch } from "../../../../src/search/strategies/nemesis/cluster-search.ts";
@@ -90,7 +91,7 @@ describe("a cluster with a leader", () => {
     expect(held.startedAt).toBeLessThan(pause.startedAt);
     expect(held.stoppedAt).toBeGreaterThan(pause.stoppedAt);
     expect(result.outcome).toBe("holds");
-    expect((await runWritten(written(), { seed: "1" })).result.digest).toBe(result.digest);
+    expect((await runScenario(written(), { seed: "1" })).result.digest).toBe(result.digest);
   });
 
   it.each(["pauses", "delays", "losses", "mixed"])("gets no such messages without %s", async (family) => {

@@ -5,9 +5,10 @@ import { exploreReport } from "../../../../src/output/console/explore-report.ts"
 import { measureFailover } from "../../../../src/runner/faults/failover.ts";
 import { ClusterSearch } from "../../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../../src/search/strategies/seed.ts";
-import type { SurveyWithCluster } from "../../../../src/runner/survey/survey.ts";
-import { withTimeToSettle } from "../../../../src/runner/plans/settling.ts";
-import { runWritten, surveyScenario } from "../../../../src/runner/run-scenario.ts";
+import type { SurveyWithCluster } from "../../../../src/survey/survey.ts";
+import { withTimeToSettle } from "../../../../src/plans/settling.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
+import { surveyScenario } from "../../../../src/examine/discovery.ts";
 import { searchPlans } from "../../../../src/search/search-plans.ts";
 import { assignRun, NEMESIS_SHARES } from "../../../../src/search/strategies/shares.ts";
 import { createStrategy } from "../../../../src/search/strategies/strategies.ts";
@@ -108,7 +109,7 @@ describe("the survey", () => {
 it("infers from a whole run who led when", async () => {
   const rest = "faults: [{ kind: kill, node: n1, at: 3s, for: 3s }]";
   const loaded = await load(cluster("MODE: refuses", { rest, workload: "until: 9s" }));
-  const { trace } = await runWritten(loaded, { seed: "1", keepTrace: true });
+  const { trace } = await runScenario(loaded, { seed: "1", keepTrace: true });
   const { evidence, spans } = inferLeaders(trace!, ["n1", "n2", "n3"])!;
   const leadersAt = (time: number) =>
     spans.filter(({ from, to }) => from.time <= time && time <= to.time).map(({ node }) => node);
@@ -158,7 +159,7 @@ describe("the nemesis", () => {
       expect(played.size).toBeGreaterThanOrEqual(30);
       expect(search.tactics.filter(({ name }) => !played.has(name))).toEqual([]);
       for (const { result, written } of trials)
-        expect((await runWritten(written(), { seed: result.seed })).result.digest, result.seed).toBe(result.digest);
+        expect((await runScenario(written(), { seed: result.seed })).result.digest, result.seed).toBe(result.digest);
     },
   );
 
@@ -343,7 +344,7 @@ describe("recovery", () => {
 
     it("is violated with the clients of an http history, and replays", async () => {
       const { result, written } = await searchOnce(overHttp(STUCK, "n"));
-      const again = (await runWritten(written(), { seed: "1" })).result;
+      const again = (await runScenario(written(), { seed: "1" })).result;
       expect(again.digest).toBe(result.digest);
       expect(again.verdicts.find(({ violation }) => violation)?.checker).toBe("majority-serves");
     });
@@ -380,7 +381,7 @@ describe("a fault at a step of any program", () => {
     ["a part of a line", "{ after: n print *follower, nth: 2 }", "print now follower"],
   ])("starts at %s", async (_, at, trigger) => {
     const rest = `faults: [{ kind: kill, at: ${at}, for: 100ms }]`;
-    const { trace } = await runWritten(await load(cluster("MODE: refuses", { rest, workload: "until: 2s" })), {
+    const { trace } = await runScenario(await load(cluster("MODE: refuses", { rest, workload: "until: 2s" })), {
       seed: "1",
       keepTrace: true,
     });
@@ -390,7 +391,7 @@ describe("a fault at a step of any program", () => {
 
   it("keeps the datagram from leaving if the fault ends its sender", async () => {
     const rest = "faults: [{ kind: kill, at: { before: n1 -> n3 message ask }, for: 1s }]";
-    const { trace, result } = await runWritten(await load(cluster("", { rest, workload: "until: 2s" })), {
+    const { trace, result } = await runScenario(await load(cluster("", { rest, workload: "until: 2s" })), {
       seed: "1",
       keepTrace: true,
     });

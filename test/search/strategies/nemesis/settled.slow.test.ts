@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { findHarshness } from "../../../../src/runner/failures/harshness.ts";
-import { runWritten, surveyScenario } from "../../../../src/runner/run-scenario.ts";
+import { findHarshness } from "../../../../src/plans/harshness.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
+import { surveyScenario } from "../../../../src/examine/discovery.ts";
 import { ClusterSearch } from "../../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../../src/search/strategies/seed.ts";
-import type { ClusterSurvey } from "../../../../src/runner/survey/survey.ts";
+import type { ClusterSurvey } from "../../../../src/survey/survey.ts";
 import { project } from "../../../lab/stack/project.ts";
 
 const { load, run } = project({
@@ -74,14 +75,14 @@ describe("the load of a search", () => {
     const { result, written } = await play("power of all nodes");
     const { time } = result.verdicts.find(({ checker }) => checker === "linearizable")!.violation!;
     expect(result.faults.some(({ startedAt }) => startedAt > time)).toBe(true);
-    expect((await runWritten(written(), { seed: "1" })).result.digest).toBe(result.digest);
+    expect((await runScenario(written(), { seed: "1" })).result.digest).toBe(result.digest);
   });
 
   it("has a burst of writes for a leader that is cut off", async () => {
     const { result, written } = await (await openSearch(store("")))("burst of writes");
     expect(result.outcome).toBe("holds");
     expect(result.counts.info + result.counts.fail).toBeGreaterThan(200);
-    expect((await runWritten(written(), { seed: "1" })).result.digest).toBe(result.digest);
+    expect((await runScenario(written(), { seed: "1" })).result.digest).toBe(result.digest);
   });
 
   it("gives http steps the clients and the final reads of register", async () => {
@@ -89,7 +90,7 @@ describe("the load of a search", () => {
     const { result, written } = await play("power of all nodes");
     expect(written().input.workload).toMatchObject([{ generator: "register", clients: 6 }]);
     expect(result.verdicts.find(({ checker }) => checker === "linearizable")?.verdict).toBe("violated");
-    expect((await runWritten(written(), { seed: "1" })).result.digest).toBe(result.digest);
+    expect((await runScenario(written(), { seed: "1" })).result.digest).toBe(result.digest);
   });
 });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { FaultInput, ScenarioInput } from "../../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../../src/lab/scenario/validate.ts";
 import { createCatalog } from "../../../../src/catalog/catalog.ts";
-import { runScenario } from "../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
 
 const run = join(import.meta.dirname, "programs/ends.cjs");
 const NODES = [

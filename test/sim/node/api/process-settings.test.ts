@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { runScenario } from "../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../src/examine/examine.ts";
 import { programFiles, worldOf } from "../loader/hosted-world.ts";
 
 async function printAt(date: string): Promise<unknown[]> {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../../../../src/runner/run-scenario.ts";
+import { runScenario } from "../../../../../src/examine/examine.ts";
 import type { DiskEffect } from "../../../../../src/sim/disk/disk-effect.ts";
 import { programFiles, worldOf, type HostedWorld } from "../../loader/hosted-world.ts";
 

@@ -6,7 +6,7 @@ import { maskRecords } from "../../../../../src/catalog/find-secrets.ts";
 import { loadFile } from "../../../../../src/cli/scenario-files.ts";
 import { writeRun } from "../../../../../src/report/write-run.ts";
 import { buildPageContent } from "../../../../../src/report/model/page-content.ts";
-import { explainRun } from "../../../../../src/runner/explain-run.ts";
+import { explainRun } from "../../../../../src/examine/explain-run.ts";
 import { formatAccount } from "../../../../explain/screen.ts";
 import { runFile, runStack, type Ran } from "../../../../packs/http/stack.ts";
 

@@ -1,0 +1,50 @@
+import { describe, expect, it } from "vitest";
+import { generatePlan } from "../../src/examine/draw-faults.ts";
+import { runScenario } from "../../src/examine/examine.ts";
+import { createProject, PAY } from "../search/services.ts";
+
+const { load } = createProject();
+
+async function faultsOf(yaml: string, seeds: number) {
+  const loaded = await load(yaml);
+  const plans = [];
+  for (let seed = 1; seed <= seeds; seed++) plans.push((await runScenario(loaded, { seed: `${seed}` })).result.faults);
+  return plans;
+}
+
+describe("a plan for programs without roles", () => {
+  it("is never empty, and each of its faults acts, on two nodes too", async () => {
+    const plans = await faultsOf(
+      `nodes: [{ run: ./peers.mjs, count: 2, env: { PEERS: "{peers}" } }]\nplan: {}\nduration: 18s`,
+      12,
+    );
+    expect(plans.filter((faults) => faults.length === 0)).toEqual([]);
+    expect(plans.flat().filter(({ touched }) => touched === 0)).toEqual([]);
+    expect(plans.flat().map(({ kind }) => kind)).toEqual(expect.arrayContaining(["pause", "crash"]));
+  });
+
+  it("ends no client, one-off node, stub or store", async () => {
+    const loaded = await load(`
+      nodes:
+        - ${PAY}
+        - { name: cache, program: redis }
+        - { name: migrate, run: ./migrate.mjs, after: pay }
+        - { name: api, run: ./shop.mjs, after: migrate }
+      workload: [{ run: ./buyer.mjs, after: api }]
+      plan: { kinds: [kill, crash, restart] }`);
+    for (let seed = 1; seed <= 10; seed++) {
+      const { input } = await generatePlan(loaded, `${seed}`);
+      expect(new Set(input.faults?.map((fault) => "node" in fault && fault.node))).toEqual(new Set(["api"]));
+    }
+  });
+
+  it.each(["{ run: ./idle.mjs, count: 3 }", "{ program: ha-node, count: 3 }"])(
+    "stays in its window: %s",
+    async (nodes) => {
+      const loaded = await load(`nodes: [${nodes}]\nplan: { window: [2s, 10s] }\nduration: 45s`);
+      for (let seed = 1; seed <= 20; seed++)
+        for (const { at, until = at } of (await generatePlan(loaded, `${seed}`)).scenario.faults)
+          expect([Number(at) >= 2e6, Number(until) <= 10e6]).toEqual([true, true]);
+    },
+  );
+});
