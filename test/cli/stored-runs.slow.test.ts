@@ -63,7 +63,7 @@ describe("faultline diff", () => {
 
   it("gives the first record in which two runs part, with both values, exit 1", async () => {
     const out = written();
-    expect(await diff.run({ ...args, first: at("a"), second: at("b", 2), json: true, once: false })).toBe(1);
+    expect(await diff.run({ ...args, first: at("a"), second: at("b", 2), json: true })).toBe(1);
     expect(out.stderr).toContain("seed: 1 → 2\n");
     const [, record = "", first = "", second = ""] =
       /first divergence: record (\d+)\n {2}- (.*)\n {2}\+ (.*)\n/.exec(out.stderr) ?? [];
@@ -119,7 +119,7 @@ describe("faultline diff", () => {
 describe("faultline replay", () => {
   it("tells as JSON whether it is the same run, and people on stderr", async () => {
     const out = written();
-    expect(await replay.run({ path: at("b", 2), report: false, reports: root, json: true })).toBe(0);
+    expect(await replay.run({ path: at("b", 2), report: false, reports: root, json: true, once: false })).toBe(0);
     expect(JSON.parse(out.stdout)).toMatchObject({ isSame: true, result: { seed: "2", exitCode: 0 } });
     expect(out.stderr).toContain("the same run");
   });
