@@ -28,7 +28,7 @@ export function parseCallPattern(text: string): CallPattern | undefined {
  * matches `GET /a?b`. The case of the first word is ignored. `/:name` matches one segment of a path.
  */
 export function createCallMatcher({ from, to, operation }: CallPattern, names: NodeNames): CallMatcher {
-  const source = toSource(upperFirstWord(operation)).replace(/\/:[A-Za-z_]\w*/g, "/[^/ ?]+?");
+  const source = toSource(upperFirstWord(operation));
   const start = new RegExp(`^${source}(?:$|[ ?])`, "s");
   const isCaller = createNodeMatcher(from, names);
   const isServer = createNodeMatcher(to, names);
@@ -77,9 +77,16 @@ export function createNodeMatcher(name: string, names: NodeNames): (node: string
   };
 }
 
+const NAMED_SEGMENT = /\/:[A-Za-z_]\w*/;
+
 /** A part between two stars takes its first match for good. Otherwise the time to fail doubles with each star. */
 function toSource(text: string): string {
-  const parts = text.split(/\*+/).map((part) => RegExp.escape(part));
+  const parts = text.split(/\*+/).map((part) =>
+    part
+      .split(NAMED_SEGMENT)
+      .map((literal) => RegExp.escape(literal))
+      .join("/[^/ ?]+?"),
+  );
   const toPart = (part: string, i: number): string =>
     i === parts.length - 1 ? `.*${part}` : `(?=(.*?${part}))(?:\\${i})`;
   return parts.map((part, i) => (i === 0 ? part : toPart(part, i))).join("");
