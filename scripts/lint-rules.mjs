@@ -2,7 +2,7 @@
 
 const ASK_A_PORT = "Take time, timers and random numbers from a port.";
 
-/** Transcendental functions are the implementation's own: `pow` differs in its last bits between Node.js 22 and 24. */
+/** The language leaves the last bit of these functions open, and it differs between versions of V8 and between processors. */
 const UNSTABLE_MATH = "random|pow|exp|expm1|log|log1p|log2|log10|cbrt|hypot|a?(sin|cos|tan)h?|atan2";
 
 /** Matches `object.name`, `object["name"]` and `const { name } = object`. `names` is a regular expression. */
@@ -22,7 +22,7 @@ const REAL_WORLD = {
 
 const UNSTABLE_SYNTAX = {
   "BinaryExpression[operator='**'], AssignmentExpression[operator='**=']":
-    "`**` gives other bits on Node.js 22 than on 24.",
+    "The last bit of `**` differs between versions of V8 and between processors.",
   ForInStatement: "for-in also visits inherited keys. Use Object.keys.",
   "MemberExpression[property.name=/^(localeCompare$|toLocale)/]": "This depends on the machine. Order by code unit.",
 };

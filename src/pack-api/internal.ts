@@ -72,6 +72,7 @@ export { crc32 } from "../ports/crc32.ts";
 export { plural } from "../text/words.ts";
 export { nearest } from "../text/nearest.ts";
 export { byCodeUnit } from "../data/plain.ts";
+export { decodeUtf8, encodeUtf8 } from "../data/utf8.ts";
 export { hashText } from "../data/hash.ts";
 export { decodeText } from "../lab/scenario/decode-text.ts";
 export { Interner } from "../trace/interner.ts";

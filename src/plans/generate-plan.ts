@@ -2,7 +2,7 @@ import { Rng } from "../sim/kernel/rng.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { isStartOrder } from "../lab/scenario/start-order.ts";
+import { listStartOrder } from "../lab/scenario/start-order.ts";
 
 /** The members of a small cluster boot within this time, ms. */
 const STAGGER_MS = 40;
@@ -28,7 +28,7 @@ export function withoutWrittenFaults(loaded: LoadedScenario): LoadedScenario {
   const { plan, explore, faults = [], expect = [] } = loaded.input;
   if (plan !== undefined || explore !== undefined || faults.length + expect.length === 0) return loaded;
   const checked = checkScenario(
-    { ...loaded.input, faults: faults.filter(isStartOrder), expect: [] },
+    { ...loaded.input, faults: listStartOrder(loaded.input), expect: [] },
     loaded.scenario.catalog,
   );
   return checked.loaded === undefined ? loaded : withSource(loaded, checked.loaded);
@@ -41,8 +41,8 @@ export function withoutWrittenFaults(loaded: LoadedScenario): LoadedScenario {
 export function withStaggeredBoots(loaded: LoadedScenario, seed: string): LoadedScenario {
   const { input } = loaded;
   const total = input.nodes.filter(runsCommand).reduce((sum, { count = 1 }) => sum + count, 0);
-  const statesTimes = input.nodes.some(({ stagger }) => stagger !== undefined) || input.faults?.some(isStartOrder);
-  if (total < 2 || statesTimes === true || input.snapshot === true) return loaded;
+  const statesTimes = input.nodes.some(({ stagger }) => stagger !== undefined) || listStartOrder(input).length > 0;
+  if (total < 2 || statesTimes || input.snapshot === true) return loaded;
   const random = new Rng(seed).open("search/boots");
   const free = Array.from({ length: Math.max(total, STAGGER_MS) }, (_, ms) => `${ms}ms`);
   const draw = (): string => free.splice(random.integer(0, free.length - 1), 1)[0] as string;

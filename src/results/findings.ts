@@ -12,7 +12,7 @@ export const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
 
 /** True if the run was ended because a program cannot start. Its last lines are the whole explanation, so it needs no further run. */
 export function isHopelessStart({ verdicts }: Pick<RunResult, "verdicts">): boolean {
-  return verdicts.some(({ violation }) => violation?.facts?.["isHopelessStart"] === true);
+  return verdicts.some(({ violation }) => violation?.facts?.isHopelessStart === true);
 }
 
 /** The part of a finding's `found` that its reports read. */

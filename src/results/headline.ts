@@ -73,7 +73,7 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
         : `${program} failed: "${truncateWords(fitLine(said, 64), 64)}"`;
     case "no-failed-exit": {
       // An error that the process printed long before its end is not its cause.
-      const printed = facts?.["isOutputOld"] === true ? undefined : findRootError(listLastLines(message));
+      const printed = facts?.isOutputOld === true ? undefined : findRootError(listLastLines(message));
       const root = violation.crash?.message ?? printed ?? said;
       return `${nodes[0] ?? program} ${withSignalName(observed)}${root === undefined ? "" : `: "${truncateWords(root, ROOT_MAX)}"`}`;
     }

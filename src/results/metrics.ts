@@ -213,16 +213,6 @@ export function formatNumber(value: number): string {
   return Number.isInteger(value) ? formatCount(value) : String(Number(value.toPrecision(4)));
 }
 
-/** `unserved 62 requests, downtime 31.000 s (GET /quote), recovery 27.000 s` */
-export function formatMetrics(metrics: Metrics): string {
-  const parts = Object.entries(metrics).flatMap(([name, measured]) =>
-    measured === undefined
-      ? []
-      : `${name} ${formatMeasurement(measured)}${measured.of === undefined ? "" : ` (${measured.of})`}`,
-  );
-  return parts.join(", ");
-}
-
 /** The label of a measurement is a user's text, which may have a secret. */
 export function withoutLabels(metrics: Metrics): Metrics {
   const entries = Object.entries(metrics) as [string, Measurement][];

@@ -14,6 +14,26 @@ export type VerdictKind = "holds" | "violated" | "inconclusive" | "not-exercised
 /** The `reason` of a rule that has not opted in to live runs. */
 export const NOT_CHECKED_LIVE = "not checked in a live run";
 
+/** The facts of a violation on which the choice of the main failure, its explanation and the shrinker depend. */
+export interface ViolationTraits {
+  /** Work has stopped, or a state never came. */
+  readonly isStall?: boolean;
+  /** A request got a server error or no answer. After a crash, that is only a symptom. */
+  readonly isUnserved?: boolean;
+  /** Two nodes do the work of one leader. */
+  readonly isDoubling?: boolean;
+  /** The work or the state that the rule waited for was never seen in this run. */
+  readonly isSilenced?: boolean;
+  /** A program could not start at all. */
+  readonly isHopelessStart?: boolean;
+  /** The quoted output is from long before the exit, so it does not name the error. */
+  readonly isOutputOld?: boolean;
+  /** The run ended before the usual time for a recovery had passed. */
+  readonly isCutShort?: boolean;
+  /** The rule saved time on its further runs, so a finding must be judged again in full. */
+  readonly isProvisional?: boolean;
+}
+
 /** Violation found by a checker, as data. */
 export interface Violation {
   /** The first offending record. */
@@ -34,7 +54,7 @@ export interface Violation {
   readonly related?: readonly RecordId[];
   /** The events that led to it, in the order of the run, if the rule knows them. The summary then shows these. */
   readonly steps?: readonly ViolationStep[];
-  readonly facts?: Fields;
+  readonly facts?: Fields & ViolationTraits;
   /** The last output of its nodes, in the order of the run. The run adds it; absent if they printed nothing. */
   readonly lines?: readonly PrintedLine[];
   /** Of `serializable` and `atomic`: this outcome beside those that are allowed. */

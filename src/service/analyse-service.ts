@@ -25,7 +25,7 @@ import { stopHopelessStart } from "./failures/hopeless-start.ts";
 import { inferTargets } from "./inferred-targets.ts";
 import { outageMeter, type OutageMeter } from "./outages/meter.ts";
 import { promiseJudge } from "./promises/promise-rules.ts";
-import type { JudgedRun } from "./runs/judged-run.ts";
+import type { EndedRun } from "./runs/ended-run.ts";
 import type { EndedWorld } from "./runs/long-run.ts";
 import { OpenWorld } from "./runs/open-world.ts";
 import { workMeter, type WorkMeter } from "./units/work-meter.ts";
@@ -33,7 +33,7 @@ import { isService } from "../lab/scenario/services.ts";
 
 export interface ServiceOptions {
   /** Makes the further runs that rules ask for. Without it, they judge by this run alone. */
-  readonly createOtherRuns?: ((run: JudgedRun) => OtherRuns) | undefined;
+  readonly createOtherRuns?: ((run: EndedRun) => OtherRuns) | undefined;
   /** {@link OtherRuns.confirmedRules} */
   readonly confirmedRules?: readonly string[] | undefined;
   /** Lost and repeated work that an earlier timing of the same incident has shown. It needs no second control run, nor the whole wait. */

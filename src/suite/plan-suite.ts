@@ -3,7 +3,7 @@ import { listScenarioNotes } from "../lab/run/asides.ts";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { describeCommandServices } from "../lab/scenario/services.ts";
-import { isStartOrder } from "../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../lab/scenario/start-order.ts";
 import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import { measureFailover } from "../runner/faults/failover.ts";
 import { surveyScenario, type Surveyed } from "../examine/discovery.ts";
@@ -78,7 +78,7 @@ export async function planSuite(
 /** Random faults change with the code, so their costs cannot be compared, and they get no row. */
 function planWrittenRow(loaded: LoadedScenario): PlannedRow[] {
   const { faults = [], plan, found } = loaded.input;
-  if ((plan ?? found) !== undefined || faults.every(isStartOrder)) return [];
+  if ((plan ?? found) !== undefined || listTestedFaults(loaded.input).length === 0) return [];
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const conditions = { load: describeLoad(loaded.scenario), faults: describeFaults(faults) };
   const title = describeWrittenFaults(loaded);

@@ -199,7 +199,7 @@ async function runPart(
     (await identifyFailures(run.trial, { written, known, signal, isAimed: incident?.ways !== undefined }));
   const failed = { ...finish({ failures }), failureKey };
   if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
-  if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
+  if (result.verdicts.some(({ violation }) => violation?.facts?.isProvisional === true))
     return runPart(loaded, { ...job, confirmed: [] }, watch);
   if (base !== undefined) {
     const ofLoad = await judgeLoad(run.trial, base, signal);

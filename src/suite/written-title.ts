@@ -1,7 +1,7 @@
 // The title of the row that runs a scenario's own faults, such as `n1 is isolated for 6 s`. It is made before any run, so it has
 // the targets as they are written. Like any title, it has names of nodes and amounts, but no text that could be a secret.
 import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
-import { isStartOrder } from "../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../lab/scenario/start-order.ts";
 import { createNarration } from "../sim/faults/words.ts";
 import { parseDuration } from "../text/units.ts";
 import { plural } from "../text/words.ts";
@@ -15,8 +15,8 @@ const NAMED_MAX = 2;
 /** The keys whose texts are our own words, or stand in no sentence about the effect. */
 const HARMLESS_KEYS = ["kind", "shape", "id", "at", "when", "until"];
 
-export function describeWrittenFaults({ input: { faults = [] }, scenario }: LoadedScenario): string {
-  const texts = faults.flatMap((fault) => (isStartOrder(fault) ? [] : describeFault(fault, scenario)));
+export function describeWrittenFaults({ input, scenario }: LoadedScenario): string {
+  const texts = listTestedFaults(input).flatMap((fault) => describeFault(fault, scenario));
   const distinct = [...new Set(texts)];
   const named = distinct.slice(0, distinct.length > NAMED_MAX ? 1 : NAMED_MAX);
   const more = texts.length - named.length;

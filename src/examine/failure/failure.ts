@@ -169,7 +169,7 @@ export function quoteFingerprint(result: RunResult, trace: Trace): string {
   const error = first === undefined ? undefined : findError(result, first);
   const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
   // Work that stops is easier to understand than work that never begins, so shrinking keeps its first success.
-  const place = first?.facts?.["isSilenced"] === true ? "from the start" : error?.place;
+  const place = first?.facts?.isSilenced === true ? "from the start" : error?.place;
   return [fingerprintOf(result, trace), place ?? "", maskNumbers(words).replace(/#(?:\W+#)+/g, "#")].join("\n");
 }
 

@@ -10,7 +10,7 @@ import {
   type EndedWorld,
 } from "../../service/runs/long-run.ts";
 import { analyseService } from "../../service/analyse-service.ts";
-import type { JudgedRun } from "../../service/runs/judged-run.ts";
+import type { EndedRun } from "../../service/runs/ended-run.ts";
 import type { runReliably } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -38,11 +38,11 @@ interface LongRunOptions extends Pick<RunHooks, "connect"> {
 }
 
 export class LongRuns {
-  readonly #run: JudgedRun;
+  readonly #run: EndedRun;
   readonly #cache: RunCache;
   readonly #start: typeof runReliably;
 
-  constructor(run: JudgedRun, cache: RunCache, start: typeof runReliably) {
+  constructor(run: EndedRun, cache: RunCache, start: typeof runReliably) {
     this.#start = start;
     this.#run = run;
     this.#cache = cache;

@@ -32,7 +32,7 @@ import { USUAL } from "../../service/outages/usual.ts";
 import { LEARNED_WORK } from "../../service/units/learn.ts";
 import { USUAL_WRITES } from "../../service/serving/standbys.ts";
 import { analyseService } from "../../service/analyse-service.ts";
-import type { JudgedRun } from "../../service/runs/judged-run.ts";
+import type { EndedRun } from "../../service/runs/ended-run.ts";
 import { takeTurn } from "./queue.ts";
 
 const FOLLOWED_TASKS = {};
@@ -52,12 +52,12 @@ function listCommonReadings(): Reading<TraceListener, unknown>[] {
 }
 
 /** For the rules of a run that is being judged, and so has the turn. */
-export function createOtherRuns(run: JudgedRun): OtherRuns {
+export function createOtherRuns(run: EndedRun): OtherRuns {
   return new RelatedRuns(run, runReliably);
 }
 
 /** For a caller outside any run. Each further run waits for its turn. */
-export function openRelatedRuns(run: JudgedRun): RelatedRuns {
+export function openRelatedRuns(run: EndedRun): RelatedRuns {
   return new RelatedRuns(run, (loaded, options) => takeTurn(() => runReliably(loaded, options)));
 }
 
@@ -65,11 +65,11 @@ export function openRelatedRuns(run: JudgedRun): RelatedRuns {
 export class RelatedRuns implements OtherRuns {
   readonly confirmedRules: readonly string[];
   readonly #longRuns: LongRuns;
-  readonly #run: JudgedRun;
+  readonly #run: EndedRun;
   readonly #cache: RunCache;
   readonly #start: typeof runReliably;
 
-  constructor(run: JudgedRun, start: typeof runReliably) {
+  constructor(run: EndedRun, start: typeof runReliably) {
     this.#run = run;
     this.#start = start;
     this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });

@@ -187,7 +187,7 @@ function findServiceSteps(
   { service, control }: { readonly service: Explanation | undefined; readonly control: RecordedRun | undefined },
 ): ServiceSteps | undefined {
   const violation = verdict.violation as Violation;
-  if (violation.facts?.["isDoubling"] === true) return explainSecondLeader(run, violation);
+  if (violation.facts?.isDoubling === true) return explainSecondLeader(run, violation);
   if (violation.steps !== undefined) return isStall(verdict) ? explainStall(run, violation, control) : undefined;
   if (service?.pattern !== undefined) return undefined;
   const hasPeers = (node: string): boolean => run.isOwnCode(node) && run.topology.listPeers(node).length > 0;

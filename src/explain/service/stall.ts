@@ -18,7 +18,7 @@ const BUCKETS = 60;
 
 /** True if a rule has failed because something did not happen. */
 export function isStall({ violation }: Verdict): boolean {
-  return violation?.facts?.["isStall"] === true;
+  return violation?.facts?.isStall === true;
 }
 
 /**

@@ -118,7 +118,7 @@ export class ObserveWatch implements TraceListener, RunHooks {
     // Such a rule fails without any line only if the patterns match in the run without faults.
     const missing = stateRulesIn(this.#scenario).flatMap(({ rule: { kind, name, wanted } }) =>
       kind === "eventually" &&
-      verdicts.some(({ checker, violation }) => checker === name && violation?.facts?.["isSilenced"] === true)
+      verdicts.some(({ checker, violation }) => checker === name && violation?.facts?.isSilenced === true)
         ? Object.keys(wanted).map(familyOf)
         : [],
     );

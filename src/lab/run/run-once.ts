@@ -33,7 +33,7 @@ import type { AnalysisExtension, RunAnalysis } from "./analysis.ts";
 import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
 import { createResult } from "./run-result.ts";
-import { accountFor, type Account, type Purpose } from "./simulations.ts";
+import { withTally, type Tally, type Purpose } from "./simulations.ts";
 
 export interface RunOnceOptions extends AssembleOptions {
   /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
@@ -65,14 +65,10 @@ export interface FinishedRun {
  */
 export function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
   const { purpose = "run", seed } = options;
-  return accountFor({ purpose, seed }, (account) => simulateAndJudge(loaded, options, account));
+  return withTally({ purpose, seed }, (tally) => simulateAndJudge(loaded, options, tally));
 }
 
-async function simulateAndJudge(
-  loaded: LoadedScenario,
-  options: RunOnceOptions,
-  account: Account,
-): Promise<FinishedRun> {
+async function simulateAndJudge(loaded: LoadedScenario, options: RunOnceOptions, tally: Tally): Promise<FinishedRun> {
   const { scenario } = loaded;
   const { seed, signal, onWrongAssumption, analysis: extension = scenario.catalog.analysis.extension } = options;
   const analysisHooks = extension(scenario);
@@ -85,17 +81,17 @@ async function simulateAndJudge(
   if (guard !== undefined) listeners.push(guard);
 
   const onTime = (now: Micros): void => {
-    account.reportProgress();
+    tally.reportProgress();
     options.onTime?.(now);
   };
   const run = await assemble(scenario, { ...options, listeners, onTime }, analysisHooks);
-  account.clock = run.kernel;
+  tally.clock = run.kernel;
   const analysis = analysisHooks.begin(run, { seed, signal, onWrongAssumption, isLive: options.pacer !== undefined });
   let result: RunResult;
   let trace: Trace | undefined;
   try {
     const error = await runToEnd(run, { duration: scenario.duration, analysis, signal, guard });
-    account.endTime = run.kernel.now;
+    tally.endTime = run.kernel.now;
     const sized = run.hooks.find((hook) => "rewrite" in hook)?.rewrite?.(run.kernel.now) ?? loaded;
     const timing = { startedAt: startedAt.toISOString(), wallMs: Date.now() - startedAt.getTime() };
     if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();

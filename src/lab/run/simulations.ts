@@ -44,7 +44,8 @@ export interface SimulationWatcher {
   readonly onEnd?: (simulation: EndedSimulation) => void;
 }
 
-export class Account {
+/** The progress and the CPU time of one simulation. */
+export class Tally {
   /** The kernel of the simulation, once it has one. */
   clock: { readonly now: Micros } = { now: 0 };
   nestedCpuMs = 0;
@@ -70,7 +71,7 @@ export class Account {
 const readCpuUsage = process.cpuUsage.bind(process);
 const watchers = new Set<SimulationWatcher>();
 /** The simulations that are under way, the innermost last. */
-const open: Account[] = [];
+const open: Tally[] = [];
 
 /** @returns the function that ends the watch. */
 export function watchSimulations(watcher: SimulationWatcher): () => void {
@@ -93,20 +94,20 @@ export function listOpenSimulations(): Simulation[] {
   return open.map(({ simulation }) => simulation);
 }
 
-export async function accountFor<Value>(
+export async function withTally<Value>(
   label: Omit<Simulation, "now">,
-  simulate: (account: Account) => Promise<Value>,
+  simulate: (tally: Tally) => Promise<Value>,
 ): Promise<Value> {
-  const account = new Account(label);
+  const tally = new Tally(label);
   const cpuMsBefore = readCpuMs();
-  open.push(account);
+  open.push(tally);
   try {
-    account.reportProgress();
-    return await simulate(account);
+    tally.reportProgress();
+    return await simulate(tally);
   } finally {
     const cpuMs = readCpuMs() - cpuMsBefore;
-    open.splice(open.indexOf(account), 1);
-    announceEnd({ ...account.simulation, cpuMs: cpuMs - account.nestedCpuMs });
+    open.splice(open.indexOf(tally), 1);
+    announceEnd({ ...tally.simulation, cpuMs: cpuMs - tally.nestedCpuMs });
     const outer = open.at(-1);
     if (outer !== undefined) outer.nestedCpuMs += cpuMs;
     outer?.reportProgress();

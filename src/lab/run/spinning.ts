@@ -5,7 +5,7 @@ import { formatSeconds } from "../../text/units.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { assemble, type AssembleOptions } from "./assemble.ts";
 import { isOwnStack, placeOf, programFrames } from "./stack-frames.ts";
-import { accountFor } from "./simulations.ts";
+import { withTally } from "./simulations.ts";
 
 /** Profiling times for code in an endless loop, real ms. On a busy machine the first can end before the loop begins. */
 const LOOKS_MS = [1_000, 4_000];
@@ -80,8 +80,8 @@ async function look(
   });
   const sampler = new StackSampler();
   sampler.start();
-  const thrown = await accountFor({ purpose: "diagnosis", seed: options.seed }, (account) => {
-    account.clock = kernel;
+  const thrown = await withTally({ purpose: "diagnosis", seed: options.seed }, (tally) => {
+    tally.clock = kernel;
     return kernel.run(scenario.duration);
   }).catch((error: unknown) => error);
   const seen = sampler.stop(LAST_MS);

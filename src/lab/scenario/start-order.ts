@@ -7,3 +7,17 @@ export function isStartOrder({ kind, at, until, for: length, since }: FaultInput
   if (since === "ready") return false;
   return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
 }
+
+interface WithFaults {
+  readonly faults?: readonly FaultInput[] | undefined;
+}
+
+/** The faults that only order the start. A run "without faults" keeps them. */
+export function listStartOrder({ faults = [] }: WithFaults): FaultInput[] {
+  return faults.filter(isStartOrder);
+}
+
+/** The faults that a run tests: all but the late starts. */
+export function listTestedFaults({ faults = [] }: WithFaults): FaultInput[] {
+  return faults.filter((fault) => !isStartOrder(fault));
+}

@@ -13,6 +13,7 @@ import { isBatchPath, readJsonPath } from "../../trace/calls/json-path.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
 import { listProtocolSecrets } from "./websocket/protocols.ts";
+import { decodeUtf8 } from "../../data/utf8.ts";
 
 /** Bytes of a response's body after which its details take no more. */
 const BODY_MAX = 8_192;
@@ -20,10 +21,6 @@ const BODY_MAX = 8_192;
 /** The start of a request's body in which its ids are sought, and a field of JSON with a short text or an integer. */
 const ID_BYTES_MAX = 400;
 const SCALAR_FIELD = /"(\w{1,40})"\s*:\s*(?:"([^"\\]{1,64})"|(\d{1,20})(?=\s*[,}]))/g;
-
-function decodeUtf8(bytes: string): string {
-  return /[\x80-\xff]/.test(bytes) ? Buffer.from(bytes, "latin1").toString() : bytes;
-}
 
 function decodeSegment(segment: string | undefined): string | undefined {
   try {

@@ -1,5 +1,5 @@
 // Text in the character set that a Content-Type names, with the labels of the Encoding Standard.
-import { encodeUtf8 } from "./wire.ts";
+import { encodeUtf8 } from "../../data/utf8.ts";
 
 /** Bytes 0x80 to 0x9F of windows-1252, which some versions of Node.js decode as control characters. */
 const WINDOWS_1252 = "€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";

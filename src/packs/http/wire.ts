@@ -29,15 +29,6 @@ const REASONS: Readonly<Record<number, string>> = {
   503: "Service Unavailable",
   504: "Gateway Timeout",
 };
-const NOT_ASCII = /[\u0080-\uffff]/;
-
-export function encodeUtf8(text: string): string {
-  return NOT_ASCII.test(text) ? Buffer.from(text, "utf8").toString("latin1") : text;
-}
-
-export function decodeUtf8(bytes: string): string {
-  return NOT_ASCII.test(bytes) ? Buffer.from(bytes, "latin1").toString("utf8") : bytes;
-}
 
 export function formatHead(startLine: string, headers: HeaderList): string {
   let head = `${startLine}\r\n`;

@@ -1,8 +1,8 @@
 // The HTTP side of `smtp-stub`, from which a step keeps a link or a token.
 import { unescape } from "node:querystring";
 import type { Request, Response } from "../http/server-connection.ts";
-import { decodeUtf8, encodeUtf8 } from "../http/wire.ts";
 import type { Mail } from "./mail.ts";
+import { decodeUtf8, encodeUtf8 } from "../../data/utf8.ts";
 
 const FILTERS = ["to", "subject", "link"];
 const ANCHOR = /<a\s(?:[^<>]*?\s)?href\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s>]+))/gi;

@@ -1,6 +1,6 @@
 // Reads a message as its recipient sees it: MIME parts (RFC 2045 and 2046) and encoded words (RFC 2047).
 import { decodeText } from "../http/charsets.ts";
-import { decodeUtf8 } from "../http/wire.ts";
+import { decodeUtf8 } from "../../data/utf8.ts";
 
 export interface Envelope {
   readonly from: string;

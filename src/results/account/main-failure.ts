@@ -36,8 +36,8 @@ function listPrimaryVerdicts(result: RunResult): ViolatedVerdict[] {
   );
   const isSymptom = ({ checker, violation }: ViolatedVerdict): boolean => {
     if (CRASH_RULES.includes(checker) || violation.time < Math.min(...crashes)) return false;
-    if (violation.facts?.["isStall"] === true || FAILURE_RULES.test(checker)) return true;
-    return checker === "clients-succeed" && /^5\d\d\b|no answer/.test(violation.observed);
+    const { isStall = false, isUnserved = false } = violation.facts ?? {};
+    return isStall || isUnserved || FAILURE_RULES.test(checker);
   };
   return verdicts.filter((verdict) => !isSymptom(verdict));
 }

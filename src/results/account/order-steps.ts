@@ -1,5 +1,6 @@
 // The one place that orders and shortens the steps of an account, whichever explanation they come from.
 import { byMoment, isInference, type AccountStep } from "../cluster-explanation.ts";
+import { sentence } from "../../text/words.ts";
 
 const STEPS_MAX = 6;
 
@@ -15,19 +16,16 @@ export function orderSteps(given: readonly AccountStep[]): AccountStep[] {
   while (steps.length > STEPS_MAX) {
     const costs = steps.slice(1).map((step, i) => findCost(steps[i] as AccountStep, step));
     const cost = Math.min(...costs);
-    // A fact and an inference never share a sentence. If nothing else can be joined, the inference goes.
+    // A fact and an inference never share a step. If nothing else can be joined, the inference goes.
     if (cost >= Number.MAX_VALUE && steps.some(isInference)) {
       steps.splice(steps.findIndex(isInference), 1);
       continue;
     }
     const at = costs.indexOf(cost);
     const [a, b] = steps.slice(at, at + 2) as [AccountStep, AccountStep];
-    const next = b.text.replace(/^(The|Messages|Links|Connections|From|While|Without|Each|A|After|At|In) /, (word) =>
-      word.toLowerCase(),
-    );
     steps.splice(at, 2, {
       ...a,
-      text: `${a.text.replace(/\.$/, "")}; then ${next}`,
+      text: `${sentence(a.text)} ${b.text}`,
       marks: [...a.marks, ...b.marks],
       evidence: {
         kind: a.evidence?.kind ?? "fact",

@@ -46,7 +46,7 @@ import type { TestScript, TestStep } from "../../results/test-script.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
-import type { JudgedRun } from "../../service/runs/judged-run.ts";
+import type { EndedRun } from "../../service/runs/ended-run.ts";
 import type { StartRun } from "../../examine/runs/runs.ts";
 
 const FAILURE_TEXT_MAX = 200;
@@ -132,7 +132,7 @@ export class ScriptRun {
   }
 
   /** Further runs are made from the written scenario, because the script runs only once. */
-  readonly #createOtherRuns = (run: JudgedRun): OtherRuns => {
+  readonly #createOtherRuns = (run: EndedRun): OtherRuns => {
     const { loaded = run.loaded } = checkScenario(this.#parts?.writer.written, this.#loaded.scenario.catalog);
     // A script that still awaits a step would wake up in a world that goes on.
     const hasEnded = this.#parts?.turns.end !== undefined;

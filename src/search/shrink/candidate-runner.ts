@@ -40,7 +40,7 @@ export interface CandidateOptions {
   readonly isThorough?: boolean;
 }
 
-export interface JudgedRun {
+export interface CandidateRun {
   readonly loaded: LoadedScenario;
   readonly run: Required<FinishedRun>;
   readonly failures: readonly JudgedFailure[];
@@ -51,7 +51,7 @@ export interface JudgedRun {
 /** A scenario that fails as the original does, and from which shrinking begins. */
 export interface Start {
   readonly input: ScenarioInput;
-  readonly judged: JudgedRun;
+  readonly judged: CandidateRun;
   readonly target: JudgedFailure;
   /** True if it lacks only faults that cannot have mattered. */
   readonly isTrimmed?: boolean;
@@ -103,7 +103,7 @@ export class CandidateRunner {
   readonly #options: CandidateOptions;
   /** Many candidates share one control. */
   #controls: RunCache | undefined;
-  readonly #evidence = new WeakMap<JudgedRun, Evidence>();
+  readonly #evidence = new WeakMap<CandidateRun, Evidence>();
 
   constructor(written: LoadedScenario, aim: Aim, options: CandidateOptions) {
     this.aim = aim;
@@ -118,7 +118,7 @@ export class CandidateRunner {
   }
 
   /** @param judged  A run with the failure. */
-  findEvidence(judged: JudgedRun): Evidence {
+  findEvidence(judged: CandidateRun): Evidence {
     const failedAt = this.select(judged)?.failure.time ?? judged.run.result.endTime;
     const evidence = this.#evidence.get(judged) ?? collectEvidence(judged.loaded.scenario, judged.run, failedAt);
     this.#evidence.set(judged, evidence);
@@ -129,7 +129,7 @@ export class CandidateRunner {
   async run(
     input: ScenarioInput,
     { signal, isWhole = false }: { readonly signal?: AbortSignal | undefined; readonly isWhole?: boolean } = {},
-  ): Promise<JudgedRun | undefined> {
+  ): Promise<CandidateRun | undefined> {
     const { seed, judge, searched } = this.#options;
     const { rule, ignored } = this.aim;
     const { loaded } = checkScenario(input, this.#written.scenario.catalog);
@@ -150,18 +150,18 @@ export class CandidateRunner {
     return judgeRun(loaded, await createRerun(seed, signal, aimed)(loaded), { judge, rerun, ignored });
   }
 
-  select({ failures }: JudgedRun): JudgedFailure | undefined {
+  select({ failures }: CandidateRun): JudgedFailure | undefined {
     return failures.find(({ failure }) => failure.fingerprint === this.aim.signature);
   }
 
   /** True if a candidate has become too small: its report would not show the failure, or it would be inconclusive after a fix. */
-  isTooSmall(judged: JudgedRun): boolean {
+  isTooSmall(judged: CandidateRun): boolean {
     if (isCutShort(judged) && !this.aim.isCutShort) return true;
     return judged.isWhole && lacksOperations(judged) && !this.aim.lacksOperations;
   }
 
   /** The failure of a candidate, unless its reference shows that the candidate itself is at fault. */
-  async confirm(judged: JudgedRun): Promise<JudgedFailure | undefined> {
+  async confirm(judged: CandidateRun): Promise<JudgedFailure | undefined> {
     const { searched, signal } = this.#options;
     const failure = signal?.aborted === true ? undefined : this.select(judged);
     if (failure === undefined || searched === undefined || hasAnomaly(judged.run.result)) return failure;
@@ -185,7 +185,7 @@ export class CandidateRunner {
   }
 
   /** Drops the faults that began after the failure. That hardly ever loses it, so it is done even if the time is over. */
-  async dropLateFaults(original: JudgedRun, { identity, failure }: JudgedFailure): Promise<Start | undefined> {
+  async dropLateFaults(original: CandidateRun, { identity, failure }: JudgedFailure): Promise<Start | undefined> {
     const { input } = this.#written;
     const { faults = [] } = input;
     const late = original.run.result.faults.filter(({ startedAt }) => startedAt < 0 || startedAt > failure.time);
@@ -267,18 +267,18 @@ async function judgeRun(
   loaded: LoadedScenario,
   run: Required<FinishedRun>,
   { judge, rerun, ignored }: { readonly judge: Judge; readonly rerun: Rerun; readonly ignored: readonly string[] },
-): Promise<JudgedRun> {
+): Promise<CandidateRun> {
   const verdicts = run.result.verdicts.filter(({ checker }) => !ignored.includes(checker));
   const trial = { ...run, result: { ...run.result, verdicts }, written: () => loaded };
   return { loaded, run, failures: (await judge.judge(trial, rerun)).failures, isWhole: true };
 }
 
-function isCutShort({ run }: JudgedRun): boolean {
-  return run.result.verdicts.some(({ violation }) => violation?.facts?.["isCutShort"] === true);
+function isCutShort({ run }: CandidateRun): boolean {
+  return run.result.verdicts.some(({ violation }) => violation?.facts?.isCutShort === true);
 }
 
 /** True if a workload's own rules find too little to judge. */
-function lacksOperations({ loaded: { scenario }, run }: JudgedRun): boolean {
+function lacksOperations({ loaded: { scenario }, run }: CandidateRun): boolean {
   const generated = scenario.workload.filter(hasGenerator);
   const rules = generated.flatMap(({ kind }) => findWorkload(scenario, kind).rules ?? []).map(({ name }) => name);
   return run.result.verdicts.some(({ checker, verdict }) => verdict === "inconclusive" && rules.includes(checker));

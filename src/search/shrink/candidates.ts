@@ -2,7 +2,7 @@
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { withCallShifted } from "./weaken.ts";
 
 /** The shrinker, as a step that proposes candidates sees it. */
@@ -26,8 +26,8 @@ export const REPEATS_MIN = 8;
 export const HISTORY_MIN = 2_000_000;
 
 /** True if many faults repeat one error at one site, so that their number is the cause. */
-export function isRepetition({ faults = [] }: ScenarioInput): boolean {
-  const sites = faults.filter((fault) => !isStartOrder(fault)).map(nameRepeatable);
+export function isRepetition(input: ScenarioInput): boolean {
+  const sites = listTestedFaults(input).map(nameRepeatable);
   return sites.length >= REPEATS_MIN / 2 && new Set(sites).size === 1 && sites[0] !== "";
 }
 
@@ -43,7 +43,7 @@ export function atNthCall(fault: FaultInput, nth: number): FaultInput {
 
 /** The scenario with only the faults that decide when its nodes start. */
 export function withoutFaults(input: ScenarioInput): ScenarioInput {
-  return withFaults(input, (input.faults ?? []).filter(isStartOrder));
+  return withFaults(input, listStartOrder(input));
 }
 
 /** 1, 2, … below a count, at most six of them. */

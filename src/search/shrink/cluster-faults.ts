@@ -7,7 +7,7 @@
 //
 // A later stage tries the single faults again with other timings.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import type { Micros } from "../../trace/record.ts";
 import { withoutPowerLoss } from "../../plans/harshness.ts";
 import { withoutFaults } from "./candidates.ts";
@@ -62,7 +62,7 @@ export async function retryClusterFaults(trials: Trials): Promise<void> {
 /** The control for the trials without a fault: does the failure also vanish if only the timing changes? */
 async function shiftFaults({ current, tryShifted }: Trials): Promise<void> {
   const { input, evidence } = current();
-  if (listRemovable(input).length < 2) return;
+  if (listTestedFaults(input).length < 2) return;
   for (const timing of RETRIES.slice(1)) if (!(await tryShifted(removeFaults(input, [], { evidence, timing })))) return;
 }
 
@@ -104,7 +104,7 @@ async function removeEachEpisode({ current, tryFewer, isTried }: Trials): Promis
 function listEpisodes(input: ScenarioInput, { of }: Evidence): Episode[] {
   const episodes: FaultInput[][] = [];
   let end = -Infinity;
-  for (const fault of listRemovable(input).sort((a, b) => of(a).from - of(b).from)) {
+  for (const fault of listTestedFaults(input).sort((a, b) => of(a).from - of(b).from)) {
     if (of(fault).from > end + EPISODE_GAP) episodes.push([]);
     episodes.at(-1)?.push(fault);
     end = Math.max(end, of(fault).to);
@@ -162,7 +162,7 @@ async function removeSingleFaults(
   for (;;) {
     const { input, evidence } = current();
     const { of } = evidence;
-    const faults = listRemovable(input);
+    const faults = listTestedFaults(input);
     // Without any fault, there is no other timing to try.
     if (faults.length === 1) {
       await tryFewer(withoutFaults(input), "no fault");
@@ -178,10 +178,6 @@ async function removeSingleFaults(
     const others = faults.filter((other) => other !== fault);
     await tryFewer(removeFaults(input, [fault], { evidence, timing }), `faults ${nameFaults(others)}`);
   }
-}
-
-function listRemovable({ faults = [] }: ScenarioInput): FaultInput[] {
-  return faults.filter((fault) => !isStartOrder(fault));
 }
 
 function nameFaults(faults: readonly FaultInput[]): string {

@@ -4,7 +4,7 @@ import { isServiceStack } from "../../survey/fault-permissions.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { fingerprintOf } from "../../examine/failure/failure.ts";
 import { nameGeneratedFaults } from "../../plans/generated-faults.ts";
 import type { Disruption } from "../../plans/harshness.ts";
@@ -24,7 +24,7 @@ import {
   openRunner,
   type Aim,
   type CandidateOptions,
-  type JudgedRun,
+  type CandidateRun,
   type Start,
 } from "./candidate-runner.ts";
 import { listLostPaths } from "./losses.ts";
@@ -151,8 +151,8 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   };
 }
 
-function isProvisional({ run }: JudgedRun): boolean {
-  return run.result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true);
+function isProvisional({ run }: CandidateRun): boolean {
+  return run.result.verdicts.some(({ violation }) => violation?.facts?.isProvisional === true);
 }
 
 interface Beginning {
@@ -190,7 +190,7 @@ async function runTrials(
   let best = start.judged;
   let shrinks = earlier?.shrinks ?? 0;
   /** The candidates since `best` that failed in the same way. The shrinker keeps one of them, or none. */
-  const failed = new Map<ScenarioInput, JudgedRun>();
+  const failed = new Map<ScenarioInput, CandidateRun>();
   const shrunk = await shrink({
     input: start.input,
     target: toCandidateFailure(target),
@@ -258,8 +258,8 @@ function findReduction(
 }
 
 /** True if the cause of a failure is established. */
-export function areAllNeeded({ faults = [] }: ScenarioInput, needs: readonly string[] = []): boolean {
-  return faults.every((fault) => isStartOrder(fault) || needs.includes(fault.id ?? ""));
+export function areAllNeeded(input: ScenarioInput, needs: readonly string[] = []): boolean {
+  return listTestedFaults(input).every(({ id = "" }) => needs.includes(id));
 }
 
 function countFaults({ faults = [] }: ScenarioInput): number {

@@ -1,6 +1,6 @@
 // The shrinker's test of whether a failure needs a fault, for services and for clusters.
 import type { FaultInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 
 /** A failure that may vanish by chance must do so in so many runs without a fault. */
 const RUNS_OF_DOUBT = 3;
@@ -41,7 +41,7 @@ export function listNeeded(
   faults: readonly FaultInput[],
   { runsWithout, isSteady }: { readonly runsWithout: Readonly<Record<string, number>>; readonly isSteady: boolean },
 ): string[] {
-  const isOneEnough = isSteady || faults.filter((fault) => !isStartOrder(fault)).length === 1;
+  const isOneEnough = isSteady || listTestedFaults({ faults }).length === 1;
   return Object.entries(runsWithout).flatMap(([id, runs]) => (isOneEnough || runs >= RUNS_OF_DOUBT ? id : []));
 }
 

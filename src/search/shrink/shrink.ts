@@ -1,7 +1,7 @@
 // Reduces a failing scenario in the stages of `SHRINK_STAGES`, for as long as it fails in the same way. The progress is plain data, so
 // shrinking can take turns with a search. `necessity.ts` decides which faults the failure needs, which a finding stores as `found.needs`.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { isStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { hashText } from "../../data/hash.ts";
 import { isRepetition, withFaults, withoutFaults, type Reducer } from "./candidates.ts";
 import { aimAlone, aimAtRecovery, aimPairs, dropShifting, keepOneSite, weakenFaults } from "./change-faults.ts";
@@ -293,7 +293,7 @@ class Shrinker implements Reducer {
   }
 
   async #dropFaults(): Promise<void> {
-    const faults = (this.best.faults ?? []).filter((fault) => !isStartOrder(fault));
+    const faults = listTestedFaults(this.best);
     if (faults.length === 0 || (await this.#tryFewer(withoutFaults(this.best), "no fault"))) return;
     await ddmin(faults, (kept) => {
       if (kept.length === 0) return Promise.resolve(false);

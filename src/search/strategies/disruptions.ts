@@ -3,7 +3,7 @@
 // The classes are coarse on purpose. A leader that misses its replacement fails after a cut, a pause and a delay alike, and must
 // still be one finding.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { isStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { FaultKinds } from "../../sim/faults/registry.ts";
 import { byCodeUnit } from "../../data/plain.ts";
@@ -33,8 +33,10 @@ const REFUSALS = ["disk-full", "disk-fsync-fails"];
 const BOOT_US: Micros = 250_000;
 
 /** Sorted, and without repetitions. */
-export function listDisruptions({ faults = [], explore }: ScenarioInput, kinds: FaultKinds): Disruption[] {
-  const hasRestart = faults.some((fault) => !isStartOrder(fault) && [...RESTARTS, "crash"].includes(fault.kind));
+export function listDisruptions(input: ScenarioInput, kinds: FaultKinds): Disruption[] {
+  const { explore } = input;
+  const faults = listTestedFaults(input);
+  const hasRestart = faults.some((fault) => [...RESTARTS, "crash"].includes(fault.kind));
   const classify = (fault: FaultInput): Disruption[] | Disruption | undefined => {
     // A member whose disk refuses writes only fails to take part, until it starts again from that disk.
     if (REFUSALS.includes(fault.kind) && !hasRestart) return "silence";
@@ -42,7 +44,7 @@ export function listDisruptions({ faults = [], explore }: ScenarioInput, kinds: 
     if (family === "power-loss") return explore?.writeBack === false ? ["bootstrap", "power-loss"] : "power-loss";
     return RESTARTS.includes(fault.kind) ? "restart" : OF_FAMILY[family];
   };
-  const all = faults.flatMap((fault) => (isStartOrder(fault) ? [] : (classify(fault) ?? [])));
+  const all = faults.flatMap((fault) => classify(fault) ?? []);
   return [...new Set(all)].sort(byCodeUnit);
 }
 

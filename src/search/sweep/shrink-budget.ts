@@ -6,7 +6,7 @@ import { RunIndex, type SweepPlan } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import type { SearchFinding } from "./shrink-failures.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 
 /** A service's retries are a part of its polishing. */
@@ -24,7 +24,7 @@ export function countShrinkRuns({ disruptions, records }: Failure, stage: Shrink
 
 /** The single fault of an incident is its cause already, so further trials could only make it a little shorter. */
 export function limitShrinkRuns(failure: Failure, input: ScenarioInput | undefined, stage: ShrinkStage): number {
-  const faults = input?.faults?.filter((fault) => !isStartOrder(fault));
+  const faults = input && listTestedFaults(input);
   const isPlain = parseTimingSeed(failure.seed) !== undefined && faults?.length === 1;
   return Math.min(countShrinkRuns(failure, stage), isPlain ? RUNS_OF_SINGLE_FAULT : Infinity);
 }

@@ -1,5 +1,5 @@
 // The findings of a search: for each failure signature, one of its runs, shrunk and explained.
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { recheck, withoutWrittenFaults } from "../../plans/generate-plan.ts";
 import type { Survey } from "../../survey/survey.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
@@ -89,7 +89,7 @@ function mayBeSimpler({ family = "mixed", disruptions }: Failure, finding: Searc
   const { faults = [] } = finding.input;
   if (compareFamilies(family, finding.family) >= 0) return false;
   if (disruptions === undefined) return faults.length > 0;
-  const hasSeveralFaults = faults.filter((fault) => !isStartOrder(fault)).length > 1;
+  const hasSeveralFaults = listTestedFaults({ faults }).length > 1;
   return hasSeveralFaults && isExplained(disruptions, finding.state?.causes ?? []);
 }
 
@@ -183,7 +183,7 @@ export async function shrinkRun(
   const finding = await shrinkFailure(written, settings);
   if (finding === undefined) return undefined;
   onExplain?.();
-  const faults = finding.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
+  const faults = listTestedFaults(finding.input);
   const family =
     faults.length > 0
       ? findFamily(faults, loaded.scenario.catalog.faultKinds)

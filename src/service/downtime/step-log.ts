@@ -61,7 +61,7 @@ class Step {
   endsBy: Micros = Infinity;
 }
 
-export class StepLog {
+export class LoadLog {
   readonly #gap: Micros;
   readonly #steps = new Map<string, Step>();
   /** By the names of operations. */

@@ -29,6 +29,8 @@ const NO_FAULT_ON_THE_WAY: Assumption = {
 
 /** The answers of a server or a proxy that has no routes yet. */
 const NOT_YET_SERVING = /^(404|502|503)\b/;
+/** What a client records for a server error, or for a request without an answer. */
+const UNSERVED = /^5\d\d\b|no answer/;
 /** A client with the usual rate of 1/s sends its first request within this time. */
 const FIRST_REQUEST_MAX: Micros = 2_000_000;
 
@@ -308,12 +310,14 @@ function describeFailure(
   { id, time, node, fields: { message, expected, observed } }: PointRecord,
   why = "",
 ): Violation {
+  const answer = textOf(observed ?? message);
   return {
     record: id,
     time,
     nodes: [node],
     message: textOf(message) + why,
     expected: textOf(expected) || "the expected answer",
-    observed: textOf(observed ?? message),
+    observed: answer,
+    ...(UNSERVED.test(answer) && { facts: { isUnserved: true } }),
   };
 }

@@ -1,7 +1,7 @@
 // What the clients of one workload have got.
 import type { Micros } from "../../trace/record.ts";
 import type { LoadFacts } from "../../lab/checkers/facts.ts";
-import { StepLog, type BegunOperation, type LoadHistory } from "../downtime/step-log.ts";
+import { LoadLog, type BegunOperation, type LoadHistory } from "../downtime/step-log.ts";
 import { isFailure, nameReply, type Attempt } from "./attempt.ts";
 import { Demand } from "./demand.ts";
 
@@ -18,7 +18,7 @@ export interface FailureSeries {
 export class Load {
   readonly facts: LoadFacts;
   readonly demand: Demand;
-  readonly steps: StepLog;
+  readonly steps: LoadLog;
   /** By {@link nameReply}. */
   readonly failures = new Map<string, FailureSeries>();
   readonly failedAttempts: Pick<Attempt, "begunAt" | "time">[] = [];
@@ -32,7 +32,7 @@ export class Load {
   constructor(facts: LoadFacts) {
     this.facts = facts;
     this.demand = new Demand(facts);
-    this.steps = new StepLog(facts.period / facts.clients.length);
+    this.steps = new LoadLog(facts.period / facts.clients.length);
   }
 
   onFault(time: Micros): void {

@@ -7,7 +7,7 @@ import { checkScenario } from "../../lab/scenario/validate.ts";
 import { withFaultIds } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { isStartOrder, listStartOrder } from "../../lab/scenario/start-order.ts";
 import { isService } from "../../lab/scenario/services.ts";
 
 /** The seed of every baseline, so that all runs of a scenario share one. */
@@ -61,7 +61,7 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     ...omit(input, [...UNUSED_KEYS, "$schema", "name", "nodes", "faults", "workload", "duration", "script"]),
     name: "baseline",
     nodes,
-    faults: input.faults?.filter(isStartOrder) ?? [],
+    faults: listStartOrder(input),
     ...(workload && { workload }),
     ...(input.script && { script: keepRequests(input.script) }),
     ...(input.duration !== undefined && { duration: roundUp(findBaselineEnd(scenario)) }),

@@ -7,7 +7,7 @@ import v8 from "node:v8";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { TaskStepType } from "../../trace/tasks/steps.ts";
 import { createHiddenField } from "./hidden-field.ts";
-import { Link, type LinkedStep, type StepLog } from "./step-log.ts";
+import { Link, type LinkedStep, type TaskStepLog } from "./step-log.ts";
 
 /** The position of running code. Code that a socket calls has no step. */
 export interface Cursor {
@@ -39,7 +39,7 @@ const NOWHERE: Cursor = { step: undefined, fork: undefined };
 class Chains {
   cursor = NOWHERE;
   /** Returns the log of the running process, if its run follows tasks. */
-  findLog: () => StepLog | undefined = () => undefined;
+  findLog: () => TaskStepLog | undefined = () => undefined;
   readonly #promises = createHiddenField<Tracked>();
   /** The last promise without a parent, until something awaits it. `Promise.all` creates its result, and then awaits each item. */
   #collector: Tracked | undefined;
@@ -112,7 +112,7 @@ class Chains {
    * After `return locks.acquire()`, V8 awaits that promise in a job of its own, and calls no hook at the `return`. So the job goes on
    * from where the returned promise was created, if the same work has created it.
    */
-  #adopt({ created }: Tracked, log: StepLog): void {
+  #adopt({ created }: Tracked, log: TaskStepLog): void {
     const { step, fork, preparing } = this.cursor;
     if (preparing !== "fetch" && created.fork?.follows(fork) === true)
       this.cursor = { step: log.join(step, created.step), fork: created.fork, preparing };

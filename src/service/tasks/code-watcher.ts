@@ -20,7 +20,7 @@ import { followConnects, MessageNotes, sendFromHere } from "./message-notes.ts";
 import { ProjectSources } from "./project-code.ts";
 import { enterLibrary, UNKNOWN, type StepNote, type TaskScope } from "./scope.ts";
 import { SocketNotes } from "./socket-notes.ts";
-import { StepLog } from "./step-log.ts";
+import { TaskStepLog } from "./step-log.ts";
 import { TaskRegistry } from "./tasks.ts";
 
 interface UnheardError {
@@ -53,7 +53,7 @@ export class CodeWatcher implements ProcessWatcher {
   readonly tasks: TaskRegistry;
   readonly sockets: SocketNotes;
   readonly messages: MessageNotes;
-  readonly steps: StepLog | undefined;
+  readonly steps: TaskStepLog | undefined;
   readonly hasLines: boolean;
   /** Called when a job of the thread pool goes on, with its origin. */
   onJob: (note: StepNote) => void = () => undefined;
@@ -74,7 +74,7 @@ export class CodeWatcher implements ProcessWatcher {
     this.#mayGiveUp = mayGiveUp;
     this.#onExposed = onExposed;
     this.hasLines = hasLines;
-    this.steps = hasSteps ? new StepLog(trace) : undefined;
+    this.steps = hasSteps ? new TaskStepLog(trace) : undefined;
     this.code = new ProjectSources(drivers.flatMap(({ libraries }) => libraries ?? []));
     this.tasks = new TaskRegistry(trace, this.code, { hasLines });
     this.sockets = new SocketNotes(decoders);
@@ -243,7 +243,7 @@ function findRunningTasks(): TaskRegistry | undefined {
   return watcher?.hasLines === true ? watcher.tasks : undefined;
 }
 
-function findRunningSteps(): StepLog | undefined {
+function findRunningSteps(): TaskStepLog | undefined {
   return findRunningWatcher()?.steps;
 }
 

@@ -54,7 +54,7 @@ export class LinkedStep extends Link implements TaskStep {
   }
 }
 
-export class StepLog implements Omit<FollowedTasks, "unsent"> {
+export class TaskStepLog implements Omit<FollowedTasks, "unsent"> {
   readonly all: TaskStep[] = [];
   readonly calls = new Map<string, TaskStep>();
   readonly records = new Map<RecordId, TaskStep>();

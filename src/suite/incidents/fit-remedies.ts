@@ -30,7 +30,7 @@ export async function fitRemedies(incident: Incident, trial: Trial, options: Tri
 /** A timing keeps no records, so it is repeated. */
 async function findObstacleOf({ result, trace, written }: Trial, options: TrialOptions): Promise<Obstacle | undefined> {
   const violation = readAccount(result)?.main.violation;
-  if (violation?.facts?.["isStall"] !== true || findSymptom(result) !== "stuck") return undefined;
+  if (violation?.facts?.isStall !== true || findSymptom(result) !== "stuck") return undefined;
   const repeat = {
     purpose: "explanation",
     keepTrace: true,

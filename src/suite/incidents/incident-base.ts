@@ -3,7 +3,7 @@ import type { PromiseName } from "../../history/promises/audit.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { withoutWrittenFaults } from "../../plans/generate-plan.ts";
 import { surveyScenario } from "../../examine/discovery.ts";
 import { findFixedLoad } from "../../survey/load-end.ts";
@@ -104,9 +104,9 @@ function findOwnForm(loaded: LoadedScenario): LoadedScenario | undefined {
 
 /** The key `explore` keeps the written faults in a search. In a suite they are a test of their own. */
 function withoutOwnTimes(input: ScenarioInput): ScenarioInput {
-  const { plan, faults = [], expect = [], explore: { window, ...explore } = {}, ...rest } = input;
-  if ((plan ?? window) === undefined && expect.length === 0 && faults.every(isStartOrder)) return input;
-  return { ...rest, explore, faults: faults.filter(isStartOrder) };
+  const { plan, faults: _, expect = [], explore: { window, ...explore } = {}, ...rest } = input;
+  if ((plan ?? window) === undefined && expect.length === 0 && listTestedFaults(input).length === 0) return input;
+  return { ...rest, explore, faults: listStartOrder(input) };
 }
 
 function withRepeatedLoad(input: ScenarioInput, loaded: LoadedScenario): ScenarioInput {

@@ -3,7 +3,7 @@ import { keepAwaited, measureSharedControl, findGapMax } from "../../service/rec
 import type { RunHooks } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { recheck, withoutPlan } from "../../plans/generate-plan.ts";
 import { withTimeToSettle } from "../../plans/settling.ts";
 import { judgesLateEffects } from "../../lab/scenario/timeline.ts";
@@ -83,7 +83,7 @@ export async function playWritten(loaded: LoadedScenario, options: TrialOptions)
   const activity = new ActivityWatch();
   const extensions = [recorder.extension, activity.extension];
   const run = await examine({ scenario: loaded, purpose: "timing", ...options, extensions });
-  const faults = loaded.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
+  const faults = listTestedFaults(loaded.input);
   const trial = { ...run, family: findFamily(faults, loaded.scenario.catalog.faultKinds), written: () => loaded };
   const outcomes = run.result.faults.filter((_, i) => faults.includes(loaded.input.faults?.[i] as FaultInput));
   const evidence = { faultIds: outcomes.map(({ id }) => id), isComplete: true, hasActivity: activity.hasActivity };
@@ -230,7 +230,7 @@ function withListedFaults(
     own ? startAt(draft, start) : { id: `start-up-${i + 1}`, ...draft, optional: true },
   );
   // Beside written faults, the limits were meant for those.
-  const hasLimits = incidents !== undefined && (loaded.input.faults ?? []).every(isStartOrder);
+  const hasLimits = incidents !== undefined && listTestedFaults(loaded.input).length === 0;
   const limits = loaded.input.expect?.filter(({ metric }) => hasLimits && metric !== undefined) ?? [];
   return recheck(prepared, {
     ...input,

@@ -21,7 +21,7 @@ import { hasTwoLeaders, NO_SPLIT_BRAIN } from "../../results/damage.ts";
 import { isPromiseRule } from "../../results/promises.ts";
 import { isLeaderless } from "../../survey/survey.ts";
 import { keepFeltWork } from "./felt-work.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
 import { blameClients } from "../../examine/without.ts";
 
@@ -57,7 +57,7 @@ export function judgeTiming(
   const ofUnits = Object.entries(whole).filter(([metric]) => UNIT_METRICS.includes(metric));
   // The metrics of components cover the whole run. A late start does not disturb them, but a listed fault would.
   const ofComponents =
-    subject?.base.template.input.faults?.every(isStartOrder) === false
+    listTestedFaults(subject?.base.template.input ?? {}).length > 0
       ? []
       : Object.entries(whole).filter(([, own]) => own?.measuredBy);
   const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
@@ -96,7 +96,7 @@ function keepCounts(metrics: Metrics): Metrics {
 /** `overlap` needs two replicas that each keep the rhythm. If a rule has found two leaders in another way, a zero would be false. */
 function dropMissedOverlap(metrics: Metrics, { verdicts }: RunResult): Metrics {
   const { overlap, ...others } = metrics;
-  const isDoubled = verdicts.some(({ violation }) => violation?.facts?.["isDoubling"] === true);
+  const isDoubled = verdicts.some(({ violation }) => violation?.facts?.isDoubling === true);
   return isDoubled && overlap?.value === 0 ? others : metrics;
 }
 

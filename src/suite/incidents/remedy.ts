@@ -97,7 +97,7 @@ export function findSymptom(result: RunResult): Symptom | undefined {
 /** A wrong answer is no stopped work, and neither is a script that fails. */
 function findSymptomOfClient({ verdicts, faults }: RunResult): Symptom | undefined {
   const violation = verdicts.find(({ checker }) => checker === "clients-succeed")?.violation;
-  if (violation === undefined || violation.facts?.["isStall"] === true) return "stuck";
+  if (violation === undefined || violation.facts?.isStall === true) return "stuck";
   const { observed, message, time } = violation;
   // A step with `until` "still got" its answer when its time ran out.
   if (/^(?:5\d\d|no answer|an answer after)\b/.test(observed) || message.includes(" still got ")) return "stuck";

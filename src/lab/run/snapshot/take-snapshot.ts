@@ -14,7 +14,7 @@ import { createCluster, findEpochMs, shimsFor } from "../create-cluster.ts";
 import type { RunFiles } from "../files-of-run.ts";
 import type { Machines } from "../machines.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { accountFor } from "../simulations.ts";
+import { withTally } from "../simulations.ts";
 
 /** An unlikely seed, because a run with the same one would draw the ids that are already in the stores. */
 const SEED = "snapshot-5f0c9d27b1e84a36";
@@ -59,8 +59,8 @@ export async function takeSnapshot(
   signal?.addEventListener("abort", stop);
   try {
     if (signal?.aborted !== true)
-      await accountFor({ purpose: "snapshot", seed: SEED }, (account) => {
-        account.clock = kernel;
+      await withTally({ purpose: "snapshot", seed: SEED }, (tally) => {
+        tally.clock = kernel;
         return kernel.run(OVERTIME);
       });
     const obstacle = setUp.findObstacle();

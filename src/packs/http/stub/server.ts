@@ -7,13 +7,14 @@ import type { Plain } from "../../../data/plain.ts";
 import { getHeader } from "../parser.ts";
 import { serveHttp, type Request, type Response, type ServerConnection } from "../server-connection.ts";
 import { createUuid, fillHeaders, fillText, fillValue, type Scope } from "../values.ts";
-import { encodeUtf8, type HeaderList } from "../wire.ts";
+import type { HeaderList } from "../wire.ts";
 import { parseMilliseconds } from "../workload/request.ts";
 import { TROUBLE_POINT, type Trouble, type TroubleCommand } from "./commands.ts";
 import { openLedger, Received, type Ledger } from "./ledger.ts";
 import { DEFAULT_STATUS, HTTP_PORTS, Router, type Match, type StubConfig } from "./routes.ts";
 import { openStubStore } from "./store.ts";
 import type { Store } from "../../../lab/pack/store.ts";
+import { encodeUtf8 } from "../../../data/utf8.ts";
 
 export interface RunningStub extends RunningProgram {
   openStore(): Store;

@@ -3,7 +3,7 @@ import { formatExactJson, readDigits } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { encodeText } from "../charsets.ts";
 import { fillText, fillValue, isList, isObject, sortedEntries, toText, type Scope } from "../values.ts";
-import { encodeUtf8 } from "../wire.ts";
+import { encodeUtf8 } from "../../../data/utf8.ts";
 
 export interface BodySpec {
   readonly body?: string | undefined;

@@ -5,11 +5,12 @@ import { formatExactJson, parseExactNumber } from "../../../data/exact-json.ts";
 import { findUrlClient } from "../../stores/queries/clients.ts";
 import { sendStatement } from "../../stores/queries/send-statement.ts";
 import type { SqlClient, SqlResult } from "../../stores/sql/client.ts";
-import { decodeUtf8, type ColumnKind } from "../../stores/sql/values.ts";
+import type { ColumnKind } from "../../stores/sql/values.ts";
 import { Content } from "../content.ts";
 import { fillText, type Scope } from "../values.ts";
-import { encodeUtf8, requireMachine } from "../wire.ts";
+import { requireMachine } from "../wire.ts";
 import type { OutgoingRequest, Result } from "./user-agent.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../data/utf8.ts";
 
 interface Written {
   readonly request?: string | undefined;

@@ -6,11 +6,12 @@ import { formatDuration } from "../../../text/units.ts";
 import { ClientConnection, CLOSED, type NoAnswer } from "../client-connection.ts";
 import { Content } from "../content.ts";
 import { getHeader, type ResponseHead } from "../parser.ts";
-import { encodeUtf8, formatHead, openTcp, requireMachine, type HeaderList } from "../wire.ts";
+import { formatHead, openTcp, requireMachine, type HeaderList } from "../wire.ts";
 import type { Message } from "../../../ports/transport.ts";
 import { listMembers } from "../../workloads/client/members.ts";
 import type { CookieJar } from "./cookie-jar.ts";
 import { isLimitInjected, TOO_MANY_REQUESTS } from "./rate-limit.ts";
+import { encodeUtf8 } from "../../../data/utf8.ts";
 
 export interface OutgoingRequest {
   readonly method: string;

@@ -11,9 +11,10 @@ import {
 } from "../../../data/exact-json.ts";
 import type { Plain } from "../../../data/plain.ts";
 import type { SqlResult } from "../sql/client.ts";
-import { decodeUtf8, type Column } from "../sql/values.ts";
+import type { Column } from "../sql/values.ts";
 import { findClient } from "./clients.ts";
 import { sendStatement } from "./send-statement.ts";
+import { decodeUtf8 } from "../../../data/utf8.ts";
 
 export interface FinalSqlConfig extends FinalConfig {
   readonly fields: { readonly sql: string; readonly database?: string; readonly equals?: Plain };

@@ -2,12 +2,12 @@
 import type { Access, RowValues } from "../../../trace/calls/access.ts";
 import type { CallAnswer, CallId } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
+import { decodeUtf8 } from "../../../data/utf8.ts";
 
 /** Rows of an answer that a call keeps. */
 export const ROWS_MAX = 5;
 /** Length of a parameter or a column for people. */
 const VALUE_MAX = 200;
-const NOT_ASCII = /[\u0080-\uffff]/;
 
 /** Each value as bytes; `null` for NULL. */
 export type Values = readonly (string | null)[];
@@ -18,14 +18,6 @@ export type ColumnKind = "integer" | "number" | "boolean" | "json" | "text";
 export interface Column {
   readonly name: string;
   readonly kind: ColumnKind;
-}
-
-export function encodeUtf8(text: string): string {
-  return NOT_ASCII.test(text) ? Buffer.from(text, "utf8").toString("latin1") : text;
-}
-
-export function decodeUtf8(bytes: string): string {
-  return NOT_ASCII.test(bytes) ? Buffer.from(bytes, "latin1").toString("utf8") : bytes;
 }
 
 /** A value as text. One in the binary format appears as `\x` and its bytes. */

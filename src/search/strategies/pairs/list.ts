@@ -1,7 +1,7 @@
 // The list of a scenario: one round of its first workload with requests, with fixed values, alone on its stack.
 import type { Plain } from "../../../data/plain.ts";
 import type { ListStep, PinnedRound, RequestList, StepFacts } from "../../../lab/pack/request-list.ts";
-import { isStartOrder } from "../../../lab/scenario/start-order.ts";
+import { listStartOrder } from "../../../lab/scenario/start-order.ts";
 import { recheck } from "../../../plans/generate-plan.ts";
 import { loadList } from "../../../races/scripted-client.ts";
 import { findListRules, findListWorkload } from "../../../lab/scenario/check-list-rules.ts";
@@ -126,7 +126,7 @@ export class List {
       "checks",
       "found",
     ]);
-    const faults = input.faults?.filter(isStartOrder) ?? [];
+    const faults = listStartOrder(input);
     const workload = [{ ...own, ...more }];
     return withEvenLatency({ ...rest, workload, ...(faults.length > 0 && { faults }) } as unknown as ScenarioInput);
   }

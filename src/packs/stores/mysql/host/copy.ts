@@ -1,11 +1,11 @@
 // Copies a real database of MySQL or MariaDB into scripts for `init`. Omits: accounts, events, and the history of versioned tables.
 import { createTextPart, type StoreCopier, type StorePart, type Wire } from "../../../../hosts/store-copy.ts";
-import { decodeUtf8, encodeUtf8 } from "../../sql/values.ts";
 import { DEFAULT_PORT } from "../config.ts";
 import { quoteName, quoteText } from "../protocol/dialect.ts";
 import { COMMAND, encodeInteger, encodePacket, PacketParser } from "../protocol/packets.ts";
 import { SimpleSession } from "../protocol/simple-session.ts";
 import { parseCopy } from "./copy-rows.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../../data/utf8.ts";
 
 type Row = (string | null)[];
 type Query = (sql: string) => Promise<Row[]>;

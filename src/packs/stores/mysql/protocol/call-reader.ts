@@ -1,6 +1,6 @@
 import { readHello } from "../../../../ports/tls-hello.ts";
 import type { CallAnswer, CallReader, CallRequest } from "../../../../trace/calls/call.ts";
-import { decodeUtf8, ROWS_MAX } from "../../sql/values.ts";
+import { ROWS_MAX } from "../../sql/values.ts";
 import { createAnswer } from "./answer.ts";
 import { toStandard } from "./dialect.ts";
 import { CAPABILITY, COMMAND, LOGIN_HEAD, PacketParser, parseLogin, PayloadReader } from "./packets.ts";
@@ -9,6 +9,7 @@ import { Response, type ResponseOptions } from "./response.ts";
 import { Parameters, parseQuery, type Field } from "./rows.ts";
 import { Statement } from "./statement.ts";
 import { FateLog, TransactionLog } from "./transaction.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** MariaDB's id for the statement that was prepared last. */
 const LATEST = 0xffff_ffff;

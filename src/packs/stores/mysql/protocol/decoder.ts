@@ -1,10 +1,11 @@
 import { truncate, type DecodedMessage, type Decoder } from "../../../../trace/decoder.ts";
-import { decodeUtf8, listAnswerFields, readRows } from "../../sql/values.ts";
+import { listAnswerFields, readRows } from "../../sql/values.ts";
 import { MysqlCallReader } from "./call-reader.ts";
 import { COMMAND, LOGIN_HEAD, PacketParser, parseError, parseGreeting, parseLogin } from "./packets.ts";
 import { PayloadReader, readInteger, type Packet } from "./packets.ts";
 import { parseQuery } from "./rows.ts";
 import { Statement } from "./statement.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /* eslint-disable no-control-regex -- The protocol is binary. */
 /** The first or second packet of a client, with its capabilities, its limit on packets, its character set and the filler. */

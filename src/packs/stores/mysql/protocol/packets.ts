@@ -1,6 +1,6 @@
 // Packets of the client protocol of MySQL and MariaDB. Bytes are Latin-1 strings, one character a byte.
 // See https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html
-import { decodeUtf8 } from "../../sql/values.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** A packet of this length continues in the next one. */
 export const PAYLOAD_MAX = 0xffffff;

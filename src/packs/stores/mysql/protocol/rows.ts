@@ -1,6 +1,7 @@
 // Columns, rows and parameters. A value in the binary format of prepared statements becomes the text that a query would carry.
-import { decodeUtf8, type Column, type ColumnKind, type Values } from "../../sql/values.ts";
+import type { Column, ColumnKind, Values } from "../../sql/values.ts";
 import { COMMAND, PayloadReader, readInteger } from "./packets.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 const FLOAT = 4;
 const DOUBLE = 5;

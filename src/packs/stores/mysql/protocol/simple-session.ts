@@ -1,9 +1,9 @@
 import type { Login, SqlResult, SqlSession } from "../../sql/client.ts";
-import { encodeUtf8 } from "../../sql/values.ts";
 import { encryptPassword, provePassword } from "../host/passwords.ts";
 import { CAPABILITY, COMMAND, encodeInteger, encodePacket, PacketParser, parseGreeting } from "./packets.ts";
 import { PayloadReader, type Packet, type ServerError } from "./packets.ts";
 import { Response } from "./response.ts";
+import { encodeUtf8 } from "../../../../data/utf8.ts";
 
 const { foundRows, protocol41, transactions, secureConnection, multiStatements, multiResults, pluginAuth } = CAPABILITY;
 const CAPABILITIES =

@@ -4,13 +4,13 @@ import type { LoadContext } from "../../../../lab/pack/program.ts";
 import { decodeText } from "../../../../lab/scenario/decode-text.ts";
 import { createInitError, readInitScripts, type InitScript } from "../../../../hosts/init-scripts.ts";
 import { isInitPath } from "../../sql/init-path.ts";
-import { decodeUtf8, encodeUtf8 } from "../../sql/values.ts";
 import type { Session } from "../../../../hosts/threaded/server-kind.ts";
 import { DEFAULT_DATABASE, listAccounts, OPERATOR, type MysqlConfig } from "../config.ts";
 import { quoteName, quoteText } from "../protocol/dialect.ts";
 import type { ServerError } from "../protocol/packets.ts";
 import { splitScript } from "../protocol/split-script.ts";
 import { Operator } from "./operator.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../../data/utf8.ts";
 
 export const CREATE_OPERATOR = [
   `CREATE USER IF NOT EXISTS ${OPERATOR}@'127.0.0.1'`,

@@ -1,7 +1,7 @@
 import type { Session } from "../../../../hosts/threaded/server-kind.ts";
-import { decodeUtf8 } from "../../sql/values.ts";
 import { OPERATOR, type Account } from "../config.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** Faultline's own client inside a server. It connects at its first statement, and again after its connection has ended. */
 export class Operator {

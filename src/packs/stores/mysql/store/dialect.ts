@@ -2,12 +2,12 @@
 import type { SqlResult } from "../../sql/client.ts";
 import { FIRST_MARK, MARK_DISTANCE, QueryFailure } from "../../sql/store.ts";
 import type { Contents, Counters, Dialect } from "../../sql/store.ts";
-import { decodeUtf8 } from "../../sql/values.ts";
 import type { Session } from "../../../../hosts/threaded/server-kind.ts";
 import { quoteName, quoteText } from "../protocol/dialect.ts";
 import { Operator } from "../server/operator.ts";
 import { createRows, formatChanges, formatFingerprint, formatSelect, type Rows } from "./rows.ts";
 import { listTables, readCounters, readSchemaMark, type ReadRows, type Table } from "./tables.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 interface Content {
   readonly fingerprint: string;

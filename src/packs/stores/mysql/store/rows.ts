@@ -3,9 +3,10 @@ import type { StoredItem } from "../../../../lab/pack/store.ts";
 import { parseExactJson, parseExactNumber } from "../../../../data/exact-json.ts";
 import type { Plain } from "../../../../data/plain.ts";
 import type { SqlResult } from "../../sql/client.ts";
-import { decodeUtf8, type ColumnKind } from "../../sql/values.ts";
+import type { ColumnKind } from "../../sql/values.ts";
 import { quoteName, quoteText } from "../protocol/dialect.ts";
 import type { Table, TableColumn } from "./tables.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** Length of a statement, well below the smallest default of `max_allowed_packet`. */
 const STATEMENT_MAX = 500_000;

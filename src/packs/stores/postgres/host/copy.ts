@@ -9,10 +9,10 @@ import {
   type StorePart,
   type Wire,
 } from "../../../../hosts/store-copy.ts";
-import { decodeUtf8, encodeUtf8 } from "../../sql/values.ts";
 import { DEFAULT_PORT } from "../config.ts";
 import { encodeMessage, MessageParser, parseDataRow, parseError } from "../protocol/messages.ts";
 import { parseCopy } from "./copy-rows.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../../data/utf8.ts";
 
 type Row = (string | null)[];
 

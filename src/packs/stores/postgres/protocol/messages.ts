@@ -1,6 +1,7 @@
 // Messages of PostgreSQL's protocol, version 3. Bytes are Latin-1 strings, one character a byte.
 // See https://www.postgresql.org/docs/current/protocol-message-formats.html
-import { decodeUtf8, type Column, type ColumnKind } from "../../sql/values.ts";
+import type { Column, ColumnKind } from "../../sql/values.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** The codes that stand in place of a protocol version in a first message. */
 const CANCEL_CODE = 80_877_102;

@@ -1,5 +1,4 @@
 import type { SqlResult, SqlSession } from "../../sql/client.ts";
-import { encodeUtf8 } from "../../sql/values.ts";
 import {
   encodeMessage,
   MessageParser,
@@ -8,6 +7,7 @@ import {
   parseRowDescription,
   type ServerError,
 } from "./messages.ts";
+import { encodeUtf8 } from "../../../../data/utf8.ts";
 
 const VERSION_3 = "\0\u0003\0\0";
 

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from "../../sql/values.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** An error in the server's log. */
 export interface LoggedError {

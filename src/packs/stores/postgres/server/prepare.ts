@@ -9,13 +9,13 @@ import { loadEmptyCluster } from "../host/empty-cluster.ts";
 import type { InitScript } from "../../../../hosts/init-scripts.ts";
 import type { PostgresInstallation } from "../host/programs.ts";
 import { PostgresForkServer } from "../host/fork-server.ts";
-import { decodeUtf8 } from "../../sql/values.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
 import { splitScript } from "../protocol/split-script.ts";
 import { formatSettings } from "../settings.ts";
 import { findAdvice, isHarmless } from "./dumps.ts";
 import { EndlessTurn, Scheduler, SIGINT } from "./scheduler.ts";
 import { createScriptError } from "../host/init-format.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** Virtual time that the scripts may spend in waits. */
 const WAIT_US_MAX = 3_600_000_000;

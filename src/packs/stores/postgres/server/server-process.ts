@@ -12,7 +12,6 @@ import type { Timer } from "../../../../ports/timers.ts";
 import type { Message } from "../../../../ports/transport.ts";
 import { truncate } from "../../../../trace/decoder.ts";
 import type { PostgresForkServer } from "../host/fork-server.ts";
-import { decodeUtf8 } from "../../sql/values.ts";
 import { normalizeSql } from "../../sql/text.ts";
 import { findIgnoredInSql } from "../ignored-settings.ts";
 import { ClientLink } from "./client-link.ts";
@@ -23,6 +22,7 @@ import { SqlStore } from "../../sql/store.ts";
 import { PostgresDialect } from "../store/dialect.ts";
 import type { Store } from "../../../../lab/pack/store.ts";
 import { findStandbyError } from "./standby-sql.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** An empty file on the node's disk, which lends its latency and its faults to the real WAL. A wipe removes it. */
 export const WAL_FILE = "pg_wal";

@@ -1,9 +1,9 @@
 // The databases of a PostgreSQL server, for the SQL store. Each needs a session of its own.
 import { FIRST_MARK, MARK_DISTANCE, QueryFailure } from "../../sql/store.ts";
 import type { Contents, Counters, Dialect, StoredTable } from "../../sql/store.ts";
-import { decodeUtf8 } from "../../sql/values.ts";
 import type { QueryResult } from "../protocol/simple-session.ts";
 import { DatabaseTables, type DatabaseContent, type Query } from "./database-tables.ts";
+import { decodeUtf8 } from "../../../../data/utf8.ts";
 
 /** Opens a superuser's session inside the server. Its function returns `undefined` if a statement has to wait, which ends the session. */
 export type OpenSession = (database: string) => (sql: string) => QueryResult | undefined;

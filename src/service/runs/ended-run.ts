@@ -5,7 +5,7 @@ import type { FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { OpenWorld } from "./open-world.ts";
 
 /** A run of program files that has ended, and has no verdicts yet. */
-export interface JudgedRun {
+export interface EndedRun {
   /** Its `scenario` includes the faults that were added during the run. */
   readonly loaded: LoadedScenario;
   readonly seed: string;
