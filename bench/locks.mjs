@@ -20,7 +20,9 @@ const server = spawn("redis-server", ["--port", port, "--bind", "127.0.0.1", "--
 await new Promise((ready) => server.stdout.on("data", (text) => String(text).includes("Ready to accept") && ready()));
 const clients = Array.from({ length: CROWD.waiters }, () => new Redis(port));
 const book = new EpochBook();
-const locks = clients.map((redis) => new RedisLock({ redis, epochOf: (id) => book.epochOf(id) }));
+const locks = clients.map(
+  (redis) => new RedisLock({ redis, assumeFirstStart: true, epochOf: (id) => book.epochOf(id) }),
+);
 
 const libraries = {
   async faultline(waiter, holdMs) {

@@ -25,7 +25,7 @@ import { stderrLog } from "./stderr-log.ts";
 import { SystemClock } from "../ports/defaults/system-clock.ts";
 import { SystemRandom } from "../ports/defaults/system-random.ts";
 import { SystemTimers } from "../ports/defaults/system-timers.ts";
-import { openWasmSqlite } from "./wasm-sqlite.ts";
+import { openNodeSqlite } from "./node-sqlite.ts";
 
 export interface TillOptions {
   /** Names the till: a letter, then up to 31 letters, digits and hyphens, all of them small. */
@@ -41,6 +41,8 @@ export interface TillOptions {
   readonly redis?: string | readonly string[];
   /** True to take the lock from a Redis that may evict keys. Default false. */
   readonly allowEviction?: boolean;
+  /** True if that Redis cannot have lost a grant, as in a test that has just started it. Default false. */
+  readonly assumeFirstStart?: boolean;
   /** The settings of the sync and the breaker. */
   readonly config?: AdapterConfig;
   readonly observer?: Observer;
@@ -88,7 +90,7 @@ export class Till {
       const disk = opened(await FsDisk.open(folder), (part) => part.close());
       const settings = { ...ports, nodeId: id, disk, maxOffsetMs: MAX_OFFSET_MS };
       const hlc = opened(await HlcClock.open(settings), (part) => part.close());
-      const engine = opened(await openWasmSqlite(join(folder, "receipts.db")), (part) => part.close());
+      const engine = opened(await openNodeSqlite(join(folder, "receipts.db")), (part) => part.close());
       const { capacity } = config;
       const buffer = SqliteReceiptBuffer.open({ engine, observer, ...(capacity === undefined ? {} : { capacity }) });
       const epochOf = (life: string): Promise<number> => buffer.epochOf(life);
@@ -104,6 +106,7 @@ export class Till {
           epochOf,
           sharesEpochs: false,
           allowEviction: options.allowEviction,
+          assumeFirstStart: options.assumeFirstStart,
           onWarning,
         });
       }

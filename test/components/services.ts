@@ -8,7 +8,13 @@ export const SERVICES = ["redis-lock", "raft-http", "own-election"] as const;
 const REAL_REDIS = { name: "redis", command: ["redis-server", "--protected-mode", "no", "--save", ""] };
 
 export function createService(service: (typeof SERVICES)[number], { misuse = "", isRedisReal = true } = {}) {
-  const env = { ID: "{id}", PEERS: "{peers}", MISUSE: misuse, DURABLE_CLOCK: service === "redis-lock" ? "1" : "" };
+  const env = {
+    ID: "{id}",
+    PEERS: "{peers}",
+    MISUSE: misuse,
+    DURABLE_CLOCK: service === "redis-lock" ? "1" : "",
+    ...(service === "redis-lock" && isRedisReal && { IS_REDIS_NEW: "1" }),
+  };
   return {
     name: service,
     nodes: [

@@ -155,7 +155,7 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
   ])("leaves a blocking command of node-redis alone, for a user who may send %s", async (_, rules) => {
     const redis = (await open("redis", { port: server.port })).redis as unknown as NodeRedis.RedisClientType;
     await server.ask("ACL", "SETUSER", "default", ...rules);
-    const lock = new RedisLock({ redis, timeoutMs: 100 });
+    const lock = new RedisLock({ redis, timeoutMs: 100, assumeNoEviction: true, assumeFirstStart: true });
     const result = await lock.using("billing", { ttlMs: 3_000 }, () => redis.blPop("jobs", 2));
     expect(result).toEqual({ outcome: "done", value: null });
   });

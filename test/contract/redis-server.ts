@@ -6,6 +6,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reservePort } from "../ports.mjs";
+import { findOldRedisEnv } from "./old-redis.mjs";
 
 /** What the tests call a Redis: `REDIS_SERVER=valkey-server` runs them on another one. */
 const PROGRAM = process.env["REDIS_SERVER"] ?? "redis-server";
@@ -21,6 +22,7 @@ export class RedisServer {
   /** The configuration of a Sentinel, which takes it only from a file. */
   #sentinelSettings: string | undefined;
   #process: ChildProcess | undefined;
+  #hasTrueUptime = false;
 
   private constructor(port: number, args: readonly string[], nodesFile?: string) {
     this.port = port;
@@ -31,6 +33,14 @@ export class RedisServer {
   /** @param args  Further settings, which weigh more than those of every test: `--appendonly yes --dir …`. */
   static async start(args: readonly string[] = []): Promise<RedisServer> {
     const server = new RedisServer(await reservePort(), args);
+    await server.#launch();
+    return server;
+  }
+
+  /** One that reports its true uptime. Every other one seems to have run for days, also after a restart. */
+  static async startYoung(args: readonly string[] = []): Promise<RedisServer> {
+    const server = new RedisServer(await reservePort(), args);
+    server.#hasTrueUptime = true;
     await server.#launch();
     return server;
   }
@@ -120,7 +130,8 @@ export class RedisServer {
       writeFileSync(file, this.#sentinelSettings);
       args.unshift(file);
     }
-    const process = spawn(PROGRAM, [...args, "--dir", this.#folder, ...this.#args], { stdio: "ignore" });
+    const env = this.#hasTrueUptime ? undefined : findOldRedisEnv();
+    const process = spawn(PROGRAM, [...args, "--dir", this.#folder, ...this.#args], { stdio: "ignore", env });
     this.#process = process;
     for (let tries = 0; tries < 6_000; tries++) {
       if (process.exitCode !== null) throw new Error(`redis-server ended with ${String(process.exitCode)}.`);

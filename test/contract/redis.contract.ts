@@ -39,7 +39,7 @@ const nth = (count: number): string => `granted ${AHEAD + BigInt(count)}`;
 /** What every {@link RedisPort} and the server behind it promise, as far as the lock needs it. */
 export function describeRedis(name: string, withRedis: WithRedis): void {
   const grant = (redis: RedisPort, request: GrantRequest, until = NEVER): Promise<RedisReply> =>
-    redis.eval(GRANT, ["k", fenceKey("k")], [...listGrantArguments(request), until]);
+    redis.eval(GRANT, ["k", fenceKey("k")], [...listGrantArguments({ assumeFirstStart: true, ...request }), until]);
   const acquire = (
     redis: RedisPort,
     token: string,
@@ -308,7 +308,8 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
         const book = new EpochBook();
         const first = await lockOf(env, redis, book).acquire("job", { ttlMs: 9_000 });
         await restartServer();
-        const next = await lockOf(env, second, book).acquire("job", { waitMs: 5_000 });
+        // A client waits for its own TTL, which is too short here.
+        const next = await lockOf(env, second, book).acquire("job", { ttlMs: 1_000, waitMs: 5_000 });
         const isHeldAfter = first.outcome === "granted" ? await first.lock.extend() : undefined;
         if (first.outcome !== "granted" || next.outcome !== "granted") return [first.outcome, next.outcome];
         const reason: unknown = first.lock.signal.reason;

@@ -16,7 +16,14 @@ function defineWorker(name: string, plan: Readonly<Record<string, { server: stri
   return defineProgram(name, (env) => {
     const { id, clock, timers, random, observer } = env;
     const { server, atMs } = plan[id] as (typeof plan)[string];
-    const lock = new RedisLock({ redis: redisOf(env, server), clock, timers, random, observer });
+    const lock = new RedisLock({
+      redis: redisOf(env, server),
+      assumeFirstStart: true,
+      clock,
+      timers,
+      random,
+      observer,
+    });
     timers.create("job", () => void lock.acquire("job", { ttlMs: 30_000, waitMs: 8_000 })).arm(atMs);
   });
 }

@@ -1,4 +1,3 @@
-import { warnOnce } from "../../ports/defaults/warn.ts";
 import { addPorts } from "../../ports/defaults/ports.ts";
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Observer } from "../../ports/observer.ts";
@@ -21,9 +20,8 @@ export interface FencingGuardOptions {
   readonly observer?: Observer;
 }
 
-const HIGHEST_MISSING =
-  "FencingGuard got no option highest, so it admits a stale token after a restart. " +
-  "Pass the highest token that the resource has stored, or 0 if the resource loses its data with this process.";
+const HIGHEST_EXPECTED =
+  "the highest token that the resource has stored, or 0 if it has none or loses its data with this process";
 
 const DECIMAL = /^\d{1,20}$/;
 
@@ -44,12 +42,13 @@ export class FencingGuard {
   /** The highest token of a key that is not in the map. */
   #floor = 0n;
 
-  /** @throws {FaultlineError} `FENCING_TOKEN` for an invalid `highest`. */
+  /** @throws {FaultlineError} `OPTION_INVALID` without `highest`, and `FENCING_TOKEN` for an invalid one. */
   constructor(given: FencingGuardOptions) {
     // JavaScript may pass no options at all.
     const options = Object(given) as Partial<FencingGuardOptions>;
-    if (!("highest" in options)) warnOnce(new Error(HIGHEST_MISSING));
     const check = new OptionChecks("FencingGuard");
+    // `rows[0]?.token` is undefined for an empty table, so only a missing key is a mistake.
+    if (!("highest" in options)) throw check.invalid("highest", HIGHEST_EXPECTED, undefined);
     check.type("name", options.name, "string");
     check.methods("observer", options.observer, ["point"]);
     const { name, highest = null, observer } = addPorts(options, ["observer"]);

@@ -3,6 +3,8 @@ import { RedisError } from "../../ports/redis.ts";
 
 /** Names the life of the data. It is no fence, since the key of each fence has a `{`. */
 export const LIFE_KEY = "fence:life";
+/** Has the time since which the data is known to exist, on a server that does not tell its uptime. */
+export const SINCE_KEY = "fence:since";
 
 const SLOTS = 16_384;
 const encoder = new TextEncoder();
@@ -36,11 +38,11 @@ export function keyBeside(name: string, key: string, prefix?: string): string {
   return slotOf(prefix + numbered) === slot ? numbered : besidePrefix(name, key, prefix);
 }
 
-/** Key that names the life of the data in the slot of a lock, on a Redis Cluster. */
-export function slotLifeKey(key: string, prefix: string): string {
+/** Stands for a key of the whole server, such as {@link LIFE_KEY}, in the slot of a lock on a Redis Cluster. */
+export function keyInSlot(name: string, key: string, prefix: string): string {
   const slot = slotOf(prefix + key);
-  const numbered = `${LIFE_KEY}:{${String(numberIn(slot))}}`;
-  return slotOf(prefix + numbered) === slot ? numbered : besidePrefix(LIFE_KEY, key, prefix);
+  const numbered = `${name}:{${String(numberIn(slot))}}`;
+  return slotOf(prefix + numbered) === slot ? numbered : besidePrefix(name, key, prefix);
 }
 
 /** No slot is missed by so many numbers. */

@@ -1,8 +1,11 @@
+import type { RedisAssumptions } from "./redis-assumptions.ts";
+
 /**
  * Lua scripts of the lock, for real and simulated Redis.
  *
  * `KEYS[1]` is the lock, and its value is the holder's token. `KEYS[2]` is the lock's fence, a decimal text that only
  * grows and has no TTL. `KEYS[3]` names the life of the data, where the client has epochs and such a key ({@link LockServer}).
+ * Without epochs, `KEYS[3]` stands in for the uptime of a server that does not tell it.
  *
  * The last argument of a script that grants or extends a lock is a moment, in ms of the server's clock. After that
  * moment the script does nothing. A request may wait in a client's queue, in a buffer of the system or at a stopped
@@ -47,15 +50,44 @@ local function find_life(life_key, replication, replid)
 end
 `;
 
-/** The policy by which the server evicts keys; `""` if it evicts none, or does not tell this user. */
+/** Stands for the policy of a server that does not tell it to this user. */
+export const UNKNOWN_POLICY = "unknown";
+
+/** The policy by which the server evicts keys; `""` if it evicts none. */
 const FIND_EVICTION = `
 local function find_eviction()
   local memory = redis.pcall("INFO", "memory")
-  if type(memory) ~= "string" or string.match(memory, "\\nmaxmemory:(%d+)") == "0" then
-    return ""
+  if type(memory) ~= "string" then
+    return "${UNKNOWN_POLICY}"
   end
-  local policy = string.match(memory, "maxmemory_policy:(%S+)") or ""
-  return policy == "noeviction" and "" or policy
+  local policy = string.match(memory, "maxmemory_policy:(%S+)") or "${UNKNOWN_POLICY}"
+  local is_unlimited = string.match(memory, "\\nmaxmemory:(%d+)") == "0"
+  return (is_unlimited or policy == "noeviction") and "" or policy
+end
+`;
+
+/**
+ * The time for which the server has at least been running, in ms; `nil` if that cannot be told without `since_key`.
+ *
+ * Redis gives its uptime as the difference of two whole seconds of its clock, so it may have started at the very end of the first one.
+ * Where it gives none, `since_key` has the time of the first request that did not find that key.
+ */
+const FIND_AGE = `
+local function find_age(since_key)
+  local server = redis.pcall("INFO", "server")
+  local uptime = type(server) == "string" and string.match(server, "uptime_in_seconds:(%-?%d+)")
+  if uptime then
+    return (uptime - 1) * 1000 + now % 1000
+  end
+  if since_key == nil then
+    return nil
+  end
+  local since = tonumber(redis.call("GET", since_key) or "")
+  if since == nil or since > now then
+    since = now
+    redis.call("SET", since_key, string.format("%.0f", now))
+  end
+  return now - since
 end
 `;
 
@@ -78,17 +110,19 @@ const INFO_NEEDED =
  *   replication id of the primary that this one has replaced. The last word is `""` unless the life rests on statistics that were reset.
  * - `"late", "", POLICY`. This or `"server"` is the first answer to each client.
  * - `"evicts", "", POLICY` if the server may evict keys, and the request does not allow that.
+ * - `"young", WAIT_MS` if the server has neither the lock nor its fence, and started less than the TTL ago. It may then have lost a grant
+ *   whose holder still counts on it. `"ageless"` asks for `KEYS[3]`, without which the server cannot tell.
  * - `"behind", ID` if the fence is below the request's `proof`, and `"evicted", ID` if it is missing and may have been evicted.
  *   `epochOf(ID)` gives a new epoch for this life.
  *
  * @remarks Numbers beyond 2^53 are compared as texts, by length and then by digits, because a Lua number would round
  * them.
  */
-export const GRANT = `${IN_TIME}${FIND_LIFE}${FIND_EVICTION}
+export const GRANT = `${IN_TIME}${FIND_LIFE}${FIND_EVICTION}${FIND_AGE}
 local function is_below(a, b)
   return #a < #b or (#a == #b and a < b)
 end
-local token, ttl, former, meant_life, floor, proof, is_floor_new, old_fence, eviction = unpack(ARGV)
+local token, ttl, former, meant_life, floor, proof, is_floor_new, old_fence, eviction, start = unpack(ARGV)
 if meant_life ~= "" then
   local replication = redis.pcall("INFO", "replication")
   if type(replication) ~= "string" then
@@ -120,8 +154,17 @@ if holder ~= token and holder ~= former then
   return {now, "busy", last, holder}
 end
 local policy = find_eviction()
-if policy ~= "" and eviction ~= "allowed" then
+if policy ~= "" and eviction ~= "allowed" and eviction ~= policy then
   return {now, "evicts", "", policy}
+end
+if last == "0" and holder == "" and start ~= "first" then
+  local age = find_age(meant_life == "" and KEYS[3] or nil)
+  if age == nil then
+    return meant_life == "" and {now, "ageless"} or redis.error_reply("ERR INFO shows no uptime. ${INFO_NEEDED}")
+  end
+  if age < tonumber(ttl) then
+    return {now, "young", string.format("%.0f", ttl - age)}
+  end
 end
 if last == "0" and meant_life ~= "" and is_floor_new == "" and string.match(policy, "^allkeys") then
   return {now, "evicted", redis.sha1hex(meant_life .. token .. time[1] .. time[2]), policy}
@@ -147,7 +190,7 @@ export const ANY_LIFE = "";
 /** As the life of a {@link GrantRequest}: none, so that the server names its own. */
 export const NO_LIFE = "none";
 
-export interface GrantRequest {
+export interface GrantRequest extends RedisAssumptions {
   readonly token: string;
   readonly ttlMs: number;
   /** The token that must hold the lock now. Default: the lock must be free. */
@@ -162,15 +205,15 @@ export interface GrantRequest {
   readonly isFloorNew?: boolean;
   /** A key from which a missing fence takes its first value, if the server lets the script read it. Default none. */
   readonly oldFence?: string;
-  /** True if a server that may evict keys grants the lock too. Default false. */
-  readonly allowEviction?: boolean;
 }
 
 export function listGrantArguments(request: GrantRequest): string[] {
   const { token, ttlMs, former = "", life = ANY_LIFE, floor = 0n, proof = 0n, oldFence = "" } = request;
   const isFloorNew = request.isFloorNew === true ? "new" : "";
-  const eviction = request.allowEviction === true ? "allowed" : "";
-  return [token, String(ttlMs), former, life, String(floor), String(proof), isFloorNew, oldFence, eviction];
+  const assumedPolicy = request.assumeNoEviction === true ? UNKNOWN_POLICY : "";
+  const eviction = request.allowEviction === true ? "allowed" : assumedPolicy;
+  const start = request.assumeFirstStart === true ? "first" : "";
+  return [token, String(ttlMs), former, life, String(floor), String(proof), isFloorNew, oldFence, eviction, start];
 }
 
 /**

@@ -2,8 +2,17 @@ import type { Clock } from "../../ports/clock.ts";
 import { assert, FaultlineError } from "../../ports/errors.ts";
 import type { RedisPort, RedisReply } from "../../ports/redis.ts";
 import type { Timers } from "../../ports/timers.ts";
-import { fenceKey, isCrossSlot, isKeyForbidden, LIFE_KEY, slotLifeKey, slotOf } from "./lock-keys.ts";
-import { EXTEND, FIND_HOLDER, GRANT, listGrantArguments, RELEASE, type GrantRequest } from "./lock-scripts.ts";
+import { fenceKey, isCrossSlot, isKeyForbidden, keyInSlot, LIFE_KEY, SINCE_KEY, slotOf } from "./lock-keys.ts";
+import {
+  EXTEND,
+  FIND_HOLDER,
+  GRANT,
+  listGrantArguments,
+  RELEASE,
+  UNKNOWN_POLICY,
+  type GrantRequest,
+} from "./lock-scripts.ts";
+import type { RedisAssumptions } from "./redis-assumptions.ts";
 
 const CLUSTER_KEYS_MAX = 1_000;
 /** Default time limit of a client for an answer, ms. */
@@ -32,13 +41,11 @@ export interface NamedLife {
   readonly predecessor: string;
 }
 
-export interface LockServerOptions {
+export interface LockServerOptions extends RedisAssumptions {
   readonly clock: Clock;
   readonly timers: Timers;
   /** Replicas that must have a grant or an extension before it counts. Default 0. */
   readonly replicas?: number;
-  /** True if a server that may evict keys grants locks too. Default false. */
-  readonly allowEviction?: boolean | undefined;
 }
 
 /**
@@ -54,28 +61,31 @@ export interface LockServerOptions {
  * by its statistics until they are reset. A user whose permissions cover no such key has only the statistics.
  */
 export class LockServer {
-  /** The policy by which the server has said that it evicts keys; `""` for none. */
+  /** The policy by which the server has said that it evicts keys; `""` for none, or if the user has vouched for an unknown one. */
   eviction = "";
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #redis: RedisPort;
   readonly #replicas: number;
-  readonly #allowEviction: boolean;
+  readonly #assumptions: RedisAssumptions;
   /** On a cluster, the search for the name of a key in a lock's slot can take some 10 ms. */
   readonly #fenceKeys = new Map<string, string>();
   readonly #lifeKeys = new Map<string, string>();
+  readonly #sinceKeys = new Map<string, string>();
   /** The server's clock less ours, ms: at most so much. */
   #aheadMs: number | undefined;
   #isCluster: boolean;
   #areStatisticsReset = false;
   #isLifeKeyForbidden = false;
+  #isUptimeHidden = false;
 
-  constructor({ clock, timers, replicas = 0, allowEviction = false }: LockServerOptions, redis: RedisPort) {
+  constructor(options: LockServerOptions, redis: RedisPort) {
+    const { clock, timers, replicas = 0, allowEviction, assumeNoEviction, assumeFirstStart } = options;
     this.#clock = clock;
     this.#timers = timers;
     this.#redis = redis;
     this.#replicas = replicas;
-    this.#allowEviction = allowEviction;
+    this.#assumptions = { allowEviction, assumeNoEviction, assumeFirstStart };
     this.#isCluster = redis.isCluster === true;
   }
 
@@ -91,7 +101,7 @@ export class LockServer {
 
   /** Rejects with `RedisError`, with `LOCK_REPLICAS`, or with `LOCK_REPLY` for an answer that is not the script's. */
   async grant(key: string, wanted: GrantRequest): Promise<LockReply> {
-    const request = { ...wanted, allowEviction: this.#allowEviction };
+    const request = { ...wanted, ...this.#assumptions };
     const reply = await this.#inOneSlot(() =>
       request.life === undefined ? this.#grantWithoutEpochs(key, request) : this.#grantInLife(key, request),
     );
@@ -148,17 +158,22 @@ export class LockServer {
   }
 
   /** With some clients, release 0.7 ignored the prefix. The tokens go on from the fence that it left. */
-  #grantWithoutEpochs(key: string, request: GrantRequest): Promise<LockReply> {
+  async #grantWithoutEpochs(key: string, request: GrantRequest): Promise<LockReply> {
     const fence = this.#fenceKey(key);
     const oldFence = (this.#redis.keyPrefix ?? "") === "" ? "" : fence;
-    return this.#ask(GRANT, [key, fence], listGrantArguments({ ...request, oldFence }));
+    const args = listGrantArguments({ ...request, oldFence });
+    if (!this.#isUptimeHidden) {
+      const reply = await this.#ask(GRANT, [key, fence], args);
+      if (reply.word !== "ageless") return reply;
+      this.#isUptimeHidden = true;
+    }
+    return await this.#ask(GRANT, [key, fence, this.#findServerKey(SINCE_KEY, key, this.#sinceKeys)], args);
   }
 
   async #grantInLife(key: string, request: GrantRequest): Promise<LockReply> {
     const fence = this.#fenceKey(key);
     const ask = (...keys: string[]): Promise<LockReply> => this.#ask(GRANT, keys, listGrantArguments(request));
     if (this.#isLifeKeyForbidden) return await ask(key, fence);
-    // Behind a prefix with a hash tag, all keys have one slot.
     const hasLifeKey = this.findSlot(LIFE_KEY) === this.findSlot(key);
     if (!hasLifeKey && !this.#areStatisticsReset) {
       const reply = await ask(key, fence);
@@ -166,7 +181,7 @@ export class LockServer {
       this.#areStatisticsReset = true;
     }
     try {
-      return await ask(key, fence, hasLifeKey ? LIFE_KEY : this.#nameBeside(key, this.#lifeKeys, slotLifeKey));
+      return await ask(key, fence, this.#findServerKey(LIFE_KEY, key, this.#lifeKeys));
     } catch (error) {
       if (!isKeyForbidden(error)) throw error;
       // If one of the lock's own keys is forbidden, this is refused too.
@@ -193,9 +208,13 @@ export class LockServer {
       const untilMs = this.#aheadMs === undefined ? 0 : askedAtMs + this.#aheadMs + timeoutMs;
       const [nowMs, word, ...values] = wordsOf(await this.#redis.eval(script, keys, [...args, String(untilMs)]));
       this.#aheadMs = nowMs - askedAtMs;
-      if (WORDS_WITH_POLICY.includes(word)) this.eviction = values[1] ?? this.eviction;
+      if (WORDS_WITH_POLICY.includes(word)) this.#notePolicy(values[1] ?? this.eviction);
       if (word !== "late" || tries === TRIES_MAX) return { word, values, askedAtMs };
     }
+  }
+
+  #notePolicy(policy: string): void {
+    this.eviction = policy === UNKNOWN_POLICY && this.#assumptions.assumeNoEviction === true ? "" : policy;
   }
 
   /** Asks again with the keys for a cluster, if the server turns out to be one and its client has not said so. */
@@ -225,6 +244,12 @@ export class LockServer {
     return this.#isCluster ? this.#nameBeside(key, this.#fenceKeys, fenceKey) : fenceKey(key);
   }
 
+  /** A key of the whole server, or its stand-in in the slot of a lock. Behind a prefix with a hash tag, all keys have one slot. */
+  #findServerKey(name: string, key: string, known: Map<string, string>): string {
+    if (this.findSlot(name) === this.findSlot(key)) return name;
+    return this.#nameBeside(key, known, (_, prefix) => keyInSlot(name, key, prefix));
+  }
+
   #nameBeside(key: string, known: Map<string, string>, find: (key: string, prefix: string) => string): string {
     const name = known.get(key) ?? find(key, this.#redis.keyPrefix ?? "");
     if (known.size >= CLUSTER_KEYS_MAX) known.clear();
@@ -238,7 +263,24 @@ export function lateError(key: string): FaultlineError {
   return new FaultlineError("LOCK_LATE", `the server got the request for the lock "${key}" too late.`, { key });
 }
 
+/** @param waitMs  Time after which every grant that the server may have lost has ended. */
+export function youngServerError(key: string, waitMs: number): FaultlineError {
+  return new FaultlineError(
+    "LOCK_SERVER_YOUNG",
+    `Redis may have restarted within the TTL of the lock "${key}", and has no record of it, so a former holder may still be at work. ` +
+      `It grants the lock in ${Math.ceil(waitMs / 1_000)} s. For a server that a test has just started, set assumeFirstStart.`,
+    { key, waitMs },
+  );
+}
+
 export function evictionError(policy: string): FaultlineError {
+  if (policy === UNKNOWN_POLICY)
+    return new FaultlineError(
+      "LOCK_EVICTION",
+      "Redis does not let the lock read its maxmemory-policy, so it may drop a held lock. Give the user of the lock +info. " +
+        "Where scripts may not call INFO, as on Redis Cloud and Redis Enterprise, set the policy to noeviction, and set assumeNoEviction.",
+      { policy },
+    );
   const loss = policy.startsWith("allkeys") ? "a held lock or its last fencing token" : "a held lock";
   return new FaultlineError(
     "LOCK_EVICTION",

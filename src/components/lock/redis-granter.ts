@@ -6,7 +6,7 @@ import { KnownPrimaries, type Life, type Primary } from "./known-primaries.ts";
 import { LIFE_KEY } from "./lock-keys.ts";
 import { LockLostError } from "./lock-port.ts";
 import { NO_LIFE, type GrantRequest } from "./lock-scripts.ts";
-import { evictionError, lateError, type LockReply, type LockServer } from "./lock-server.ts";
+import { evictionError, lateError, youngServerError, type LockReply, type LockServer } from "./lock-server.ts";
 import type { OvertakenGrants } from "./overtaken-grants.ts";
 import { epochOfToken, fencingEpoch, type ServerEpochs } from "./server-epochs.ts";
 
@@ -113,6 +113,7 @@ export class RedisGranter implements Granter {
       const { word, values } = reply;
       if (word === "late") return unavailable(lateError(key), false);
       if (word === "evicts") return unavailable(evictionError(server.eviction), false);
+      if (word === "young") return unavailable(youngServerError(key, Number(values[0])), false);
       if (word === "granted" || word === "busy") {
         // Other clients, and holders above all, need a later epoch too.
         if (wasOvertaken) server.endLife();

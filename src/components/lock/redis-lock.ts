@@ -5,12 +5,13 @@ import { Listeners } from "../../ports/listeners.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 import { LockClient, readHolder, type LockClientPorts } from "./lock-client.ts";
 import { acquireOptions, type LockHolder, type TransferableLock } from "./lock-port.ts";
+import { checkAssumptions, type RedisAssumptions } from "./redis-assumptions.ts";
 import { LockServer } from "./lock-server.ts";
 import { OvertakenGrants } from "./overtaken-grants.ts";
 import { RedisGranter } from "./redis-granter.ts";
 import { ServerEpochs, type EpochOf } from "./server-epochs.ts";
 
-export interface RedisLockOptions extends LockClientPorts {
+export interface RedisLockOptions extends LockClientPorts, RedisAssumptions {
   /** A client of ioredis or node-redis, or a `RedisPort`. */
   readonly redis: RedisClient;
   /** Time limit of one command of an ioredis or node-redis client, ms. Keep it below a third of the TTL. Default 1,000. */
@@ -36,11 +37,6 @@ export interface RedisLockOptions extends LockClientPorts {
    * with one connection, which it blocks meanwhile. Default 0.
    */
   readonly replicas?: number;
-  /**
-   * True to use a server that may evict keys, such as a shared cache. Two clients can then hold the lock at once. Default false: such a
-   * server makes the lock `unavailable` with `LOCK_EVICTION`.
-   */
-  readonly allowEviction?: boolean | undefined;
   /** Receives `LOCK_EVICTION` if the server may evict keys, whether or not that is allowed. Default: a warning of the process. */
   readonly onWarning?: (warning: Error) => void;
 }
@@ -54,7 +50,9 @@ export interface RedisLockOptions extends LockClientPorts {
  * A token is at least the server's time in microseconds, so the tokens keep growing after a restart, a flush or a promotion of the server.
  * With {@link RedisLockOptions.epochOf} they need no clock, and a server is refused while another has answered this client in a later epoch.
  *
- * @remarks A Redis that forgets a grant can still let two hold a lock at once, and so can an old primary whose client has never met the
+ * After a restart without its data, the server grants nothing for one TTL, so that a former holder has stopped.
+ *
+ * @remarks A Redis that forgets a grant in a flush or a failover can still let two hold a lock at once, and so can an old primary whose client has never met the
  * successor. Then the fencing token alone protects the resource. The server's user needs the
  * permissions in docs/components/lock.md.
  * @see redis.io, Distributed Locks with Redis; Kleppmann 2016 (fencing); node-redlock #296 (time spent acquiring), etcd #11456.
@@ -76,7 +74,7 @@ export class RedisLock extends LockClient implements TransferableLock {
     check.type("sharesEpochs", options.sharesEpochs, "boolean");
     check.delayMs("epochTimeoutMs", epochTimeoutMs);
     check.integer("replicas", replicas, { min: 0 });
-    check.type("allowEviction", options.allowEviction, "boolean");
+    checkAssumptions(check, options);
     check.type("onWarning", onWarning, "function");
     const redis = toRedisPort(options.redis, options);
     if (replicas > 0 && redis.wait === undefined)

@@ -6,15 +6,14 @@ import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { LockClient, type LockClientPorts } from "./lock-client.ts";
 import type { AcquireOptions, Acquisition, LockedResult, UsingWork, LockPort } from "./lock-port.ts";
-import { evictionError, LockServer } from "./lock-server.ts";
+import { checkAssumptions, type RedisAssumptions } from "./redis-assumptions.ts";
+import { evictionError, LockServer, youngServerError } from "./lock-server.ts";
 
-export interface RedlockOptions extends LockClientPorts {
+export interface RedlockOptions extends LockClientPorts, RedisAssumptions {
   /** An odd number of independent servers, usually 5. */
   readonly servers: readonly RedisClient[];
   /** Time limit of one command, as for a {@link RedisLock}. Default 1,000. */
   readonly timeoutMs?: number;
-  /** True to use servers that may evict keys, as for a {@link RedisLock}. Default false. */
-  readonly allowEviction?: boolean;
 }
 
 /**
@@ -30,8 +29,10 @@ export class Redlock implements LockPort {
 
   constructor(given: RedlockOptions) {
     const options = addPorts(given, ALL_PORTS);
+    const check = new OptionChecks("Redlock");
+    checkAssumptions(check, options);
     if (!Array.isArray(options.servers) || options.servers.length === 0)
-      throw new OptionChecks("Redlock").invalid("servers", "a list of clients, usually five", options.servers);
+      throw check.invalid("servers", "a list of clients, usually five", options.servers);
     this.#client = new LockClient(options, new MajorityGranter(options));
   }
 
@@ -69,6 +70,11 @@ class MajorityGranter implements Granter {
         error: evictionError(evicting.values[1] ?? ""),
         mayBeGranted: numbers.length > 0,
       };
+    // The servers that only wait for their age would complete a majority.
+    const waitsMs = replies.flatMap(({ word, values }) => (word === "young" ? [Number(values[0])] : []));
+    const waitMs = waitsMs.sort((a, b) => a - b)[this.#majority - numbers.length - 1];
+    if (waitMs !== undefined)
+      return { outcome: "unavailable", error: youngServerError(key, waitMs), mayBeGranted: numbers.length > 0 };
     // Grants of a minority must be released; locks of other holders need nothing.
     if (numbers.length === 0 && replies.length >= this.#majority) return { outcome: "busy" };
     const error = new FaultlineError(

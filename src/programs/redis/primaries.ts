@@ -76,6 +76,7 @@ export class Primaries {
   #revive(hasRestarted: boolean): Engine {
     const { save: _save, appendonly: _appendonly, ...inMemory } = this.#config;
     const old = new Engine({ ...this.#env, observer: silentObserver }, () => undefined, inMemory);
+    old.startedMs = hasRestarted ? this.#env.clock.monotonic() : this.current.startedMs;
     if (!hasRestarted) old.runId = this.#replaced?.runId ?? old.runId;
     this.#hasOldRestarted = hasRestarted;
     loadImage(old, this.#replaced?.image ?? []);

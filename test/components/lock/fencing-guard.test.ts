@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { FencingGuard, subscribeToEvents } from "../../../src/components/index.ts";
 
 it("admits a token that is not below the highest, in any of its forms", () => {
@@ -47,12 +47,10 @@ it("publishes its decisions while there is a subscriber", () => {
   ]);
 });
 
-it("needs the highest token by its type, and warns JavaScript that leaves it out", () => {
-  const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  onTestFinished(() => emitWarning.mockRestore());
-  new FencingGuard({ highest: null }).admit(1);
-  expect(emitWarning).not.toHaveBeenCalled();
+it("needs the highest token, also from JavaScript", () => {
+  expect(new FencingGuard({ highest: null }).highest()).toBe(0n);
   // @ts-expect-error The option highest is missing.
-  expect(new FencingGuard({ name: "invoices" }).highest()).toBe(0n);
-  expect(emitWarning).toHaveBeenCalledWith(expect.stringContaining("no option highest"), "FaultlineWarning");
+  expect(() => new FencingGuard({ name: "invoices" })).toThrow(/highest.*that the resource has stored/);
+  // @ts-expect-error The options are missing.
+  expect(() => new FencingGuard()).toThrow(expect.objectContaining({ code: "OPTION_INVALID" }));
 });

@@ -30,6 +30,7 @@ export interface LockWorldOptions {
   readonly clocks?: Readonly<Record<string, { ppm: number }>>;
   /** What all holders agree on; without it they have no agreement. */
   readonly epochOf?: (serverId: string) => Promise<number>;
+  readonly assumeFirstStart?: boolean;
 }
 
 /** A Redis server `redis` and nodes that use its lock, on simulated machines whose messages take 1 ms, with the lock's checkers. */
@@ -65,8 +66,8 @@ export class LockWorld {
       name: "holder",
       start(env) {
         const redis = new SimRedisClient({ ...env, server: nodeId("redis") });
-        const { epochOf } = options;
-        const lock = new RedisLock({ ...env, redis, ...(epochOf === undefined ? {} : { epochOf }) });
+        const { epochOf, assumeFirstStart } = options;
+        const lock = new RedisLock({ ...env, redis, assumeFirstStart, ...(epochOf === undefined ? {} : { epochOf }) });
         void bodies[env.id]?.({ env, redis, lock });
         return {};
       },

@@ -417,6 +417,7 @@ describe("fencing", () => {
     const world: LockWorld = new LockWorld(
       { a: taker(100, () => undefined, { ttlMs: 3_000, waitMs: 0 }) },
       {
+        assumeFirstStart: true,
         epochOf: (id) => {
           const epoch = book.epochOf(id);
           if (epoch < 3) {
@@ -563,7 +564,9 @@ describe("using", () => {
     const world = new LockWorld({
       a: async ({ env, lock }) => {
         for (let i = 0; i < 2; i++)
-          results.push(await lock.using("job", { ttlMs: 3_000 }, () => sleep(env.timers, 500).then(() => i)));
+          results.push(
+            await lock.using("job", { ttlMs: 3_000, waitMs: 5_000 }, () => sleep(env.timers, 500).then(() => i)),
+          );
       },
     });
     await disturb(world).run(10_000);

@@ -10,7 +10,12 @@ await redis.connect();
 
 async function runJob(key) {
   const epochOf = async (server) => (await post("/epoch", { server })).epoch;
-  const lock = new RedisLock({ redis, timeoutMs: 300, ...(MISUSE !== "no-epochs" && { epochOf }) });
+  const lock = new RedisLock({
+    redis,
+    timeoutMs: 300,
+    assumeFirstStart: process.env.IS_REDIS_NEW === "1",
+    ...(MISUSE !== "no-epochs" && { epochOf }),
+  });
   for (;;) {
     const got = await lock.acquire(key, { ttlMs: 1200, waitMs: 30_000 });
     if (got.outcome !== "granted") continue;

@@ -47,7 +47,7 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
     "process_id:1",
     `run_id:${runId}`,
     `tcp_port:${settings.port}`,
-    `uptime_in_seconds:${Math.floor((clock.monotonic() - startedMs) / 1_000)}`,
+    `uptime_in_seconds:${countSeconds(clock.wall(), clock.monotonic() - startedMs)}`,
   ],
   Clients: ({ clients }) => [
     `connected_clients:${clients.size}`,
@@ -128,4 +128,9 @@ function describe(command: Command | CommandGroup): Reply {
   const flags = command.flags.split(" ").filter((flag) => flag !== "");
   const [first, last, step] = (isGroup(command) ? undefined : command.keys) ?? [0, 0, 0];
   return [command.name, command.arity, flags.map((flag) => new Status(flag)), first, last, step, [], [], [], []];
+}
+
+/** Redis subtracts two whole seconds of its wall clock. */
+function countSeconds(wallMs: number, elapsedMs: number): number {
+  return Math.floor(wallMs / 1_000) - Math.floor((wallMs - elapsedMs) / 1_000);
 }

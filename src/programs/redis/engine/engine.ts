@@ -25,6 +25,8 @@ import { Wait, BlockedClients } from "./waiting.ts";
 
 /** Interval of the check for idle clients. */
 const IDLE_CHECK_MS = 1_000;
+/** A scenario begins with a server that has long been running: for longer than any TTL of a lock. */
+const FIRST_UPTIME_MS = 2 * 86_400_000;
 
 /** State that all clients of one server share, across front ends. */
 export class Engine implements Host {
@@ -43,7 +45,7 @@ export class Engine implements Host {
   readonly pause: Pause;
   readonly snapshots: Snapshots;
   readonly appendLog: AppendLog;
-  readonly startedMs: number;
+  startedMs: number;
   settings: Settings;
   memory: Memory = new Memory(this);
   runId: string;
@@ -73,7 +75,7 @@ export class Engine implements Host {
     this.pause = new Pause(env, () => this.settle());
     this.snapshots = new Snapshots(env, this);
     this.appendLog = new AppendLog(env, this);
-    this.startedMs = env.clock.monotonic();
+    this.startedMs = env.clock.monotonic() - (env.incarnation === 1 ? FIRST_UPTIME_MS : 0);
     this.#waiting = new BlockedClients(env.timers, () => this.settle());
     this.#idleCheck = env.timers.create("idle clients", () => this.#closeIdleClients());
     this.runId = this.#newRunId();

@@ -11,7 +11,7 @@ async function startService(redis, number) {
   const election = new LockElection({ lock, key: `billing:${number}`, ttlMs: 2000 });
   const fence = new WriteFence({ name: `billing-${number}` });
   await new SplitBrainDetector({ election }).watch(fence);
-  const guard = new FencingGuard({ name: `report-${number}` });
+  const guard = new FencingGuard({ name: `report-${number}`, highest: 0 });
   const key = `report:${number}`;
   let lastEpoch = 0;
 

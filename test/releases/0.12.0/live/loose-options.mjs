@@ -6,7 +6,7 @@ import { createIoRedis, restartRedis, WAIT_MS } from "../../deployment.mjs";
 const redis = createIoRedis();
 const breaker = new CircuitBreaker();
 const hlc = new HlcClock();
-const guard = new FencingGuard();
+const guard = new FencingGuard({ highest: 0 });
 const locks = [{ timeoutMs: 1500.5 }, { timeoutMs: "1000" }, { retryMs: 0 }].map(
   (options) => new RedisLock({ redis, ...options }),
 );

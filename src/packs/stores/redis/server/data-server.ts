@@ -8,6 +8,8 @@ import { createMember, describeSoftware, listDirectives, quote } from "./conf-fi
 import { SERVER_PORT, type RedisServerConfig } from "./config.ts";
 import { openServerStore } from "./server-store.ts";
 
+/** A scenario begins with servers that have been running for this long. A lock waits for one that is younger than its TTL. */
+const UPTIME_MS = 120_000;
 const POLL_MS = 100;
 const POLLS_MAX = 300;
 /**
@@ -32,7 +34,7 @@ export const dataServer: ServerKind<RedisServerConfig> = {
     return {
       key: [port, common],
       port,
-      leadMs: replicas.length === 0 ? 100 : 2_000,
+      leadMs: UPTIME_MS + (replicas.length === 0 ? 100 : 2_000),
       isReplicated: replicas.length > 0,
       describeMember: (id) =>
         createMember(port, [

@@ -1,0 +1,1 @@
+export function findOldRedisEnv(): NodeJS.ProcessEnv;
