@@ -197,7 +197,7 @@ export const FOLDERS: readonly Folder[] = [
   // The lab: breaks that world and judges what happens.
   { path: HISTORY, mayImport: [DATA], packages: [] },
   { path: "lab/checkers", mayImport: [...TRACE, RESULTS, TOPOLOGY, HISTORY], packages: [] },
-  { path: "lab/secrets", mayImport: [...TRACE, RESULTS, "lab/scenario"] },
+  { path: "lab/secrets", mayImport: [PORTS, ...TRACE, RESULTS, LOADER, "lab/scenario"] },
   { path: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, ...TRACE, RESULTS, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types, and the lookup of the names in a scenario.
   { path: "lab/pack", mayImport: [PORTS, ...TRACE, RESULTS, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },

@@ -14,7 +14,7 @@ import { maskTrace } from "../lab/secrets/mask-records.ts";
 import { maskResult } from "../lab/secrets/mask-result.ts";
 import { learnVariableSecrets } from "../lab/secrets/private-values.ts";
 import { allowLockTokens, learnRecordSecrets } from "../lab/secrets/record-secrets.ts";
-import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
+import { findScenarioSecrets, withReadFiles } from "../lab/secrets/scenario-secrets.ts";
 import { SecretWatcher } from "../lab/secrets/secret-watcher.ts";
 
 interface Run {
@@ -40,9 +40,11 @@ export function maskRun<Given extends Run>(run: Given): Given {
   return { ...run, result: maskResult(run.result, findSecrets(run)) };
 }
 
-/** Collects the secrets in a run's scenario and files of `envFile`, and with its records those in messages, calls, printed lines and code. */
+/** Collects the secrets in a run's scenario and env files, and with its records those in messages, calls, printed lines and code. */
 export function findSecrets({ result, trace }: Run): Secrets {
-  return trace === undefined ? findScenarioSecrets(result.scenario) : findRecords({ result, trace }).secrets;
+  return trace === undefined
+    ? findScenarioSecrets(withReadFiles(result.scenario, result.dataFiles))
+    : findRecords({ result, trace }).secrets;
 }
 
 /** Returns the records with the decoded messages of their segments. Text that is made from them still needs a mask. */
@@ -66,7 +68,7 @@ function findRecords({ result, trace }: RecordedRun): ReadRecords {
 }
 
 function readRecords(result: RunResult, trace: Trace): ReadRecords {
-  const scenario = trace.withheld?.scenario ?? result.scenario;
+  const scenario = withReadFiles(trace.withheld?.scenario ?? result.scenario, result.dataFiles);
   const secrets = findScenarioSecrets(scenario);
   const nodes = result.nodes.map(({ id }) => id);
   for (const id of nodes) secrets.allow(id);

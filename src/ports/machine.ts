@@ -59,6 +59,10 @@ export type Aside =
   | { readonly type: "difference"; readonly text: string }
   /** `path` is that of the node, and `file` that of the host. */
   | { readonly type: "real-read"; readonly path: string; readonly file: string; readonly bytes: number }
+  /** A process has started. `variables` is its `process.env`, which it may go on changing. */
+  | { readonly type: "environment"; readonly variables: Readonly<Record<string, string>> }
+  /** A process has loaded a file of any name as an env file. */
+  | { readonly type: "env-file"; readonly variables: Readonly<Record<string, string>> }
   /** A way to let the scenario check more. */
   | { readonly type: "advice"; readonly text: string };
 

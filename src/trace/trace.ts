@@ -24,7 +24,7 @@ export type Body = Plain;
 export interface Withheld {
   /** The whole scenario, if that of the result is masked. */
   readonly scenario?: Plain | undefined;
-  /** The keys in the source files of the origins. */
+  /** The keys in the source files of the origins, and those that processes have put into `process.env`. */
   readonly keys?: readonly string[];
 }
 
@@ -41,7 +41,7 @@ export class Trace {
   origins?: Origins;
   /** @internal Empty in a trace of 0.9 or earlier. */
   annotations: Annotations = { links: [] };
-  /** Of a stored run. */
+  /** What the masks of the run need, beyond its result. */
   withheld?: Withheld;
 
   /** Reads one {@link Column} of a record. */

@@ -152,6 +152,7 @@ export async function assemble(
   noteListenTimes(cluster, listenTimes);
   cluster.asideListeners.push((_, aside) => {
     if (aside.type === "real-read") files.addRead(aside.file);
+    else files.secrets.note(aside);
   });
   const { faults } = stack;
   const addedFaults: Scenario["faults"] = [];
@@ -173,6 +174,7 @@ export async function assemble(
     return checkers.read(view);
   };
   const steering = {
+    files,
     cluster,
     faults,
     addFault,

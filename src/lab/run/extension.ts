@@ -22,6 +22,7 @@ import type { View } from "../checkers/views/views.ts";
 import type { LoadedScenario, Scenario } from "../scenario/model.ts";
 import type { ScriptPlayer } from "../stack/script-player.ts";
 import type { Readiness } from "../stack/start-order.ts";
+import type { RunFiles } from "./files-of-run.ts";
 import type { Machines } from "./machines.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -66,6 +67,8 @@ export interface CodeObserver {
 
 /** Access to a run while it is under way. */
 export interface Steering {
+  /** The real files that the run has used so far. */
+  readonly files: Pick<RunFiles, "data" | "all">;
   readonly cluster: SimWorld;
   readonly faults: Pick<FaultRun, "observe" | "areOver" | "areStopped" | "startNoMore" | "expectMore" | "expectCalls">;
   /** {@link FaultRun.add}, and the rules learn of the fault. */

@@ -9,6 +9,7 @@ import { runFile } from "../scenario/run-files.ts";
 import type { AnyProgram } from "../pack/program.ts";
 import { listRealFiles, type ProcessSpec } from "../scenario/process-schema.ts";
 import { readEnvFile } from "../scenario/env-file.ts";
+import { ProcessSecrets } from "../secrets/process-secrets.ts";
 import { relative } from "../../text/paths.ts";
 import { hashSource } from "../../data/source-hash.ts";
 
@@ -17,6 +18,8 @@ const OF_PLATFORM = /(?:linux|linuxmusl|darwin|win32)-[\w-]+[\\/]package\.json$/
 
 /** Files that one run is made of, beside its scenario: the run is only the same again while they are. */
 export class RunFiles {
+  /** What its processes have loaded into their environments. */
+  readonly secrets = new ProcessSecrets();
   readonly #hashes = new Map<string, string>();
   readonly #read = new Set<string>();
 

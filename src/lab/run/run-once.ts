@@ -28,7 +28,7 @@ import { runsProjectCode } from "../pack/lookups.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { maskFindings } from "../secrets/mask-result.ts";
-import { findScenarioSecrets } from "../secrets/scenario-secrets.ts";
+import { findScenarioSecrets, withReadFiles } from "../secrets/scenario-secrets.ts";
 import type { AnalysisExtension, RunAnalysis } from "./analysis.ts";
 import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
@@ -99,10 +99,13 @@ async function simulateAndJudge(loaded: LoadedScenario, options: RunOnceOptions,
 
     const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
     const unmasked = createResult(run, sized, { seed, error, signalExit, timing, measured: conclusion });
-    const secrets = findScenarioSecrets(loaded.input);
+    const secrets = findScenarioSecrets(withReadFiles(loaded.input, unmasked.dataFiles));
+    const keys = run.files.secrets.list();
+    for (const key of keys) secrets.add(key);
     result = maskFindings(unmasked, secrets);
     options.onErrors?.([...run.cluster.errors]);
     trace = run.trace.trace;
+    if (trace !== undefined && keys.length > 0) trace.withheld = { keys };
     if (trace !== undefined) for (const hook of run.hooks) hook.annotate?.(trace, result);
     result = await conclusion.complete(result, trace, secrets.maskValues);
   } finally {

@@ -1,11 +1,12 @@
-// The secrets that are known before a run: those in its scenario and in the files of `envFile`.
+// The secrets that are known before a run: those in its scenario, in the files of `envFile`, and in the env files beside its programs.
+import { dirname, resolve } from "node:path";
+import { findPackageFolder } from "../../sim/node/loader/entry-file.ts";
 import { maskSecrets, MASK } from "../../text/secrets/masks.ts";
 import { isSecretName, isSecretVariable } from "../../text/secrets/names.ts";
 import { maskKey, Secrets } from "../../text/secrets/secrets.ts";
 import { looksLikeKey } from "../../text/secrets/spelling-index.ts";
-import { findFileSecrets, findVariableSecrets } from "../../text/secrets/variables.ts";
-import { readEnvFile } from "../scenario/env-file.ts";
-import { ScenarioError } from "../scenario/problems.ts";
+import { findFileSecrets, findVariableSecrets, isUnexplainedWord } from "../../text/secrets/variables.ts";
+import { isEnvFile, listEnvFilesIn, readVariables } from "./env-files.ts";
 import { findScriptSecrets } from "./script-secrets.ts";
 
 /** A text or number in a scenario, with its key and the key of the object around it. */
@@ -25,9 +26,8 @@ const NAME_MAX = 20;
 
 /** Collects the secrets of a scenario. A file of `envFile` that cannot be read adds none. */
 export function findScenarioSecrets(scenario: unknown, secrets = new Secrets()): Secrets {
-  const entries = listEntries(scenario).flatMap((entry) =>
-    entry.name === "envFile" ? readEntries(entry.value) : entry,
-  );
+  const own = listEntries(scenario);
+  const entries = [...own.flatMap(expandEntry), ...listNearbyEntries(own)];
   for (const { name, value } of entries) {
     const names = PUBLIC_NAME.test(name)
       ? [value, ...value.split(/[^A-Za-z]+/)]
@@ -44,13 +44,43 @@ export function findScenarioSecrets(scenario: unknown, secrets = new Secrets()):
     else secrets.learnData({ [entry.parent]: { [entry.name]: written } });
     for (const secret of findScriptSecrets(written)) secrets.add(secret);
   }
+  // A word that the scenario has too is the name of something in the run.
+  for (const { name, value, isFromFile } of entries)
+    if (isFromFile === true && isUnexplainedWord(name, value) && !own.some((entry) => entry.value.includes(value)))
+      secrets.add(value);
   return secrets;
+}
+
+/** Joins a scenario with the files that its programs have read. The functions here treat the env files among them like an `envFile`. */
+export function withReadFiles(scenario: unknown, files: readonly string[] = []): unknown {
+  return [scenario, { envFile: files.filter(isEnvFile) }];
+}
+
+/** Replaces the path of an env file by its variables. The key `files` names the place on the node, and then the real file. */
+function expandEntry(entry: Entry): Entry | Entry[] {
+  if (entry.name === "envFile") return readEntries(entry.value);
+  return entry.parent === "files" && isEnvFile(entry.name) ? [entry, ...readEntries(entry.value)] : entry;
+}
+
+/**
+ * The secrets in the env files of the programs' working directories, for whatever is named before any run has shown which files a program
+ * reads. Nothing may read them, so only their names and forms count.
+ */
+function listNearbyEntries(entries: readonly Entry[]): Entry[] {
+  const folders = entries.flatMap(({ name, value, parent }) => {
+    if (parent === "env") return [];
+    return name === "cwd" ? value : name === "run" ? findPackageFolder(dirname(resolve(value))) : [];
+  });
+  return [...new Set(folders)]
+    .flatMap(listEnvFilesIn)
+    .flatMap(readVariables)
+    .map(([name, value]) => ({ name, value, parent: "env" }));
 }
 
 /** All values of an `envFile`, and those of `env` with the names of secrets. */
 export function listPrivateValues(scenario: unknown): string[] {
   return listEntries(scenario)
-    .flatMap((entry) => (entry.name === "envFile" ? readEntries(entry.value) : entry))
+    .flatMap(expandEntry)
     .filter(({ name, parent, isFromFile }) => isFromFile ?? (parent === "env" && isSecretVariable(name)))
     .map(({ value }) => value);
 }
@@ -127,10 +157,5 @@ function nameItem(list: string, previous: unknown): string {
 }
 
 function readEntries(path: string): Entry[] {
-  try {
-    return Object.entries(readEnvFile(path)).map(([name, value]) => ({ name, value, parent: "env", isFromFile: true }));
-  } catch (error) {
-    if (error instanceof ScenarioError) return [];
-    throw error;
-  }
+  return readVariables(path).map(([name, value]) => ({ name, value, parent: "env", isFromFile: true }));
 }

@@ -1,6 +1,6 @@
 // Recognises the secrets in environment variables, by their names and by their forms.
 import { KEY_LENGTH_MIN, maskSource } from "./masks.ts";
-import { isSecretVariable } from "./names.ts";
+import { isSecretVariable, isSettingName } from "./names.ts";
 import { looksLikeKey } from "./spelling-index.ts";
 
 /** A number or a duration is a setting, unless the name ends like this. */
@@ -15,11 +15,16 @@ const URL_PARTS = /\b[a-z][a-z\d+.-]*:\/\/(?:([^\s:/@]*)(?::(\S*))?@)?[^\s/?#]*(
 /** Also a duration, a size or a version. */
 const NUMBER = /^(?=.{1,15}$)[v+-]?\d[\d.]*(?:[A-Za-z]{1,3}|%)?$/;
 const PLAIN_WORD = /^(?:[A-Za-z][a-z]{0,11}|[A-Z]{1,12})$/;
+/** Two words with nothing but space between them, as in a passphrase. A list has commas. */
+const PHRASE = /(?:^|\s)[A-Za-z]+\s+[A-Za-z]+(?:$|[\s,])/;
 const PATH = /^(?:\.{0,2}|~)\/[\w./@-]*$/;
 /** A name with a domain or a port, or an IP address. */
 const HOST =
   /^(?:(?:[a-z\d-]+\.)+(?:[a-z]{2,12}|\d{1,3})(?::\d{1,5})?|[a-z\d-]*:\d{1,5}|\[?[a-f\d]*::[a-f\d:]*\]?(?::\d{1,5})?)$/;
 const HOST_VARIABLE = /(?:HOST(?:NAME)?S?|REGION)$/i;
+/** Variables whose value is a choice or the name of something, which reports must be able to show. */
+const CHOICE_VARIABLE =
+  /(?:ENV(?:IRONMENT)?|STAGE|LEVEL|MODE|FORMAT|DRIVER|CLIENT|DIALECT|ENGINE|BACKEND|PROVIDER|STRATEGY|PROTOCOL|CONNECTION|ROLE|QUEUE|TOPIC|CHANNEL|STREAM|TABLE|COLLECTION|SCHEMA|BUCKET|NAMESPACE|LOCALE|LANG(?:UAGE)?)$/i;
 
 /** Lists the secrets that any text may hold: tokens, the keys of providers, private keys, and values that follow their names. */
 export function findTextSecrets(text: string): string[] {
@@ -60,9 +65,16 @@ export function findFileSecrets(name: string, value: string): string[] {
       .filter((part) => !isPlainSegment(part)),
   ]);
   const rest = value.replace(URL_PARTS, " ");
-  const isPlain = rest.split(/[\s,]+/).every((item) => isPlainItem(name, item));
+  const isPlain = !PHRASE.test(rest) && rest.split(/[\s,]+/).every((item) => isPlainItem(name, item));
   const parts = isPlain ? [] : [value, value.trim(), ...listParts(rest)];
   return [...known, ...inUrls.flatMap((part) => [part, decodePercents(part)]), ...parts];
+}
+
+/** True if the value of a variable in an env file is one word, which its name does not explain. It may be a password. */
+export function isUnexplainedWord(name: string, value: string): boolean {
+  const isExplained =
+    isSettingName(name) || HOST_VARIABLE.test(name) || CHOICE_VARIABLE.test(name) || /KEYS?$/i.test(name);
+  return PLAIN_WORD.test(value) && !isExplained;
 }
 
 /** True for a number, a word, a host or a path. */

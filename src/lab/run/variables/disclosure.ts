@@ -10,6 +10,7 @@ import {
 import { isSecretField, isSecretVariable } from "../../../text/secrets/names.ts";
 import { looksLikeKey } from "../../../text/secrets/spelling-index.ts";
 import { OBJECT_TEXT, UNKNOWN_TEXT, type VariableValue } from "../../../trace/variables.ts";
+import type { FileContents } from "../../secrets/file-contents.ts";
 import type { PrivateValues } from "../../secrets/private-values.ts";
 
 const TEXT_MAX = 40;
@@ -24,18 +25,21 @@ export interface HarmlessTexts {
 export class Disclosure {
   readonly #texts: HarmlessTexts;
   readonly #private: PrivateValues;
+  readonly #files: FileContents;
   readonly #labels = new Map<string, string>();
   readonly #secretPaths = new Map<PathStep, boolean>();
 
-  constructor(texts: HarmlessTexts, privateValues: PrivateValues) {
+  constructor(texts: HarmlessTexts, privateValues: PrivateValues, files: FileContents) {
+    this.#files = files;
     this.#texts = texts;
     this.#private = privateValues;
   }
 
   showPath(path: PathStep): string {
     return formatPath(path, ({ type, name, parent }) => {
-      const isField = type === "field" && FIELD_NAME.test(name) && !this.#private.has(name);
-      const isNumber = /^\d{1,15}$/.test(name) && (name.length < 3 || !this.#private.has(Number(name)));
+      const isField =
+        type === "field" && FIELD_NAME.test(name) && !this.#private.has(name) && !this.#files.hasOwnWord(name);
+      const isNumber = /^\d{1,15}$/.test(name) && (name.length < 3 || !this.#isPrivateNumber(Number(name)));
       const isBelowSecret = type === "entry" && parent !== undefined && this.#isSecret(parent);
       return !isBelowSecret && (isField || isNumber || this.#isHarmless(name)) ? name : this.#label(name);
     });
@@ -49,8 +53,15 @@ export class Disclosure {
     if (path.type === "size") return value;
     if (this.#isSecret(path)) return this.#label(String(value));
     if (typeof value === "string") return this.#isHarmless(value) ? value : this.#label(value);
-    if (this.#private.has(value, [before])) return this.#label(String(value));
+    if (this.#isPrivateNumber(value, before)) return this.#label(String(value));
     return Number.isFinite(value) ? value : String(value);
+  }
+
+  #isPrivateNumber(value: number, before?: SampledValue): boolean {
+    if (this.#private.has(value, [before])) return true;
+    // The source and the clients show their numbers anyway.
+    const { literals, sent } = this.#texts;
+    return this.#files.hasLongNumber(value) && !literals.has(String(value)) && !sent.has(String(value));
   }
 
   #isHarmless(text: string): boolean {

@@ -12,8 +12,10 @@ import { maskSource } from "../../../text/secrets/masks.ts";
 import type { Micros, RecordId, SentRecord, StateRecord } from "../../../trace/record.ts";
 import { isSizePath, type VariableChange, type VariableLine, type VariableLog } from "../../../trace/variables.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
+import { FileContents } from "../../secrets/file-contents.ts";
 import { PrivateValues } from "../../secrets/private-values.ts";
-import type { RunHooks } from "../extension.ts";
+import { withReadFiles } from "../../secrets/scenario-secrets.ts";
+import type { RunHooks, Steering } from "../extension.ts";
 import { Disclosure } from "./disclosure.ts";
 
 /** The size of a log. The variables with the most changes are left out. */
@@ -48,6 +50,7 @@ export class VariableRecorder {
   #samples: Sample[] = [];
   #until: Micros | undefined;
   #cluster: SimWorld | undefined;
+  #files: Steering["files"] | undefined;
   readonly #sources: VariableSource["literals"][] = [];
   /** When a client has last sent each word. */
   readonly #sent = new Map<string, Micros>();
@@ -64,10 +67,11 @@ export class VariableRecorder {
       follows: (node) => this.#members.has(node),
       onProcess: (node, source) => this.#members.has(node) && this.#follow(node, source),
     };
-    return { variableWatcher, connect: ({ cluster }) => this.#connect(cluster) };
+    return { variableWatcher, connect: (steering) => this.#connect(steering) };
   };
 
-  #connect(cluster: SimWorld): void {
+  #connect({ cluster, files }: Steering): void {
+    this.#files = files;
     this.#cluster = cluster;
     this.#samples = [];
     this.#ends = {};
@@ -112,12 +116,14 @@ export class VariableRecorder {
 
   /** Call it after the run. @returns `undefined` if no variable has changed. */
   finish(): VariableLog | undefined {
+    const { data = [], all = {} } = this.#files ?? {};
     const disclosure = new Disclosure(
       {
         literals: new Set([...new Set(this.#sources.flat())].flatMap((literals) => [...literals])),
         sent: this.#sent,
       },
-      new PrivateValues(this.#loaded.input, this.#members),
+      new PrivateValues(withReadFiles(this.#loaded.input, data), this.#members),
+      new FileContents([...data, ...Object.keys(all)]),
     );
     const names = new Map<PathStep, string>();
     const lasting = this.#samples.filter(({ time, life, path }) => time <= life.endedAt && !isTransient(path));

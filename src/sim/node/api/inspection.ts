@@ -32,8 +32,9 @@ export function inspection({ env, variables }: NodeProcess): Shims {
     "process.finalization.register": nothing,
     "process.finalization.registerBeforeExit": nothing,
     "process.loadEnvFile": ([path = ".env"]) => {
-      for (const [name, value] of Object.entries(parseEnv(readFileSync(path as string, "utf8"))))
-        variables[name] ??= String(value);
+      const loaded = parseEnv(readFileSync(path as string, "utf8")) as Record<string, string>;
+      env.machine?.noteAside?.({ type: "env-file", variables: loaded });
+      for (const [name, value] of Object.entries(loaded)) variables[name] ??= value;
     },
     "node:async_hooks.executionAsyncId": () => 0,
     "node:async_hooks.triggerAsyncId": () => 0,

@@ -63,6 +63,7 @@ export function createProcess(env: NodeEnv, options: ProcessOptions): { runtime:
     fillPlaceholders(value, env, { group: options.group, members: options.members });
   Object.assign(node.variables, { HOME: USER.homedir }, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
+  env.machine?.noteAside?.({ type: "environment", variables: node.variables });
   if (options.localhost !== undefined) Network.of(node).tcp.forwarded = parseForwards(options.localhost);
   node.programFolder = dirname(file);
   node.loop.timersPrecedeIo = true;

@@ -66,6 +66,7 @@ export class Subprocess {
       outside,
     );
     this.node = Object.assign(this.shims.process, { variables, cwd, border, programFolder });
+    this.#main.env.machine?.noteAside?.({ type: "environment", variables });
     this.node.loop.timersPrecedeIo = true;
     this.node.print = (stream, text) => {
       if (!this.hasEnded) this.time.inTurn(() => parent.process.print(stream, text));

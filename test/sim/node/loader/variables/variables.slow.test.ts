@@ -103,6 +103,27 @@ setInterval(() => {
     expect(buildPageContent(run.result, run.trace, { isBare: true }).model.variables).toBeUndefined();
   });
 
+  it("show no long number and no key that came from a data file", async () => {
+    const program = `const file = JSON.parse(require("node:fs").readFileSync("people.json", "utf8"));
+let vault = 0, retries = 0, n = 0;
+const byId = new Map(), byName = {};
+setInterval(() => {
+  n++;
+  vault = n % 2 ? file.vault : 0;
+  retries = n % 2 ? file.retries : 0;
+  byId.set(file.id, n);
+  for (const name of Object.keys(file.people)) byName[name] = n;
+}, 200);`;
+    const people = '{ "vault": 73918264, "retries": 250, "id": "123456789", "people": { "Nordmann": 1 } }';
+    const { log } = await runForPage("nodes: [{ run: a.js }]\nduration: 1s", {
+      "a.js": program,
+      "people.json": people,
+    });
+    expect(JSON.stringify(log)).not.toMatch(/73918264|123456789|Nordmann/);
+    expect(log!.paths["vault"]!.map(({ value }) => value)).toContainEqual(expect.stringMatching(/^‹\d+›$/));
+    expect(log!.paths["retries"]!.map(({ value }) => value)).toContain(250);
+  });
+
   it("hide the private values of named variables, although rules see them", async () => {
     const program = `let code = 0, limit = 0, beats = 118, settings = {};
 const words = new Map();
