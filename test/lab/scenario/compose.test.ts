@@ -27,6 +27,12 @@ async function load(compose: string, files: Readonly<Record<string, string>> = {
 
 // Its services are images, which run only on Linux. Their host paths have the POSIX form.
 describe.skipIf(process.platform === "win32")("the key compose, with POSIX paths", () => {
+  it.each([
+    ["services:\n  cache:\n    image:\u00a0redis\n", /compose.yaml:3:11 .*Invalid space character/],
+    ["", /The Compose file is empty/],
+    ["services: { a: { image: a, profiles: [debug] } }", /a service without profiles/],
+  ])("names the cause of the error in %j", (compose, cause) => expect(load(compose)).rejects.toThrow(cause));
+
   it("makes a node of a service, with everything that decides its run", async () => {
     const { input, place } = await load(
       `

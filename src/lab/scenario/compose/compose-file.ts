@@ -3,7 +3,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 import { isMap, isScalar, isPair, parseDocument, visit, type Scalar } from "yaml";
 import type { z } from "zod";
-import { readYaml, withoutFence } from "../load-yaml.ts";
+import { oddSpace, readYaml, withoutFence } from "../load-yaml.ts";
 import { ScenarioError, type Path } from "../problems.ts";
 import { findDotEnv, formatPath, isFile, readCode, readText, resolveWritten } from "./files.ts";
 import { readComposeEnv } from "./env-syntax.ts";
@@ -298,6 +298,14 @@ function readFile(path: string, reading: Reading): WrittenFile {
   for (const sentence of listUnknownKeys(raw, basename(path))) reading.unknownKeys.add(sentence);
   const { data, error } = fileSchema.safeParse(expand(raw ?? {}, []));
   if (data !== undefined) return { data, replaced, refuse };
+  // YAML reads such a space as part of a text, so only the schema notices it.
+  const odd = oddSpace(source);
+  if (odd !== undefined) {
+    const { offset, ...problem } = odd;
+    const lines = source.slice(0, offset).split("\n");
+    const col = (lines.at(-1)?.length ?? 0) + 1;
+    throw new ScenarioError([{ ...problem, code: "COMPOSE", file: path, line: lines.length, col }]);
+  }
   const [{ path: at, message }] = error.issues as [z.core.$ZodIssue];
   throw refuse(at as Path, at.length === 0 ? "Invalid file." : `Invalid "${at.join(".")}".`, message);
 }

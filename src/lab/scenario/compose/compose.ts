@@ -94,7 +94,7 @@ function mergeEntry(node: Entry | undefined, own: unknown): unknown {
   return merged;
 }
 
-function checkProject({ required }: ComposeProject, services: Services): Problem[] {
+function checkProject({ required, services: written }: ComposeProject, services: Services): Problem[] {
   const refuse = (message: string, expected: string): Problem[] => [
     { code: "COMPOSE", path: ["compose"], message, expected },
   ];
@@ -104,6 +104,8 @@ function checkProject({ required }: ComposeProject, services: Services): Problem
       "a line for each in the .env beside it, since the variables of the shell are not read",
     );
   if (services.all.size > 0) return [];
+  if (written.size === 0)
+    return refuse("The Compose file is empty, and so starts no service.", 'an entry under "services"');
   return refuse(
     "The Compose file starts no service.",
     "a service without profiles, or COMPOSE_PROFILES in the .env beside it",
