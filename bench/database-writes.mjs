@@ -60,7 +60,7 @@ async function serve({ id, checkout, folder, port }) {
   const [live, { sqlNode }] = await Promise.all([from("live"), from("programs")]);
   const dataDir = join(folder, id);
   mkdirSync(dataDir);
-  const engine = await live.openWasmSqlite(join(dataDir, "orders.db"));
+  const engine = await live.openNodeSqlite(join(dataDir, "orders.db"));
   if (id === "n1")
     engine.exec(`CREATE TABLE orders (id INTEGER PRIMARY KEY, item TEXT);
       WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${ROWS})

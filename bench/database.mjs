@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { openWasmSqlite, startNode } from "../dist/live/index.js";
+import { openNodeSqlite, startNode } from "../dist/live/index.js";
 
 const IDS = ["n1", "n2", "n3"];
 const TOTALS = "SELECT count(*) AS rows, sum(customer) AS sum FROM orders";
@@ -70,7 +70,7 @@ async function serve(role, folder, megabytes) {
 async function fill(mount, bytes) {
   mkdirSync(mount, { recursive: true });
   const path = join(mount, "db.sqlite3");
-  const engine = await openWasmSqlite(path);
+  const engine = await openNodeSqlite(path);
   engine.exec("CREATE TABLE orders (id INTEGER PRIMARY KEY, customer INTEGER, item TEXT, price REAL)");
   engine.exec("CREATE INDEX orders_customer ON orders (customer)");
   for (let first = 0; statSync(path).size < bytes; first += 20_000)

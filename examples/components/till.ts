@@ -1,13 +1,13 @@
 import { HlcClock } from "faultline/components/hlc";
 import { nodeId, ReceiptDesk, silentObserver, SqliteReceiptBuffer } from "faultline/components/receipts";
-import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "faultline/live";
+import { FsDisk, openNodeSqlite, SystemClock, SystemTimers } from "faultline/live";
 
 const folder = process.argv[2] ?? "data/pos";
 const observer = silentObserver;
 const clock = new SystemClock();
 const timers = new SystemTimers();
 const disk = await FsDisk.open(folder);
-const engine = await openWasmSqlite(`${folder}/receipts.db`);
+const engine = await openNodeSqlite(`${folder}/receipts.db`);
 const buffer = SqliteReceiptBuffer.open({ engine, observer, capacity: 50_000 });
 const hlc = await HlcClock.open({ nodeId: nodeId("pos-1"), clock, timers, disk, observer });
 const desk = new ReceiptDesk({ posId: nodeId("pos-1"), hlc, buffer, observer });

@@ -1,5 +1,5 @@
 import { GuardedDatabase, SplitBrainGuard, type SplitBrainState } from "faultline/components/guard";
-import { openWasmSqlite, SystemClock } from "faultline/live";
+import { openNodeSqlite, SystemClock } from "faultline/live";
 
 // Yours is a `SplitBrainCoordinator`, and the election that it observes.
 let state: SplitBrainState = "healthy";
@@ -16,7 +16,7 @@ const guard = new SplitBrainGuard({
 });
 await guard.start();
 
-const engine = await openWasmSqlite("data/users.db");
+const engine = await openNodeSqlite("data/users.db");
 const database = new GuardedDatabase({ engine, authority: guard, epoch: () => 3 });
 database.exec("CREATE TABLE users (name TEXT)");
 const insert = (name: string): void => {

@@ -1,8 +1,8 @@
-import { openWasmSqlite, runLive } from "faultline/live";
+import { openNodeSqlite, runLive } from "faultline/live";
 import { sqlNode, type SqlNode } from "faultline/programs";
 
 let node!: SqlNode;
-const engine = await openWasmSqlite("data/orders.db");
+const engine = await openNodeSqlite("data/orders.db");
 await runLive({
   program: sqlNode(engine, (one) => (node = one)),
   config: { durability: "async", election: "lease", leaseStore: "redis1" },

@@ -29,4 +29,3 @@ export type { TcpCounters, TcpLimits } from "./tcp-limits.ts";
 export type { PeerAccess } from "./tcp-proof.ts";
 export { TcpTransport, type TcpTransportOptions } from "./tcp-transport.ts";
 export type { TillOptions } from "./till.ts";
-export { openWasmSqlite } from "./wasm-sqlite.ts";

@@ -185,7 +185,7 @@ export class SqliteFiles {
 }
 
 /** True for a journal that SQLite would roll back. It ignores one that is empty or begins with a zero. */
-export function isHotJournal(path: string): boolean {
+function isHotJournal(path: string): boolean {
   return fs.existsSync(path) && withFile(path, (file) => (readBytes(file, 0, 1)[0] ?? 0) !== 0);
 }
 

@@ -12,8 +12,8 @@ const open = new Set<string>();
 /**
  * Takes a database file for this process. Engines do not see each other's locks.
  *
- * `FILE.owner` names the owning process ({@link takeOwnership}). Locks of a dead owner are removed: node-sqlite3-wasm
- * locks a file by a directory beside it, which would otherwise remain for ever.
+ * `FILE.owner` names the owning process ({@link takeOwnership}). Locks of a dead owner are removed: node-sqlite3-wasm,
+ * which releases up to 0.13.0 used, locks a file by a directory beside it, which would otherwise remain for ever.
  *
  * @returns a function that releases it.
  * @throws {SqlError} if it has an owner, or a lock of an unknown one.

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type TestContext, vi } from "vitest";
 import type { SqlStatement } from "../../src/components/replication/sqlite-state-machine.ts";
 import { runLive, type RunLiveOptions } from "../../src/live/run-live.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { restoreNode } from "../../src/live/database-node/restore.ts";
 import { DatabaseError } from "../../src/ports/database-errors.ts";
 import type { NodeEnv } from "../../src/ports/node.ts";
@@ -91,7 +91,7 @@ export class DatabaseCluster {
   async start(...ids: readonly Id[]): Promise<void> {
     for (const id of ids.length === 0 ? IDS : ids) {
       if (this.#running.has(id)) continue;
-      const { host, open = openWasmSqlite, adapt = (env: NodeEnv): NodeEnv => env, ...options } = this.#options;
+      const { host, open = openNodeSqlite, adapt = (env: NodeEnv): NodeEnv => env, ...options } = this.#options;
       const engine = await open(this.file(id));
       let node!: SqlNode;
       this.refusals.delete(id);
@@ -154,7 +154,7 @@ export class DatabaseCluster {
 
   /** Runs statements on the file of a stopped node, as another program does. */
   async edit(id: Id, sql: string): Promise<void> {
-    const engine = await openWasmSqlite(this.file(id));
+    const engine = await openNodeSqlite(this.file(id));
     engine.exec(sql);
     engine.close();
   }
@@ -286,7 +286,7 @@ export async function running(
  * Leaves a database as a killed program does: `first` is in the file, and each of `logged` is a commit in its log.
  */
 export async function leaveWithLog(path: string, first: string, ...logged: readonly string[]): Promise<void> {
-  const engine = await openWasmSqlite(`${path}.live`);
+  const engine = await openNodeSqlite(`${path}.live`);
   engine.exec(`${first}; PRAGMA wal_checkpoint(TRUNCATE)`);
   for (const sql of logged) engine.exec(sql);
   for (const suffix of ["", "-wal"]) copyFileSync(`${path}.live${suffix}`, path + suffix);
@@ -315,7 +315,7 @@ function readItems(all: SqlEngine["all"]): string[] {
 export async function itemsOfFile(path: string): Promise<string[]> {
   for (const suffix of ["", "-wal"])
     if (existsSync(path + suffix)) copyFileSync(path + suffix, `${path}.read${suffix}`);
-  const engine = await openWasmSqlite(`${path}.read`);
+  const engine = await openNodeSqlite(`${path}.read`);
   const items = readItems((sql) => engine.all(sql));
   engine.close();
   rmSync(`${path}.read`);

@@ -63,7 +63,7 @@ describe.concurrent("an existing database", () => {
   });
 
   it.for(EVERY_MODE)("replaces empty nodes that have started long before: %s", async ([, config], t) => {
-    const cluster = await create(t, config);
+    const cluster = await create(t, { ...config, assumeFirstStart: true });
     await cluster.start("n1", "n2");
     await cluster.settle();
     await cluster.node(cluster.primary!).write([{ sql: SCHEMA }]);
@@ -74,7 +74,7 @@ describe.concurrent("an existing database", () => {
   });
 
   it("is refused beside a cluster that has rows of its own", async (t) => {
-    const cluster = await create(t, MODES.quorum);
+    const cluster = await create(t, { ...MODES.quorum, assumeFirstStart: true });
     await cluster.start("n1", "n2");
     await cluster.write("new");
     await cluster.fill("n3", ["old"]);
@@ -86,7 +86,7 @@ describe.concurrent("an existing database", () => {
   });
 
   it("is refused on every node if copies differ, and no later start chooses one by chance", async (t) => {
-    const cluster = await create(t, MODES.static);
+    const cluster = await create(t, { ...MODES.static, assumeFirstStart: true });
     await cluster.fill("n1", ["a"]);
     await cluster.fill("n3", ["b"]);
     await cluster.start();
@@ -292,7 +292,7 @@ describe.concurrent("a node says what it cannot do", () => {
     ["quorum", /waits for a majority of the voters\. No answer from n1, n3/],
     ["static", /waits for its primary n1/],
   ] as const)("find a primary, once: %s", async ([mode, line], t) => {
-    const cluster = await create(t, MODES[mode]);
+    const cluster = await create(t, { ...MODES[mode], assumeFirstStart: true });
     await cluster.start("n2");
     await cluster.logged(line);
     await cluster.start();

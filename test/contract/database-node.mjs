@@ -2,14 +2,14 @@
 import express from "express";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { expressGuard, expressGuardErrors, openWasmSqlite, runLive, startHttpProxy } from "faultline/live";
+import { expressGuard, expressGuardErrors, openNodeSqlite, runLive, startHttpProxy } from "faultline/live";
 import { sqlNode } from "faultline/programs";
 
 const { id, peers, proxies, dataDir, config } = JSON.parse(process.argv[2] ?? "{}");
 
 // The database, and the node that replicates it.
 mkdirSync(dataDir, { recursive: true });
-const engine = await openWasmSqlite(join(dataDir, "orders.db"));
+const engine = await openNodeSqlite(join(dataDir, "orders.db"));
 let node;
 const program = sqlNode(engine, (one) => (node = one));
 const live = await runLive({ program, config, id, peers, dataDir });

@@ -9,7 +9,7 @@ import { createSplitBrainGuard, type SplitBrainGuard } from "../../src/component
 import type { GuardHttpOptions } from "../../src/live/guard-http.ts";
 import { SystemClock } from "../../src/ports/defaults/system-clock.ts";
 import { SystemTimers } from "../../src/ports/defaults/system-timers.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { silentObserver } from "../../src/ports/observer.ts";
 import { GuardWorld } from "../components/guard/guard-world.ts";
 import { appKinds, listening, type AppKind } from "./guard-apps.ts";
@@ -59,7 +59,7 @@ async function startNode(kind: AppKind, options: NodeOptions = {}): Promise<Node
       point: (_, fields) => checks.push(`${String(fields?.["by"])}@${String(fields?.["request"])}`),
     },
   });
-  const engine = await openWasmSqlite(join(folder, `${String(files++)}.db`));
+  const engine = await openNodeSqlite(join(folder, `${String(files++)}.db`));
   const database = new GuardedDatabase({ engine, authority: guard });
   await guard.start();
   database.exec("CREATE TABLE users (name TEXT PRIMARY KEY)");

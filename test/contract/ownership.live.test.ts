@@ -5,9 +5,8 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { takeDataDir } from "../../src/live/data-dir.ts";
 import { thisProcess } from "../../src/live/ownership.ts";
-import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { takeSqliteFile } from "../../src/live/sqlite-owner.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 
 /** What a container has of its own: a host name, and process numbers that begin at 1. */
@@ -93,7 +92,7 @@ it("never gives a data folder to two of several processes that take it and give 
 
 it("keeps one engine from a file that another one has open", async () => {
   const path = join(root, "engines.db");
-  const engine = await openWasmSqlite(path);
+  const engine = await openNodeSqlite(path);
   await expect(openNodeSqlite(path)).rejects.toThrow("this process has it open already");
   engine.close();
   (await openNodeSqlite(path)).close();

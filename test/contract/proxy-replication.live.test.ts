@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, afterEach } from "vitest";
 import type { ProxyConfig } from "../../src/components/proxy/proxy-config.ts";
 import { startHttpProxy, type HttpProxy } from "../../src/live/http-proxy.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { nodeId, type NodeEnv, type RunningProgram } from "../../src/ports/node.ts";
 import { sqlNode, type SqlNode } from "../../src/programs/sql-node/sql-node.ts";
 import { liveWorld } from "./live-world.ts";
@@ -57,7 +57,7 @@ const withReplication: WithReplication = async (body, config: ProxyConfig = {}) 
   const proxies = new Map<string, HttpProxy>();
   const start = async (env: NodeEnv): Promise<void> => {
     const peers = IDS.filter((id) => id !== env.id).map(nodeId);
-    const engine = await openWasmSqlite(join(root, `${run}-${env.id}.db`));
+    const engine = await openNodeSqlite(join(root, `${run}-${env.id}.db`));
     let node: SqlNode | undefined;
     const program = sqlNode(engine, (one) => (node = one));
     running.set(env.id, program.start({ ...env, peers }, NODE_CONFIG));

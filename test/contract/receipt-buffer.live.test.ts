@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { JournalReceiptBuffer } from "../../src/components/receipts/journal-receipt-buffer.ts";
 import { SqliteReceiptBuffer } from "../../src/components/receipts/sqlite-receipt-buffer.ts";
 import { FsDisk } from "../../src/ports/defaults/fs-disk.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import type { Observer } from "../../src/ports/observer.ts";
 import { SqlError, type SqlEngine } from "../../src/ports/sql-engine.ts";
 import { describeReceiptBuffer, pointsOf, receiptOf, type BufferSetup } from "./receipt-buffer.contract.ts";
@@ -49,7 +49,7 @@ for (const { name, open: openEngine } of engineKinds) {
 describe("a buffer in SQLite", () => {
   const withEngine = <T>(body: (engine: SqlEngine) => Promise<T>): Promise<T> =>
     inFolder(async (folder) => {
-      const engine = await openWasmSqlite(join(folder, "receipts.db"));
+      const engine = await openNodeSqlite(join(folder, "receipts.db"));
       try {
         return await body(engine);
       } finally {

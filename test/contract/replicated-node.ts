@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import type { SqlRow } from "../../src/ports/sql-engine.ts";
 import { reserveAddresses } from "../ports.mjs";
 import { compileSystem } from "./live-process.ts";
@@ -140,7 +140,7 @@ export class ReplicatedCluster {
 
   /** What stands in a node's database file, read by SQLite when the node is down. */
   async rows(id: string, sql: string): Promise<readonly SqlRow[]> {
-    const engine = await openWasmSqlite(join(this.dataDir(id), "orders.db"));
+    const engine = await openNodeSqlite(join(this.dataDir(id), "orders.db"));
     try {
       return engine.all(sql);
     } finally {

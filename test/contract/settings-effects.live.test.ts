@@ -65,7 +65,7 @@ interface Places {
 
 async function places(): Promise<Places> {
   const [self, other, ...fronts] = (await reserveAddresses(4)) as [string, string, string, string];
-  const pair = { RAFT_SELF_ADDR: `n1=${self}`, RAFT_PEERS: `n2=${other}` };
+  const pair = { RAFT_SELF_ADDR: `n1=${self}`, RAFT_PEERS: `n2=${other}`, ASSUME_FIRST_START: true };
   return { self, other, fronts, pair, raft: { ...pair, LEADER_ELECTION: "raft", RAFT_PEERS: `n1=${self}` } };
 }
 
@@ -203,6 +203,15 @@ const EFFECTS: Readonly<
     const everywhere = self.replace("127.0.0.1", "n1=0.0.0.0");
     const exposed = { ...raft, RAFT_SELF_ADDR: everywhere, RAFT_PEERS: everywhere };
     return [[await see({ ...exposed, ALLOW_UNAUTHENTICATED_PEERS: "True" }, becomesPrimary), true]];
+  },
+  ASSUME_FIRST_START: async ({ pair }) => {
+    // `startNode` has waited for 3 s, and a silent peer counts as absent after as long.
+    const leadsSoon = ({ node }: Started): Promise<boolean> =>
+      vi.waitUntil(() => node.isPrimary, { timeout: 2_000 }).catch(() => false);
+    return [
+      [await see({ ...pair, PRIMARY_HOSTNAME: "n1", ASSUME_FIRST_START: "True" }, becomesPrimary), true],
+      [await see({ ...pair, PRIMARY_HOSTNAME: "n1", ASSUME_FIRST_START: false }, leadsSoon), false],
+    ];
   },
   DETECT_SPLIT_BRAIN: async ({ raft }) => {
     const state = ({ node }: Started): string => node.guard.state;

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 import { describeSqlEngine } from "./sql-engine.contract.ts";
 import { engineKinds, inFolder } from "./sqlite-engines.ts";
@@ -51,14 +51,14 @@ describe("a writer that is killed in the middle of a transaction", () => {
   );
 });
 
-describe("the owner of a file of node-sqlite3-wasm", () => {
+describe("the owner of a file of node:sqlite", () => {
   it("is not displaced while its process lives, stopped or not", async () => {
     const error = await inFolder(async (folder) => {
       const path = join(folder, "test.db");
-      const child = await writing("node-sqlite3-wasm", path);
+      const child = await writing("node:sqlite", path);
       try {
         child.signal("SIGSTOP");
-        return await openWasmSqlite(path).catch((reason: unknown) => reason);
+        return await openNodeSqlite(path).catch((reason: unknown) => reason);
       } finally {
         await child.destroy();
       }
@@ -74,27 +74,13 @@ describe("the owner of a file of node-sqlite3-wasm", () => {
       const path = join(folder, "test.db");
       const owner = { host: "elsewhere", boot: "", pid: 1, started: "" };
       writeFileSync(`${path}.owner`, JSON.stringify(owner));
-      const elsewhere: unknown = await openWasmSqlite(path).catch((reason: unknown) => reason);
+      const elsewhere: unknown = await openNodeSqlite(path).catch((reason: unknown) => reason);
       rmSync(`${path}.owner`);
       mkdirSync(`${path}.lock`);
-      return [elsewhere, await openWasmSqlite(path).catch((reason: unknown) => reason)];
+      return [elsewhere, await openNodeSqlite(path).catch((reason: unknown) => reason)];
     });
     expect(seen[0]).toMatchObject({ message: expect.stringContaining("process 1 on elsewhere has it") as string });
     expect(seen[1]).toMatchObject({ message: expect.stringContaining("nobody knows by whom") as string });
-  });
-
-  it("may leave no rollback journal, which this engine would not roll back", async () => {
-    const seen = await inFolder(async (folder) => {
-      const path = join(folder, "test.db");
-      (await openWasmSqlite(path)).close();
-      writeFileSync(`${path}-journal`, "not empty");
-      const refused: unknown = await openWasmSqlite(path).catch((reason: unknown) => reason);
-      rmSync(`${path}-journal`);
-      const engine = await openWasmSqlite(path);
-      engine.close();
-      return refused;
-    });
-    expect(seen).toMatchObject({ message: expect.stringContaining("does not do") as string });
   });
 
   it("has no database in memory, which no WAL could make durable", async () => {
@@ -102,7 +88,7 @@ describe("the owner of a file of node-sqlite3-wasm", () => {
       const before = process.cwd();
       process.chdir(folder);
       try {
-        return await openWasmSqlite(":memory:").catch((reason: unknown) => reason);
+        return await openNodeSqlite(":memory:").catch((reason: unknown) => reason);
       } finally {
         process.chdir(before);
       }

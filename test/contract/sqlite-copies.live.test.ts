@@ -4,7 +4,6 @@ import { sqlChanges, SqliteStateMachine } from "../../src/components/replication
 import { START } from "../../src/components/replication/position.ts";
 import { makeTransaction } from "../../src/components/replication/transaction.ts";
 import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import { compareCopies } from "../soak/sqlite-copies.mjs";
 
 const STATEMENTS = 500;
@@ -13,7 +12,7 @@ const STATEMENTS = 500;
 it("two copies are equal after any statement that is let in", async () => {
   const seen = await compareCopies({
     system: { SqliteStateMachine, makeTransaction, sqlChanges, START },
-    engines: [openWasmSqlite, openNodeSqlite],
+    engines: [openNodeSqlite, openNodeSqlite],
     seed: Number(fc.readConfigureGlobal().seed),
     statements: STATEMENTS,
   });

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { betterSqliteEngine, type BetterSqliteLike } from "../../src/live/better-sqlite.ts";
 import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
 import { followLinks } from "../../src/live/sqlite-files.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import type { StoredValue } from "../../src/live/sqlite-values.ts";
 import type { SqlEngine } from "../../src/ports/sql-engine.ts";
 
@@ -86,9 +85,8 @@ function bound(values: Values): StoredValue[] | Record<string, StoredValue> {
 }
 
 export const engineKinds: readonly EngineKind[] = [
-  { name: "node-sqlite3-wasm", open: openWasmSqlite, isExclusive: true },
-  betterSqlite(),
   { name: "node:sqlite", open: openNodeSqlite, isExclusive: true },
+  betterSqlite(),
 ];
 
 /** Runs a body with a folder of its own. */

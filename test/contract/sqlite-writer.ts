@@ -2,7 +2,6 @@
 import { createRequire } from "node:module";
 import { betterSqliteEngine, type BetterSqliteLike } from "../../src/live/better-sqlite.ts";
 import { openNodeSqlite } from "../../src/live/node-sqlite.ts";
-import { openWasmSqlite } from "../../src/live/wasm-sqlite.ts";
 import type { SqlEngine } from "../../src/ports/sql-engine.ts";
 
 interface Config {
@@ -12,7 +11,6 @@ interface Config {
 }
 
 async function open({ kind, path }: Config): Promise<SqlEngine> {
-  if (kind === "node-sqlite3-wasm") return openWasmSqlite(path);
   if (kind === "node:sqlite") return openNodeSqlite(path);
   const Database = createRequire(import.meta.url)(kind) as new (file: string) => BetterSqliteLike;
   return betterSqliteEngine(new Database(path));

@@ -14,7 +14,7 @@ import {
   IoRedisClient,
   LOCK_REDIS_OPTIONS,
   ObserverLog,
-  openWasmSqlite,
+  openNodeSqlite,
   SystemClock,
   SystemRandom,
   SystemTimers,
@@ -48,7 +48,7 @@ const observer = new ObserverLog({
 mkdirSync(settings.folder, { recursive: true });
 const disk = await FsDisk.open(join(settings.folder, "disk"));
 const hlc = await HlcClock.open({ nodeId: id, clock, timers, disk, observer, maxOffsetMs: 10_000 });
-const engine = await openWasmSqlite(join(settings.folder, "receipts.db"));
+const engine = await openNodeSqlite(join(settings.folder, "receipts.db"));
 const buffer = SqliteReceiptBuffer.open({ engine, observer });
 
 const client = new Redis({

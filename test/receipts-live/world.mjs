@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { nodeId } from "faultline/components/hlc";
-import { ObserverLog, openWasmSqlite, startHttpOfd, SystemClock } from "faultline/live";
+import { ObserverLog, openNodeSqlite, startHttpOfd, SystemClock } from "faultline/live";
 import { TillProcess } from "./till-process.mjs";
 
 /** What one scenario runs in: an OFD, tills in processes of their own, the redis-server of all, a folder of its own. */
@@ -80,7 +80,7 @@ export class World {
     await Promise.all(tills.map((till) => till.close()));
     const rows = new Map();
     for (const { id, file } of tills) {
-      const engine = await openWasmSqlite(file);
+      const engine = await openNodeSqlite(file);
       rows.set(id, engine.all("SELECT * FROM receipts ORDER BY rowid"));
       engine.close();
     }

@@ -28,7 +28,7 @@ import {
   SqliteReceiptBuffer,
 } from "../../src/components/receipts/index.ts";
 import { WriteFence } from "../../src/components/split-brain/index.ts";
-import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/live/index.ts";
+import { FsDisk, openNodeSqlite, SystemClock, SystemTimers } from "../../src/live/index.ts";
 import { RELEASES, releasesSince } from "./releases.ts";
 
 const here = import.meta.dirname;
@@ -95,7 +95,7 @@ it.each(RELEASES)("receipts and the clock that %s stored open whole, in order", 
   const clock = new SystemClock();
   const timers = new SystemTimers();
   const disk = await FsDisk.open(folder);
-  const engine = await openWasmSqlite(join(folder, "receipts.db"));
+  const engine = await openNodeSqlite(join(folder, "receipts.db"));
   const buffer = SqliteReceiptBuffer.open({ engine, observer, capacity: 50_000 });
   const journal = await JournalReceiptBuffer.open({ disk, observer, capacity: 1_000 });
   const hlc = await HlcClock.open({ nodeId: nodeId("pos-1"), clock, timers, disk, observer });

@@ -94,7 +94,8 @@ async function serve({ id, checkout, durability, folder }) {
   const from = (name) => import(pathToFileURL(resolveEntry(`faultline/${name}`)).href);
   const [live, { sqlNode }] = await Promise.all([from("live"), from("programs")]);
   mkdirSync(folder, { recursive: true });
-  const engine = await live.openWasmSqlite(join(folder, "orders.db"));
+  // The default engine of each release.
+  const engine = await (live.openWasmSqlite ?? live.openNodeSqlite)(join(folder, "orders.db"));
   const node = await new Promise((resolve, reject) => {
     const config = { durability, electionTimeoutMs: 3_000, heartbeatMs: 100 };
     live.runLive({ program: sqlNode(engine, resolve), config, id, peers: PEERS, dataDir: folder }).catch(reject);

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { openWasmSqlite, restoreNode, runLive, startNode } from "../../src/live/index.ts";
+import { openNodeSqlite, restoreNode, runLive, startNode } from "../../src/live/index.ts";
 import { sqlNode, type SqlNode } from "../../src/programs/index.ts";
 import { reserveAddresses } from "../ports.mjs";
 import { RELEASES, releasesSince } from "./releases.ts";
@@ -18,7 +18,7 @@ const withEachDurability = (releases: readonly string[]) =>
 it.each(withEachDurability(RELEASES))("a database that %s stored goes on: %s", async (release, durability) => {
   const folder = join(copy, release, durability);
   cpSync(join(import.meta.dirname, release, "stored", durability), folder, { recursive: true });
-  const engine = await openWasmSqlite(join(folder, "orders.db"));
+  const engine = await openNodeSqlite(join(folder, "orders.db"));
   let database: SqlNode | undefined;
   const program = sqlNode(engine, (opened) => (database = opened));
   const config = { durability, electionTimeoutMs: 300, heartbeatMs: 50 };

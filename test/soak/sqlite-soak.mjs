@@ -1,5 +1,4 @@
 // Copies of a replicated database, for each pair of engines that this Node has: `npm run soak -- --area replicated-sqlite`.
-import { isBuiltin } from "node:module";
 import { compareCopies } from "./sqlite-copies.mjs";
 
 /** Of one seed: what fails is soon made again. */
@@ -8,19 +7,17 @@ const PER_SEED = 1_000;
 /** @returns {Promise<number>} how many pairs of engines have copies that differ. */
 export async function soak({ name, statements, ciStatements }, { isCi }) {
   const load = (path) => import(new URL(`../../dist/${path}`, import.meta.url).href);
-  const [{ openWasmSqlite: wasm, openNodeSqlite: node }, replication, { makeTransaction }, { START }] =
-    await Promise.all(
-      [
-        "live/index.js",
-        "components/replication/index.js",
-        "components/replication/transaction.js",
-        "components/replication/position.js",
-      ].map(load),
-    );
+  const [{ openNodeSqlite: node }, replication, { makeTransaction }, { START }] = await Promise.all(
+    [
+      "live/index.js",
+      "components/replication/index.js",
+      "components/replication/transaction.js",
+      "components/replication/position.js",
+    ].map(load),
+  );
   const system = { ...replication, makeTransaction, START };
   const pairs = {
-    "wasm, wasm": [wasm, wasm],
-    ...(isBuiltin("node:sqlite") && { "node, node": [node, node], "wasm, node": [wasm, node] }),
+    "node, node": [node, node],
   };
   const total = isCi ? ciStatements : statements;
   let failed = 0;

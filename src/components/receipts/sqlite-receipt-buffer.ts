@@ -18,7 +18,7 @@ export interface SqliteReceiptBufferOptions extends ReceiptBufferSettings {
  * resolves. The database may have other tables.
  *
  * @example
- * const buffer = SqliteReceiptBuffer.open({ engine: await openWasmSqlite("/var/lib/pos/receipts.db") });
+ * const buffer = SqliteReceiptBuffer.open({ engine: await openNodeSqlite("/var/lib/pos/receipts.db") });
  */
 export class SqliteReceiptBuffer extends CommandBuffer {
   readonly #engine: SqlEngine;

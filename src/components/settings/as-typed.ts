@@ -73,6 +73,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   RAFT_PEERS: addresses,
   PROXY: (value) => read(value, { ADDR: address, TARGET: address, DB: trimmed }),
   DETECT_SPLIT_BRAIN: toggle,
+  ASSUME_FIRST_START: toggle,
   SPLIT_BRAIN_CHECK_INTERVAL: count,
   MARKER_SEMANTICS: word,
   DURABILITY: word,

@@ -37,6 +37,8 @@ export interface LiteFSSettings {
   readonly peerSecret?: string;
   /** True if nodes without that secret may connect too. */
   readonly allowUnauthenticatedPeers?: boolean;
+  /** True if a cluster may be founded while some of its nodes have not answered. */
+  readonly assumeFirstStart?: boolean;
   /** Any value from the application. */
   readonly raftAdapter?: unknown;
 }
@@ -88,6 +90,7 @@ export function getLiteFSSettings(dict: unknown, options: { readonly strict?: bo
     ...(DURABILITY === undefined ? {} : { durability: DURABILITY }),
     ...(PEER_SECRET === undefined ? {} : { peerSecret: PEER_SECRET }),
     ...(ALLOW_UNAUTHENTICATED_PEERS === true ? { allowUnauthenticatedPeers: true } : {}),
+    ...(settings.ASSUME_FIRST_START === true ? { assumeFirstStart: true } : {}),
     ...(adapter === undefined ? {} : { raftAdapter: adapter }),
   };
 }

@@ -63,7 +63,10 @@ export function memberNames({ members, names = {} }: RaftSettings): Readonly<Rec
     if (areNames && new Set(named.map(([name]) => name)).size === members.length) return Object.fromEntries(named);
   }
   const example = members.map((address, i) => `n${String(i + 1)}=${address}`).join(", ");
-  throw refusal("RAFT_PEERS", `Node names cannot be derived from these addresses. Add names, such as "${example}".`);
+  throw refuseSetting(
+    "RAFT_PEERS",
+    `Node names cannot be derived from these addresses. Add names, such as "${example}".`,
+  );
 }
 
 /** The member that a name means: its own name, its host, or the short form of one. `undefined` when that is none, or several. */
@@ -94,7 +97,7 @@ function selfAmong(told: readonly Member[], id: string | undefined): Member | un
   const name = memberNamed(id, names);
   if (name !== undefined) return { address: names[name] as string };
   const known = Object.keys(names).join(", ");
-  throw refusal(
+  throw refuseSetting(
     "RAFT_SELF_ADDR",
     `It is missing, and RAFT_PEERS does not contain this node's name "${id}"; it contains ${known}.`,
   );
@@ -106,12 +109,13 @@ function namesOf(members: readonly Member[]): Record<string, string> {
     if (name === undefined) continue;
     const before = names[address];
     if (before !== undefined && before !== name)
-      throw refusal("RAFT_PEERS", `${address} has two names, "${before}" and "${name}".`);
+      throw refuseSetting("RAFT_PEERS", `${address} has two names, "${before}" and "${name}".`);
     names[address] = name;
   }
   return names;
 }
 
-function refusal(key: string, text: string): LiteFSConfigError {
+/** The error for one wrong key of the settings. */
+export function refuseSetting(key: string, text: string): LiteFSConfigError {
   return new LiteFSConfigError("LITEFS_SETTINGS", `LiteFS settings are wrong: ${key}: ${text}`, { keys: [key] });
 }

@@ -74,6 +74,7 @@ export const settingsSchema = z.strictObject({
     .min(16, { error: 'Expected at least 16 characters, as from "openssl rand -hex 32".' })
     .optional(),
   ALLOW_UNAUTHENTICATED_PEERS: z.boolean(SWITCH).optional(),
+  ASSUME_FIRST_START: z.boolean(SWITCH).optional(),
   raft_adapter: z.unknown().optional(),
   RAFT_ADAPTER: z.unknown().optional(),
 });

@@ -1,5 +1,6 @@
 import type { Log } from "../../ports/log.ts";
 import type { Observer } from "../../ports/observer.ts";
+import { KEEP_BOTH } from "../../programs/sql-node/refusals.ts";
 
 /** A {@link Log} that writes a line each: `warning node-0: Split-brain state: resolved`. An error's own text stands behind it. */
 export function logLines(id: string, write: (line: string) => void): Log {
@@ -21,8 +22,7 @@ export function withStrangerLog(observer: Observer, log: Log): Observer {
       if (name === "repl.refused" && !isTold) {
         isTold = true;
         const by = String(fields?.["by"]);
-        const next = "To join that cluster, empty MOUNT_PATH and DATA_PATH, and restart this node.";
-        log("error", `The data of this node and of the primary ${by} belong to different clusters. ${next}`);
+        log("error", `The data of this node and of the primary ${by} belong to different clusters. ${KEEP_BOTH}`);
       }
       observer.point(name, fields);
     },

@@ -3,8 +3,8 @@ import { hostname as machineName } from "node:os";
 import { join } from "node:path";
 import { isSameHost, mayBeSameHost } from "../../components/settings/host-name.ts";
 import { getLiteFSSettings, type LiteFSSettings } from "../../components/settings/litefs-settings.ts";
-import { memberNamed, memberNames } from "../../components/settings/raft-settings.ts";
-import { FailStopError, LiteFSConfigError } from "../../ports/errors.ts";
+import { memberNamed, memberNames, refuseSetting } from "../../components/settings/raft-settings.ts";
+import { FailStopError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
 import type { HaNodeConfig } from "../../programs/ha-node/config.ts";
@@ -59,14 +59,14 @@ export function planNode(
     // Called as it will be in a cluster, so that the same data can grow into one.
     if (isThisNode(primaryHostname, name)) return alone(nameOfHost(primaryHostname), config);
     const who = `PRIMARY_HOSTNAME is "${primaryHostname}", and this node is "${name}"`;
-    throw refusal("RAFT_PEERS", `${who}: a replica needs RAFT_SELF_ADDR and RAFT_PEERS to reach its primary.`);
+    throw refuseSetting("RAFT_PEERS", `${who}: a replica needs RAFT_SELF_ADDR and RAFT_PEERS to reach its primary.`);
   }
   const peers = memberNames(cluster);
   const known = Object.keys(peers).join(", ");
   const id = Object.keys(peers).find((name) => peers[name] === cluster.selfAddress) as string;
   if (settings.nodeId !== undefined && memberNamed(settings.nodeId, peers) !== id) {
     const right = `"${settings.nodeId}=${cluster.selfAddress}"`;
-    throw refusal(
+    throw refuseSetting(
       "NODE_ID",
       `"${settings.nodeId}" is not "${id}", the name of RAFT_SELF_ADDR. To name it, write ${right}.`,
     );
@@ -75,7 +75,7 @@ export function planNode(
   // Without DURABILITY, the node finds it in its data folder or in its cluster.
   if (election === "raft") return { ...place, config: { ...config, election, ...(durability && { durability }) } };
   const primary = memberNamed(primaryHostname, peers);
-  if (primary === undefined) throw refusal("PRIMARY_HOSTNAME", `"${primaryHostname}" is not one of ${known}.`);
+  if (primary === undefined) throw refuseSetting("PRIMARY_HOSTNAME", `"${primaryHostname}" is not one of ${known}.`);
   return { ...place, config: { ...config, durability: "async", election, primary } };
 }
 
@@ -98,21 +98,20 @@ function refuseIdle(settings: LiteFSSettings, given: Readonly<Record<string, unk
   const { leaderElection, durability, databaseName, proxy, detectSplitBrain, raftAdapter } = settings;
   const isGiven = (key: string): boolean => (given[key] ?? undefined) !== undefined;
   if (raftAdapter !== undefined)
-    throw refusal("RAFT_ADAPTER", "startNode has its own election. To use another one, see docs/database/guard.md.");
+    throw refuseSetting(
+      "RAFT_ADAPTER",
+      "startNode has its own election. To use another one, see docs/database/guard.md.",
+    );
   if (leaderElection === "raft" && isGiven("PRIMARY_HOSTNAME"))
-    throw refusal("PRIMARY_HOSTNAME", `It has no effect with LEADER_ELECTION "raft": the primary is elected.`);
+    throw refuseSetting("PRIMARY_HOSTNAME", `It has no effect with LEADER_ELECTION "raft": the primary is elected.`);
   if (leaderElection === "static" && durability === "quorum")
-    throw refusal("DURABILITY", `"quorum" needs LEADER_ELECTION "raft".`);
+    throw refuseSetting("DURABILITY", `"quorum" needs LEADER_ELECTION "raft".`);
   if (durability === "quorum" && isGiven("RETENTION"))
-    throw refusal("RETENTION", `It has no effect with DURABILITY "quorum": the log keeps every transaction.`);
+    throw refuseSetting("RETENTION", `It has no effect with DURABILITY "quorum": the log keeps every transaction.`);
   if (!detectSplitBrain && isGiven("SPLIT_BRAIN_CHECK_INTERVAL"))
-    throw refusal("SPLIT_BRAIN_CHECK_INTERVAL", "It has no effect unless DETECT_SPLIT_BRAIN is true.");
+    throw refuseSetting("SPLIT_BRAIN_CHECK_INTERVAL", "It has no effect unless DETECT_SPLIT_BRAIN is true.");
   if (proxy !== undefined && proxy.database !== databaseName)
-    throw refusal("PROXY.DB", `It is "${proxy.database}", and the database is DATABASE_NAME "${databaseName}".`);
-}
-
-function refusal(key: string, text: string): LiteFSConfigError {
-  return new LiteFSConfigError("LITEFS_SETTINGS", `LiteFS settings are wrong: ${key}: ${text}`, { keys: [key] });
+    throw refuseSetting("PROXY.DB", `It is "${proxy.database}", and the database is DATABASE_NAME "${databaseName}".`);
 }
 
 const NAME = "founders";

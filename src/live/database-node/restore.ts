@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { readStoredPosition } from "../../components/replication/sqlite-state-machine.ts";
 import { nodeOf, takeDataDir } from "../data-dir.ts";
 import { fsDataFolder } from "../fs-data-folder.ts";
-import { openSqlite } from "../open-sqlite.ts";
+import { openNodeSqlite } from "../node-sqlite.ts";
 import { freeKeptPath, SqliteFiles } from "../sqlite-files.ts";
 import { removeSideFiles } from "../sqlite-image.ts";
 import { takeSqliteFile } from "../sqlite-owner.ts";
@@ -68,7 +68,7 @@ export async function restoreNode(file: string, target: RestoreTarget): Promise<
     const staged = join(folder, basename(source.path));
     const stored = readSeal(fsDataFolder(dataDir));
     const seal = typeof stored === "object" ? stored : undefined;
-    const open = target.openDatabase ?? openSqlite;
+    const open = target.openDatabase ?? openNodeSqlite;
     const { txid, notes } = await stage({ source, staged, seal, open }).catch((error: unknown) => {
       throw refusal(file, (error as Error).message.replaceAll(staged, source.path), error);
     });

@@ -6,7 +6,7 @@ import type { LiteFSSettings } from "../../components/settings/litefs-settings.t
 import { nodeOf, takeDataDir } from "../data-dir.ts";
 import { fsDataFolder } from "../fs-data-folder.ts";
 import { type HttpProxy, startHttpProxy } from "../http-proxy.ts";
-import { openSqlite } from "../open-sqlite.ts";
+import { openNodeSqlite } from "../node-sqlite.ts";
 import { runLive, type RunLiveOptions } from "../run-live.ts";
 import { SqliteFiles } from "../sqlite-files.ts";
 import { type FailStopError, LiteFSConfigError } from "../../ports/errors.ts";
@@ -32,7 +32,7 @@ export interface StartNodeOptions {
   readonly schema?: string | readonly string[];
   /** More settings of the proxy, as paths that are none of its business. It runs when the settings have `PROXY`. */
   readonly proxy?: ProxyConfig;
-  /** Opens the database's file. Default: node-sqlite3-wasm where it is installed, else Node's own SQLite. */
+  /** Opens the database's file. Default: `openNodeSqlite`. */
   readonly openDatabase?: (path: string) => SqlEngine | Promise<SqlEngine>;
   /** Receives messages about the leader and about problems. Default: one line on standard error for each. */
   readonly log?: Log;
@@ -92,7 +92,7 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
   const files = new SqliteFiles(database);
   ends.push(() => files.close());
   checkLogs(files, { dataDir: settings.dataPath, isOpenedByApp: options.openDatabase !== undefined, log });
-  const engine = await (options.openDatabase ?? openSqlite)(database);
+  const engine = await (options.openDatabase ?? openNodeSqlite)(database);
   ends.push(() => engine.close());
   const isElected = plan.config.election === "raft";
   const voters = (): readonly string[] => foundersOf(settings.dataPath, Object.keys(peers).sort());
@@ -124,6 +124,7 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
     observer: (one) => withStrangerLog(options.observer?.(one) ?? silentObserver, log),
     config: {
       ...plan.config,
+      assumeFirstStart: settings.assumeFirstStart === true,
       guard: { isEnabled: detectSplitBrain, interval: splitBrainCheckInterval, log },
     },
   });

@@ -14,7 +14,14 @@ import type { LocalCopy } from "./local-copy.ts";
 import type { Durability } from "./node-record.ts";
 import { baseOf, CONTENT, isFoundedEmpty, isRestoredOver, type Origin, yieldsTo } from "./origin.ts";
 import { type Offer, PeerReports, type Report } from "./peer-reports.ts";
-import { CopyRefusedError, describeVerdict, DIVERGENCE_CAUSES, RESTORE } from "./refusals.ts";
+import {
+  CopyRefusedError,
+  describeRivals,
+  describeVerdict,
+  DIVERGENCE_CAUSES,
+  RESTORE,
+  type Side,
+} from "./refusals.ts";
 import { scopeDisk, Session } from "./session.ts";
 import { SessionMachine } from "./session-machine.ts";
 
@@ -26,6 +33,8 @@ const START_MS = 1_000;
 /** Time for which a refusing node still reports, so that the others refuse as well. */
 const LINGER_MS = 1_000;
 const RETRY_MS = 1_000;
+/** Time for which a node waits for the number of rows in another cluster. */
+const RIVAL_ROWS_MS = 2_000;
 /** Each repair keeps a file, so a cause that lasts would fill the disk. */
 const REPAIRS_PER_HOUR = 5;
 const HOUR_MS = 3_600_000;
@@ -49,6 +58,8 @@ export interface CopyKeeperOptions {
   config(): HaNodeConfig;
   /** Present if the node takes its durability from its data folder or its cluster. `stored` is that of the folder. */
   readonly followed?: { readonly stored: Durability | undefined } | undefined;
+  /** True if the node may found a cluster while peers are silent. */
+  readonly isFirstStart: boolean;
   onNewHistory(): void;
   /** The node cannot go on without an operator. */
   onRefused(error: FailStopError): void;
@@ -77,6 +88,10 @@ export class CopyKeeper {
   readonly #waitLog: WaitLog;
   readonly #timer: Timer;
   readonly #logged = new Set<string>();
+  /** The peers that belong to other clusters. */
+  readonly #conflicts = new Map<string, { readonly sinceMs: number; isLogged: boolean }>();
+  /** Counted only when such a peer appears, since that reads the whole file. */
+  #rows: number | undefined;
   #running: { readonly session: Session; readonly machine: SessionMachine } | undefined;
   /** `undefined` until a node that follows its cluster has met that. */
   #durability: Durability | undefined;
@@ -263,7 +278,8 @@ export class CopyKeeper {
     const { awaited = [] } = this.#copy.record;
     const isGraceOver = this.#isGraceOver;
     const hasVotes = this.#config.election === "raft";
-    const step = decideStep({ id, own: this.#report(), peers, silent, awaited, isGraceOver, hasVotes });
+    const { isFirstStart } = this.#options;
+    const step = decideStep({ id, own: this.#report(), peers, silent, awaited, isGraceOver, isFirstStart, hasVotes });
     if (step.action === "wait") this.#waitsFor = step.reason;
     else if (step.action === "join") {
       const members = [...peers.values()].filter(({ origin }) => origin?.id === step.origin.id);
@@ -304,7 +320,7 @@ export class CopyKeeper {
   /** Leaves this history for a peer's that outranks it, and logs those that conflict with it. */
   #leaveForRival(origin: Origin, peers: readonly Peer[]): boolean {
     const copy = this.#copy;
-    for (const [peer, { origin: other, isWritten: isOtherWritten }] of peers) {
+    for (const [peer, { origin: other, isWritten: isOtherWritten, rows }] of peers) {
       if (other === null || other.id === origin.id) continue;
       const isWritten =
         copy.record.isWritten === true ||
@@ -315,18 +331,29 @@ export class CopyKeeper {
       if (yieldsTo(own, rival)) {
         this.#endSession();
         this.#neededTxid = this.#doubt = undefined;
+        this.#rows = undefined;
         this.#offer = null;
         copy.save({ isJoining: true });
         const why = isRestoredOver(origin, other.restoredAtMs) ? "was restored" : "has the cluster's database";
         this.#env.log?.("info", `${peer} ${why}, and this node follows it.`);
         return true;
       }
-      if (!yieldsTo(rival, own))
-        this.#logOnce(
-          `The data of this node and of ${peer} belong to different clusters. Nothing was changed. To join the cluster of ${peer}, empty this node's database folder and data folder. To choose a copy for all nodes, ${RESTORE}`,
-        );
+      if (!yieldsTo(rival, own)) this.#logRival(origin, { peer, origin: other, rows });
     }
     return false;
+  }
+
+  /** Logs a conflict once both sides have counted their rows. An earlier release never reports them. */
+  #logRival(origin: Origin, rival: Side & { readonly peer: NodeId }): void {
+    const key = `${origin.id} ${rival.peer} ${rival.origin.id}`;
+    const nowMs = this.#env.clock.monotonic();
+    const conflict = this.#conflicts.getOrInsertComputed(key, () => {
+      this.#rows = this.#copy.countRows();
+      return { sinceMs: nowMs, isLogged: false };
+    });
+    if (conflict.isLogged || (rival.rows === undefined && nowMs - conflict.sinceMs < RIVAL_ROWS_MS)) return;
+    conflict.isLogged = true;
+    this.#env.log?.("error", describeRivals({ origin, rows: this.#rows }, rival, this.#env.clock.wall()));
   }
 
   /** Finds a valid file for a member: that of a peer, or an empty one if the logs reach back to it. */
@@ -496,6 +523,7 @@ export class CopyKeeper {
       voters: (isLeader ? this.session.facts.voters : undefined) ?? null,
       session: this.session?.id ?? null,
       txid: isMember && this.isReadable ? String(position.txid) : null,
+      ...(this.#rows !== undefined && { rows: this.#rows }),
       ...this.#comparison.facts,
     };
   }

@@ -10,8 +10,10 @@ export interface Situation {
   readonly peers: ReadonlyMap<NodeId, Report>;
   readonly silent: readonly NodeId[];
   readonly awaited: readonly string[];
-  /** True once silent peers count as absent, and a leader without a majority has stepped down. */
+  /** True once every running peer should have answered, and a leader without a majority has stepped down. */
   readonly isGraceOver: boolean;
+  /** True if the operator vouches that no silent peer has the cluster's data. */
+  readonly isFirstStart: boolean;
   readonly hasVotes: boolean;
 }
 
@@ -36,6 +38,9 @@ interface Cluster extends History {
 
 const CHOOSE =
   "Nothing was changed. Choose one: stop all nodes, run `faultline restore FILE` with that copy on one node, and start them. The other nodes then keep their files under another name.";
+
+const FIRST_START_HINT =
+  ". If the cluster has never run, ASSUME_FIRST_START (assumeFirstStart in a config) founds it without them";
 
 export function decideStep(situation: Situation): Step {
   const { id, own, peers } = situation;
@@ -79,8 +84,9 @@ function decideJoin(situation: Situation, cluster: Cluster): Step {
     );
   const voters = members.filter(([, { isCatchingUp }]) => !isCatchingUp).length;
   const hasMajority = 2 * voters > 1 + peers.size + silent.length;
-  // This node may have lost acknowledged entries that only a silent node still has.
-  if (isWritten && !hasLeader && silent.length > 0 && hasVotes && !hasMajority)
+  // This node may have lost acknowledged entries that only a silent node still has, even if no member here has seen a write.
+  const isUnused = !isWritten && (silent.length === 0 || situation.isFirstStart || origin.restoredAtMs > 0);
+  if (!isUnused && !hasLeader && silent.length > 0 && hasVotes && !hasMajority)
     return wait(`${silent.join(", ")}, which may have newer data than ${namesOf(cluster)}`);
   // A node that the group has yet to add has made no promises.
   const isAdded = members.some(([, report]) => report.voters?.includes(id) === false);
@@ -89,7 +95,7 @@ function decideJoin(situation: Situation, cluster: Cluster): Step {
   if (source === undefined) return wait(`a valid copy on ${namesOf(cluster)}`);
   const isCatchingUp = source.txid > baseOf(origin).txid;
   // Without a majority of the others, no leader could admit it as a new voter.
-  const hasLostDisk = !isAdded && (hasLeader || (isWritten && hasMajority));
+  const hasLostDisk = !isAdded && (hasLeader || (!isUnused && hasMajority));
   // Equal rows are not enough: statistics, and the order of indexes and triggers, change what a statement does.
   const needsImage = !isFirstState || (own.offer === null ? isCatchingUp : own.offer.bytes !== origin.bytes);
   return { action: "join", origin, hasLostDisk, isCatchingUp, ...(needsImage ? { source: source.id } : {}) };
@@ -113,15 +119,22 @@ export function chooseSource(
 }
 
 function decideFounding(situation: Situation, all: readonly (readonly [NodeId, Report])[]): Step {
-  const { id, own, silent, awaited, isGraceOver } = situation;
+  const { id, own, silent, awaited, isGraceOver, isFirstStart } = situation;
   if (own.stage === "joining") return wait("a node of the cluster that it began to join");
   const reading = all.filter(([, { stage }]) => stage === "reading").map(([name]) => name);
   if (reading.length > 0) return wait(`${reading.join(", ")} to read an existing database`);
   const candidates = all.filter(([, { stage }]) => stage === "new");
   const best = Math.max(...candidates.map(([, report]) => weightOf(report)));
   const founders = candidates.filter(([, report]) => weightOf(report) === best);
-  const missing = isGraceOver ? silent.filter((peer) => awaited.includes(peer) && best <= CONTENT.rows) : silent;
-  if (missing.length > 0) return wait(`${missing.join(", ")}, which may have a database`);
+  // A silent peer may have the only copy: it wrote with this node, whose disk was then lost. Only an operator can rule that out.
+  const isRestore = best > CONTENT.rows;
+  const mayLeaveOut = (peer: NodeId): boolean =>
+    isGraceOver && (isRestore || (isFirstStart && !awaited.includes(peer)));
+  const missing = silent.filter((peer) => !mayLeaveOut(peer));
+  if (missing.length > 0) {
+    const hint = isRestore || isFirstStart ? "" : FIRST_START_HINT;
+    return wait(`${missing.join(", ")}, which may have a database${hint}`);
+  }
   const digests = [...new Set(founders.map(([, { offer }]) => offer?.digest))];
   if (best >= CONTENT.rows && digests.length > 1) {
     const holders = (digest: Offer["digest"] | undefined): string =>

@@ -4,7 +4,7 @@ import { readStoredPosition, SqliteStateMachine } from "../../components/replica
 import type { Transaction } from "../../components/replication/transaction.ts";
 import type { DataFolder } from "../../ports/data-folder.ts";
 import { assert } from "../../ports/errors.ts";
-import type { SqlEngine } from "../../ports/sql-engine.ts";
+import { SqlError, type SqlEngine } from "../../ports/sql-engine.ts";
 import type { SqlFile, SqlImage } from "../../ports/sql-file.ts";
 import type { Plain } from "../../ports/transport.ts";
 import { type NodeRecord, readRecord, writeRecord } from "./node-record.ts";
@@ -85,6 +85,18 @@ export class LocalCopy {
   }
   get machine(): SqliteStateMachine {
     return (this.#machine ??= new SqliteStateMachine(this.#engine));
+  }
+
+  /** Reads every table. @returns `undefined` for a file that cannot be read. */
+  countRows(): number | undefined {
+    const count = (table: string): number =>
+      Number(this.#engine.all(`SELECT count(*) AS n FROM ${quote(table)}`)[0]?.["n"]);
+    try {
+      return this.file.read(() => listObjects(this.#engine).tables.reduce((sum, table) => sum + count(table), 0));
+    } catch (error) {
+      if (error instanceof SqlError) return undefined;
+      throw error;
+    }
   }
 
   /** Replaces the record, durably. */
@@ -225,6 +237,13 @@ export class LocalCopy {
 }
 
 export function readContent(engine: SqlEngine): Content {
+  const { tables, isEmpty } = listObjects(engine);
+  if (tables.some((table) => engine.all(`SELECT 1 FROM ${quote(table)} LIMIT 1`).length > 0)) return CONTENT.rows;
+  return isEmpty ? CONTENT.nothing : CONTENT.tables;
+}
+
+/** The tables that hold the application's rows, and whether its schema is empty. */
+function listObjects(engine: SqlEngine): { readonly tables: readonly string[]; readonly isEmpty: boolean } {
   const objects = engine.all(
     "SELECT name, type = 'table' AND rootpage > 0 AS isTable FROM sqlite_master WHERE name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> ?",
     [POSITION_TABLE],
@@ -233,12 +252,6 @@ export function readContent(engine: SqlEngine): Content {
   const own = engine.all(
     "SELECT name FROM pragma_table_list WHERE type = 'shadow' AND (name GLOB '*_config' OR name GLOB '*_data')",
   );
-  const hasRows = objects.some(
-    ({ name, isTable }) =>
-      isTable === 1 &&
-      !own.some((one) => one["name"] === name) &&
-      engine.all(`SELECT 1 FROM ${quote(String(name))} LIMIT 1`).length > 0,
-  );
-  if (hasRows) return CONTENT.rows;
-  return objects.length > 0 ? CONTENT.tables : CONTENT.nothing;
+  const tables = objects.filter(({ name, isTable }) => isTable === 1 && !own.some((one) => one["name"] === name));
+  return { tables: tables.map(({ name }) => String(name)), isEmpty: objects.length === 0 };
 }

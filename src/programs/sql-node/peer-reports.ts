@@ -37,6 +37,8 @@ export interface Report {
   readonly session: number | null;
   /** Number of the last transaction in the file; `null` while the node has no valid file. */
   readonly txid: string | null;
+  /** Rows in the file when the node met a member of another cluster; absent before that. */
+  readonly rows?: number;
   /** Position and checksum of the file; `null` without a valid one. */
   readonly pages: { readonly position: string; readonly checksum: string } | null;
   /** Result of the last comparison. */

@@ -40,6 +40,11 @@ export interface Backup {
 
 /** Configuration of a `sql-node`: an `ha-node`'s, with settings of its guard. */
 export interface SqlNodeConfig extends Omit<HaNodeConfig, "guard" | "reads"> {
+  /**
+   * True to found a cluster while some peers have not answered. Pass it only for the first start of a cluster: after a lost disk, it
+   * founds a second, empty one. Default false.
+   */
+  readonly assumeFirstStart?: boolean;
   readonly guard?: Pick<SplitBrainGuardOptions, "isEnabled" | "interval" | "pollMs" | "checkMsMax" | "log" | "onState">;
 }
 
@@ -261,7 +266,7 @@ export interface SqlNodeHost {
  * SqlNode.write} and nothing else. Rows that it has at the first start become the cluster's first state.
  * @param onStart  Is given the node before anything else happens.
  * @example
- * const program = sqlNode(await openWasmSqlite("data/n1.db"), (node) => serve(node));
+ * const program = sqlNode(await openNodeSqlite("data/n1.db"), (node) => serve(node));
  * await runLive({ program, config: { durability: "quorum" }, id: "n1", peers, dataDir: "data/n1" });
  */
 export function sqlNode(engine: SqlEngine, onStart: (node: SqlNode) => void): Program<SqlNodeConfig> {
@@ -274,8 +279,14 @@ export function hostedSqlNode(engine: SqlEngine, host: SqlNodeHost): Program<Sql
     name: "sql-node",
     ambient: "refuse",
     start(env: NodeEnv, config: SqlNodeConfig): RunningProgram {
-      const { guard, ...own } = config;
-      const { copy, ...running } = startCopy({ env, engine, host, config: own });
+      const { guard, assumeFirstStart, ...own } = config;
+      const { copy, ...running } = startCopy({
+        env,
+        engine,
+        host,
+        config: own,
+        isFirstStart: assumeFirstStart === true,
+      });
       const node = new SqlNode({ env, engine, copy, config: { ...(guard && { guard }) } });
       void node.guard.start();
       host.onStart(node);
@@ -295,6 +306,7 @@ function startCopy(options: {
   readonly engine: SqlEngine;
   readonly host: SqlNodeHost;
   readonly config: HaNodeConfig;
+  readonly isFirstStart: boolean;
 }): RunningProgram & { readonly copy: CopyHost } {
   const { env, engine, host } = options;
   const config = (): HaNodeConfig => ({ ...options.config, ...(host.voters && { voters: host.voters() }) });
@@ -305,7 +317,7 @@ function startCopy(options: {
   if (file === undefined || folder === undefined) {
     if (readStoredPosition(engine) === undefined && readContent(engine) === CONTENT.rows)
       throw new FailStopError(
-        "The database has rows, and cannot be taken over with this engine. Open it with openWasmSqlite, openNodeSqlite or betterSqliteEngine.",
+        "The database has rows, and cannot be taken over with this engine. Open it with openNodeSqlite or betterSqliteEngine.",
       );
     // Without a file, nodes exchange no reports.
     if (followed !== undefined && followed.stored === undefined)
@@ -323,6 +335,7 @@ function startCopy(options: {
     env,
     config,
     followed,
+    isFirstStart: options.isFirstStart,
     copy: new LocalCopy({ engine, file, folder }),
     onNewHistory: () => host.onNewHistory?.(),
     onRefused: (error) => {

@@ -23,7 +23,7 @@ import { claimedHealth, PeerHealth } from "../../../src/components/split-brain/p
 import { SplitBrainDetector } from "../../../src/components/split-brain/split-brain-detector.ts";
 import { WriteFence } from "../../../src/components/write-fence/write-fence.ts";
 import { FsDisk } from "../../../src/ports/defaults/fs-disk.ts";
-import { openWasmSqlite } from "../../../src/live/wasm-sqlite.ts";
+import { openNodeSqlite } from "../../../src/live/node-sqlite.ts";
 import { DatabaseError, NotPrimaryError, SplitBrainError } from "../../../src/ports/database-errors.ts";
 import { LiteFSConfigError, SplitBrainDetectedError } from "../../../src/ports/errors.ts";
 import type { RaftLeaderElectionPort } from "../../../src/ports/leader-election.ts";
@@ -369,7 +369,7 @@ describe("GuardedDatabase", () => {
     });
     await guard.start();
     const database = new GuardedDatabase({
-      engine: await openWasmSqlite(join(directory, "db.sqlite3")),
+      engine: await openNodeSqlite(join(directory, "db.sqlite3")),
       authority: guard,
     });
     database.applyReplicated((tx) => {
