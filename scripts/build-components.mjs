@@ -1,32 +1,40 @@
 // `npm run pack:components [FOLDER]` writes the tarball of `faultline-components`: the components for production, from the same
-// sources, without the simulator and without any dependency.
+// sources, without the simulator and without any dependency. Its entry points are those of `faultline/components` in package.json.
+//
+// `npm run tag:components [REPOSITORY]` commits the same files under the tag `components-vVERSION`, for `npm install git+URL#TAG`. A folder
+// of this branch would not do: npm 11 drops the `path:` of a git URL when it resolves that, and installs the top level.
 //
 // A process may therefore hold two copies of the components. They share no state through modules, apart from the elections whose watch
 // failed to start and the warnings that the process has had, and each error class has a `className` for `instanceof`.
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
 import { rolldown } from "rolldown";
+import { minifySync } from "rolldown/utils";
 import { create } from "tar";
+import { formatLicences } from "./bundle/licences.mjs";
 import { joinTypes } from "./bundle/types.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const NAME = "faultline-components";
-const { version, license, engines } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const { version, license, engines, exports: paths } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
-/** The source of each entry point, in src and without extension. Raft is there because locks and detectors can be built on it. */
+/** The source of each entry point, in src and without extension. */
 const ENTRIES = {
   ...Object.fromEntries(
-    ["circuit-breaker", "failure-detector", "hlc", "lock", "raft", "split-brain"].map((name) => [
-      name,
-      `components/${name}/index`,
-    ]),
+    Object.keys(paths)
+      .flatMap((path) => /^\.\/components\/(.+)/.exec(path)?.[1] ?? [])
+      .map((name) => [name, `components/${name}/index`]),
   ),
   defaults: "ports/defaults/index",
 };
 const INDEX = "\0index";
+/** The sources of the main entry point. */
+const INDEX_PARTS = ["components/index", ENTRIES.defaults];
 /** The time that npm gives every packed file, so that the same sources give the same tarball. */
 const MTIME = new Date("1985-10-26T08:15:00Z");
 
@@ -41,11 +49,14 @@ import { CircuitBreaker, HlcClock, RedisLock, SplitBrainDetector, WriteFence } f
 The package \`faultline\` tests a service that uses them, and has their manual in \`docs/components\`.
 `;
 
-/** One ES module and one CommonJS file for each entry point. They share chunks, so each class exists once in a format. */
+/**
+ * One CommonJS file for each entry point, which `import`, `require` and Jest all load. A second format would double the size. The files share
+ * chunks, so each class exists once.
+ */
 async function bundleCode() {
   const sourceOf = (path) => join(root, "src", `${path}.ts`);
   const sources = Object.entries(ENTRIES).map(([name, path]) => [name, sourceOf(path)]);
-  const index = sources.map(([, file]) => `export * from ${JSON.stringify(file)};`).join("\n");
+  const index = INDEX_PARTS.map((path) => `export * from ${JSON.stringify(sourceOf(path))};`).join("\n");
   const bundle = await rolldown({
     cwd: root,
     input: { index: INDEX, ...Object.fromEntries(sources) },
@@ -59,7 +70,8 @@ async function bundleCode() {
         name: "index",
         resolveId(name) {
           if (name === INDEX) return INDEX;
-          if (/^[\w@]/.test(name) && !isBuiltin(name) && !name.startsWith(root))
+          // The settings need zod, of which the used part is compiled in.
+          if (/^(?!zod$)[\w@]/.test(name) && !isBuiltin(name) && !name.startsWith(root))
             throw new Error(`faultline-components may have no dependency, but imports ${name}.`);
           return null;
         },
@@ -67,48 +79,47 @@ async function bundleCode() {
       },
     ],
   });
-  const files = [];
-  for (const [format, extension] of Object.entries({ esm: "mjs", cjs: "js" })) {
-    const { output } = await bundle.generate({
-      format,
-      entryFileNames: `[name].${extension}`,
-      chunkFileNames: `lib/[name].${extension}`,
-      comments: false,
-      minifyInternalExports: false,
-      strict: true,
-      // Each file takes a block of the disk, and these are many small ones.
-      codeSplitting: {
-        groups: [
-          { name: "ports", test: /[\\/]src[\\/]ports[\\/](?!defaults[\\/](?:index|redis-|node-redis-|epoch-))/ },
-        ],
-      },
-    });
-    files.push(...output.map(({ fileName, code }) => [fileName, code]));
-  }
+  const { output } = await bundle.generate({
+    format: "cjs",
+    chunkFileNames: "lib/[name].js",
+    comments: false,
+    minifyInternalExports: false,
+    strict: true,
+    codeSplitting: {
+      groups: [
+        { name: "zod", test: /[\\/]node_modules[\\/]zod[\\/]/ },
+        // Each file takes a block of the disk, and these are many small ones.
+        { name: "ports", test: /[\\/]src[\\/]ports[\\/](?!defaults[\\/](?:index|redis-|node-redis-|epoch-))/ },
+      ],
+    },
+  });
   await bundle.close();
-  return files;
+  const finish = ({ name, fileName, code }) =>
+    name === "zod"
+      ? minifySync(fileName, code).code
+      : // A bundler that writes an ES module has no `require` for the modules of Node.js.
+        code.replaceAll('require("node:', 'process.getBuiltinModule("node:');
+  return [
+    ...output.map((chunk) => [chunk.fileName, finish(chunk)]),
+    ["lib/LICENSES.txt", formatLicences(output.flatMap((chunk) => chunk.moduleIds))],
+  ];
 }
 
-/** Both formats refer to one file of declarations, so their types are the same. */
+/** All entry points refer to one file of declarations. */
 function collectTypes() {
   const nameOf = (path) => `${NAME}/${version}/${path}`;
-  const types = joinTypes(root, Object.values(ENTRIES), nameOf);
+  const types = joinTypes(root, [...INDEX_PARTS, ...Object.values(ENTRIES)], nameOf);
   const files = [["lib/types.d.ts", types]];
-  for (const [name, paths] of Object.entries({ index: Object.values(ENTRIES), ...ENTRIES })) {
+  for (const [name, paths] of Object.entries({ index: INDEX_PARTS, ...ENTRIES })) {
     const exports = [paths].flat().map((path) => `export * from "${nameOf(path)}";\n`);
     const text = `/// <reference path="lib/types.d.ts" />\n${exports.join("")}`;
-    files.push([`${name}.d.ts`, text], [`${name}.d.mts`, text]);
+    files.push([`${name}.d.ts`, text]);
   }
   return files;
 }
 
 function formatManifest() {
-  const entry = (name) => ({
-    import: `./${name}.mjs`,
-    // Node.js itself can require an ES module, and so loads one copy. Jest and older bundlers cannot.
-    "module-sync": `./${name}.mjs`,
-    default: `./${name}.js`,
-  });
+  const entry = (name) => `./${name}.js`;
   // With the paths below "components", it can also be installed under the name faultline.
   const exports = Object.fromEntries(
     [".", "./components"].flatMap((base) => [
@@ -138,17 +149,34 @@ const files = [
   ["README.md", README],
   ["LICENSE", readFileSync(join(root, "LICENSE"), "utf8")],
 ];
-const tarball = resolve(process.argv[2] ?? ".", `${NAME}-${version}.tgz`);
+const { values, positionals } = parseArgs({ options: { tag: { type: "boolean" } }, allowPositionals: true });
 const staging = mkdtempSync(join(tmpdir(), "faultline-components-"));
 try {
+  const folder = join(staging, "package");
   for (const [file, text] of files) {
-    mkdirSync(dirname(join(staging, file)), { recursive: true });
-    writeFileSync(join(staging, file), text);
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
   }
-  mkdirSync(dirname(tarball), { recursive: true });
-  const paths = files.map(([file]) => file).toSorted();
-  await create({ file: tarball, cwd: staging, prefix: "package", gzip: true, portable: true, mtime: MTIME }, paths);
+  const target = resolve(positionals[0] ?? ".");
+  console.log(values.tag === true ? writeTag(folder, target) : await writeTarball(folder, target));
 } finally {
   rmSync(staging, { recursive: true });
 }
-console.log(tarball);
+
+async function writeTarball(folder, target) {
+  const tarball = join(target, `${NAME}-${version}.tgz`);
+  mkdirSync(target, { recursive: true });
+  const names = files.map(([file]) => file).toSorted();
+  await create({ file: tarball, cwd: folder, prefix: "package", gzip: true, portable: true, mtime: MTIME }, names);
+  return tarball;
+}
+
+/** The commit has no parent, and is made with an index of its own, so no branch or working tree changes. An existing tag is refused. */
+function writeTag(folder, repository) {
+  const tag = `components-v${version}`;
+  const env = { ...process.env, GIT_INDEX_FILE: join(staging, "index") };
+  const git = (...args) => execFileSync("git", args, { cwd: repository, env, encoding: "utf8" }).trim();
+  git("--work-tree", folder, "add", "--all", "--force");
+  git("tag", tag, git("commit-tree", "-m", `Build ${NAME} ${version}`, git("write-tree")));
+  return tag;
+}

@@ -1,5 +1,6 @@
 // Joins the compiler's declarations, one for each source, into a few files. Each becomes an ambient module with its text unchanged,
-// so no type is renamed, and interfaces that several sources declare still merge.
+// so no type is renamed, and interfaces that several sources declare still merge. zod is compiled into dist, so its declarations
+// are joined in the same way, and no user needs that package.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,13 +8,15 @@ import { fileURLToPath } from "node:url";
 /** The compiler's output, which the package leaves out. */
 const DECLARATIONS = ".types";
 const JOINED = "types";
-/** A relative module name after `from`, `import`, `import(` or `declare module`. */
-const RELATIVE_NAME = /(\bfrom |\bimport |\bimport\(|\bmodule )"(\.{1,2}\/[^"]+?)\.[jt]s"/g;
+/** A relative module name or one of zod, after `from`, `import`, `import(` or `declare module`. */
+const MODULE_NAME = /(\bfrom |\bimport |\bimport\(|\bmodule )"(?:(\.{1,2}\/[^"]+?)\.[jt]s|(zod|zod\/v4\/core))"/g;
+const DOC_COMMENT = /^ *\/\*\*(?! @ts-)[^]*?\*\/\n/gm;
+const ZOD = /^zod\//;
 
 /**
  * @typedef {object} Declaration
  * @property {string} text  Its ambient module.
- * @property {string[]} imports  Paths in src, without extension.
+ * @property {string[]} imports  Paths in src, or in node_modules for zod, without extension.
  */
 
 /** Writes the types of every entry point into `dist`. */
@@ -24,13 +27,7 @@ export function writeTypes(root) {
   // Ambient names are global, so two versions in one project need different ones.
   const nameOf = (path) => `faultline/${version}/${path}`;
   const declarations = new Map();
-  const read = (path) => {
-    if (!declarations.has(path)) {
-      const text = readFileSync(join(dist, DECLARATIONS, `${path}.d.ts`), "utf8");
-      declarations.set(path, toAmbientModule(text, path, nameOf));
-    }
-    return declarations.get(path);
-  };
+  const read = (path) => declarations.getOrInsertComputed(path, () => readDeclaration(root, path, nameOf));
   const groups = groupByEntries(entries, read);
 
   rmSync(join(dist, JOINED), { recursive: true, force: true });
@@ -74,8 +71,7 @@ export function joinTypes(root, entries, nameOf) {
   const reached = new Set(entries);
   let text = "";
   for (const path of reached) {
-    const source = readFileSync(join(root, "dist", DECLARATIONS, `${path}.d.ts`), "utf8");
-    const declaration = toAmbientModule(source, path, nameOf);
+    const declaration = readDeclaration(root, path, nameOf);
     for (const imported of declaration.imports) reached.add(imported);
     text += declaration.text;
   }
@@ -83,12 +79,15 @@ export function joinTypes(root, entries, nameOf) {
 }
 
 /** @returns {Declaration} */
-function toAmbientModule(source, path, nameOf) {
+function readDeclaration(root, path, nameOf) {
+  const folder = ZOD.test(path) ? "node_modules" : join("dist", DECLARATIONS);
+  const written = readFileSync(join(root, folder, `${path}.d.ts`), "utf8");
+  const source = ZOD.test(path) ? written.replace(DOC_COMMENT, "").replace(/^ +/gm, "") : written;
   const imports = [];
   // The types of schemas are deeply nested, so tabs make the package smaller.
   const withTabs = source.replace(/^(?: {4})+/gm, (indent) => "\t".repeat(indent.length / 4));
-  const text = withTabs.replace(RELATIVE_NAME, (_, keyword, name) => {
-    const imported = posix.join(posix.dirname(path), name);
+  const text = withTabs.replace(MODULE_NAME, (_, keyword, name, entry) => {
+    const imported = name === undefined ? `${entry}/index` : posix.join(posix.dirname(path), name);
     imports.push(imported);
     return `${keyword}"${nameOf(imported)}"`;
   });

@@ -1,10 +1,13 @@
 import { FaultlineError, type ErrorFacts } from "./errors.ts";
 
 /** The base class of the errors for a write at a node that may not write. Nothing was changed. */
-export class DatabaseError extends FaultlineError {}
+export class DatabaseError extends FaultlineError {
+  static override readonly className: string = "DatabaseError";
+}
 
 /** A write on a node that is not the primary. Send it to {@link primaryHostname}. */
 export class NotPrimaryError extends DatabaseError {
+  static override readonly className: string = "NotPrimaryError";
   /** Where the primary is; `undefined` when this node knows of none. */
   readonly primaryHostname: string | undefined;
   constructor(primaryHostname?: string, facts: ErrorFacts = {}, options?: ErrorOptions) {
@@ -16,6 +19,7 @@ export class NotPrimaryError extends DatabaseError {
 
 /** A write was rejected because of a split-brain, or because none could be ruled out. Try again later. */
 export class SplitBrainError extends DatabaseError {
+  static override readonly className: string = "SplitBrainError";
   constructor(reason: string, facts: ErrorFacts = {}, options?: ErrorOptions) {
     super(
       "ESPLITBRAIN",
@@ -28,6 +32,7 @@ export class SplitBrainError extends DatabaseError {
 
 /** Thrown for a write of a former leader: the store has seen a newer epoch, or the leadership ended before the commit. */
 export class StaleEpochError extends DatabaseError {
+  static override readonly className: string = "StaleEpochError";
   readonly epoch: number;
   readonly maxEpoch: number;
   constructor(epoch: number, maxEpoch: number, options?: ErrorOptions) {

@@ -36,6 +36,7 @@ export type OfdErrorCode =
 
 /** A registration that failed. `facts` holds `key`, and `largest` of a stale token. */
 export class OfdError extends FaultlineError {
+  static override readonly className: string = "OfdError";
   /** True: the receipt was certainly not accepted by this attempt. */
   readonly definite: boolean;
   /** The answer is about the request, not about the OFD's health: a breaker ignores it. */

@@ -18,6 +18,7 @@ export const READS_CLOCK = "reads this machine's clock or time zone";
 
 /** A statement that failed. `facts` holds `sql` and the engine's own `reason`. */
 export class SqlError extends FaultlineError {
+  static override readonly className: string = "SqlError";
   constructor(sql: string, reason: string, options?: ErrorOptions) {
     super("SQL", `${reason}, in: ${sql.trim().replace(/\s+/g, " ").slice(0, 200)}`, { sql, reason }, options);
   }

@@ -1,15 +1,16 @@
 // The package faultline-components, installed from its tarball.
 import { cpSync, lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { publint } from "publint";
 import ts from "typescript";
 import { beforeAll, describe, expect, it } from "vitest";
-import { install, packComponents, run } from "./npm.ts";
+import { emptyProject, install, packComponents, run } from "./npm.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
-const PARTS = ["circuit-breaker", "failure-detector", "hlc", "lock", "raft", "split-brain"];
-/** Node.js itself requires the ES modules. This is the file that Jest gets. */
-const COMMON_JS = "./node_modules/faultline-components/index.js";
+const { exports, version } = JSON.parse(readFileSync("package.json", "utf8")) as { exports: object; version: string };
+/** `""`, `"/lock"` and so on. */
+const PARTS = Object.keys(exports).flatMap((path) => /^\.\/components(.*)/.exec(path)?.[1] ?? []);
 
 const folder = testFolder();
 const modules = join(folder.path, "node_modules");
@@ -33,31 +34,60 @@ function evaluate(script: string): unknown {
   return JSON.parse(text);
 }
 
-it("installs alone, in under 1.1 MB of disk blocks, and publint has no complaint", async () => {
+it("installs alone, in under 1.5 MB of disk blocks, and publint has no complaint", async () => {
   expect(installed.filter((path) => !/^(faultline-components|\.package-lock\.json$)/.test(path))).toEqual([]);
   const blocks = installed.map((path) => Math.ceil(lstatSync(join(modules, path)).size / 4_096));
-  expect(4_096 * blocks.reduce((sum, count) => sum + count)).toBeLessThan(1_100_000);
+  expect(4_096 * blocks.reduce((sum, count) => sum + count)).toBeLessThan(1_500_000);
   const { messages } = await publint({ pkgDir: join(modules, "faultline-components"), pack: false, level: "warning" });
   expect(messages).toEqual([]);
 });
 
-it("has the exports of faultline/components in both formats, and Node.js loads one copy", () => {
+it("has exactly the exports of faultline/components and the default ports, in one copy", () => {
   const seen = evaluate(`
-    const missing = [];
+    const list = (module) => Object.keys(module).filter((name) => !["default", "module.exports"].includes(name));
+    const defaults = list(await import("faultline-components/defaults"));
+    const different = [];
     for (const part of ${JSON.stringify(PARTS)}) {
-      const copies = [await import("faultline-components/" + part), require("${COMMON_JS}".replace("index", part)), require("${COMMON_JS}")];
-      for (const name of Object.keys(await import("faultline/components/" + part)))
-        if (!copies.every((copy) => name in copy)) missing.push(name);
+      const expected = new Set([...list(await import("faultline/components" + part)), ...(part === "" ? defaults : [])]);
+      for (const copy of [await import("faultline-components" + part), require("faultline-components" + part)])
+        different.push(...expected.symmetricDifference(new Set(list(copy))));
     }
     const isOneCopy = require("faultline-components").RedisLock === (await import("faultline-components/lock")).RedisLock;
-    console.log(JSON.stringify({ missing, isOneCopy }));`);
-  expect(seen).toEqual({ missing: [], isOneCopy: true });
+    console.log(JSON.stringify({ different, isOneCopy, defaults: defaults.sort() }));`);
+  const manual = /`faultline-components\/defaults` has (.*)/.exec(
+    readFileSync("docs/components/index.md", "utf8"),
+  )![1]!;
+  const defaults = [...manual.matchAll(/`([A-Z]\w+)`/g)].map(([, name]) => name!).sort();
+  expect(seen).toEqual({ different: [], isOneCopy: true, defaults });
 });
 
-it("shares errors and events with the other format and with faultline", () => {
+it("installs from a git URL under the name faultline, and runs the examples that need nothing else", () => {
+  const repository = join(folder.path, "repository");
+  run(folder.path, ["git", "init", repository]);
+  const identity = { GIT_AUTHOR_NAME: "a", GIT_COMMITTER_NAME: "a", EMAIL: "a@example.com" };
+  run(repository, ["git", "commit", "--allow-empty", "--message", "Begin"], identity);
+  const tagged = run(process.cwd(), [process.execPath, "scripts/build-components.mjs", "--tag", repository], identity);
+  expect(tagged).toEqual({ code: 0, text: `components-v${version}\n` });
+  const project = emptyProject(join(folder.path, "from-git"));
+  const url = `git+${pathToFileURL(repository).href}#components-v${version}`;
+  expect(install(project, `faultline@${url}`)).toMatchObject({ code: 0 });
+  expect(readdirSync(join(project, "node_modules"))).toEqual([".package-lock.json", "faultline"]);
+
+  const covered = readdirSync("examples/components").filter(
+    (name) => !/from "(?!faultline\/components|node:)/.test(readFileSync(join("examples/components", name), "utf8")),
+  );
+  expect(covered.length).toBeGreaterThan(3);
+  for (const name of covered) {
+    cpSync(join("examples/components", name), join(project, name.replace(".ts", ".mts")));
+    const { code, text } = run(project, [process.execPath, name.replace(".ts", ".mts")]);
+    expect(code, `${name}: ${text}`).toBe(0);
+  }
+});
+
+it("shares errors and events with faultline", () => {
   const seen = evaluate(`
-    const copies = [await import("faultline-components"), require("${COMMON_JS}"), await import("faultline/components")];
-    const names = Object.keys(copies[0]).filter((name) => name.endsWith("Error") && name in copies[2]);
+    const copies = [await import("faultline-components"), await import("faultline/components")];
+    const names = Object.keys(copies[0]).filter((name) => name.endsWith("Error") && name in copies[1]);
     const wrong = [];
     for (const made of names)
       for (const asked of names) {
@@ -69,10 +99,10 @@ it("shares errors and events with the other format and with faultline", () => {
     class Mine extends copies[0].FaultlineError {}
     const subclass = [new Mine("A", "") instanceof copies[1].FaultlineError, new copies[1].FaultlineError("A", "") instanceof Mine];
     const breakers = [];
-    copies[2].subscribeToEvents((event) => event.point === "breaker.config" && breakers.push(event.fields.name));
+    copies[1].subscribeToEvents((event) => event.point === "breaker.config" && breakers.push(event.fields.name));
     copies.forEach((copy, i) => new copy.CircuitBreaker({ name: "b" + i }));
     console.log(JSON.stringify({ hasErrors: names.length > 10, wrong, subclass, breakers }));`);
-  expect(seen).toEqual({ hasErrors: true, wrong: [], subclass: [true, false], breakers: ["b0", "b1", "b2"] });
+  expect(seen).toEqual({ hasErrors: true, wrong: [], subclass: [true, false], breakers: ["b0", "b1"] });
 });
 
 it.each([
@@ -82,6 +112,9 @@ it.each([
 ])("has types in %s, without those of Node.js", (name, module) => {
   const text = `import { CircuitBreaker } from "faultline-components";
     import { RedisLock } from "faultline-components/lock";
+    import type { LiteFSSettingsDict } from "faultline-components/settings";
+    // @ts-expect-error -- The types of zod are there.
+    export const settings: LiteFSSettingsDict = { ENABLED: 7 };
     export const wrong: number[] = [CircuitBreaker, RedisLock];`;
   // oxlint-disable-next-line typescript/no-deprecated -- Many projects still have this resolution.
   const older = { moduleResolution: ts.ModuleResolutionKind.Node10, ignoreDeprecations: "6.0" };
@@ -99,7 +132,6 @@ it.each([
 describe.each([
   ["import", 'import $1 from "faultline-components";'],
   ["require", 'const $1 = createRequire(import.meta.url)("faultline-components");'],
-  ["commonjs", `const $1 = createRequire(import.meta.url)("${COMMON_JS.replace(".", "..")}");`],
 ])("examples/billing in the simulator, with the package by %s", (way, statement) => {
   beforeAll(() => {
     const example = join(folder.path, way);

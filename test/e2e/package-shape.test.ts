@@ -12,8 +12,8 @@ const listPaths = (target: Target): string[] =>
 interface PackageJson {
   readonly bin: Readonly<Record<string, string>>;
   readonly exports: Target;
-  readonly typesVersions: Target;
   readonly dependencies: Readonly<Record<string, string>>;
+  readonly devDependencies: Readonly<Record<string, string>>;
   readonly allowScripts: Readonly<Record<string, boolean>>;
 }
 
@@ -26,18 +26,14 @@ describe("the package", () => {
   });
 
   it("has every file it names, with its types", () => {
-    const named = [own.exports, own.typesVersions].flatMap(listPaths);
+    const named = listPaths(own.exports);
     for (const file of [...named, ...Object.values(own.bin)]) expect(existsSync(file), file).toBe(true);
     expect(readFileSync(own.bin["faultline"] ?? "", "utf8").split("\n")[0]).toBe("#!/usr/bin/env node");
   });
 
-  it("has types for each entry point under the older module resolution too", () => {
-    const types = listPaths(own.exports).filter((path) => path.endsWith(".d.ts") && path !== "./dist/index.d.ts");
-    expect(listPaths(own.typesVersions)).toEqual(types);
-  });
-
   it("pins what it depends on: another version of one of them may draw other faults", () => {
-    for (const [name, version] of Object.entries(own.dependencies)) expect(version, name).toMatch(/^\d+\.\d+\.\d+$/);
+    for (const [name, version] of Object.entries({ ...own.dependencies, ...own.devDependencies }))
+      expect(version, name).toMatch(/^(npm:\w+@)?\d+\.\d+\.\d+(-[\w.]+)?$/);
   });
 
   it("says of each package with an install script whether it may run: npm ci warns of any other", () => {

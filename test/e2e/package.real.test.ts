@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, statSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { pack, run } from "./npm.ts";
+import { emptyProject, install, pack, run } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
@@ -31,10 +31,13 @@ it("brings its own copies of its dependencies, so that none takes the place of a
   expect(Object.keys(dependencies).filter((name) => !own.includes(name))).toEqual(["fast-check"]);
 });
 
-it("unpacks to at most 18 MB, without its dependencies", () => {
-  const files = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+it("takes at most 29 MB once it is installed, with all that it brings", () => {
+  const project = emptyProject(join(folder.path, "project"));
+  expect(install(project, pack())).toMatchObject({ code: 0 });
+  const entries = readdirSync(join(project, "node_modules"), { recursive: true, withFileTypes: true });
+  const files = entries.filter((entry) => entry.isFile());
   const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
-  expect(bytes).toBeLessThanOrEqual(18_000_000);
+  expect(bytes).toBeLessThanOrEqual(29_000_000);
 });
 
 it("has components that need no other package", () => {

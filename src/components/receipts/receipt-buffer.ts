@@ -3,6 +3,7 @@ import type { NewReceipt, Receipt, ReceiptCounts } from "./receipt.ts";
 
 /** The buffer holds as many unsent receipts as it may. Nothing was stored. */
 export class BufferFullError extends FaultlineError {
+  static override readonly className: string = "BufferFullError";
   constructor(capacity: number) {
     super(
       "BUFFER_FULL",
@@ -14,6 +15,7 @@ export class BufferFullError extends FaultlineError {
 
 /** Thrown if the buffer has a receipt with this id and different content. Nothing was stored. */
 export class ReceiptConflictError extends FaultlineError {
+  static override readonly className: string = "ReceiptConflictError";
   constructor(id: string) {
     super(
       "RECEIPT_CONFLICT",
@@ -30,6 +32,7 @@ export class ReceiptConflictError extends FaultlineError {
  * @remarks Happens when an insertion whose outcome was unknown takes effect after the next one.
  */
 export class LateReceiptError extends FaultlineError {
+  static override readonly className: string = "LateReceiptError";
   /** Stamp of the last receipt of the till that the buffer has, as text. */
   readonly last: string;
   constructor(id: string, hlc: string, last: string) {
@@ -47,6 +50,7 @@ export class LateReceiptError extends FaultlineError {
  * lost its lock. Nothing was changed.
  */
 export class StaleClaimError extends FaultlineError {
+  static override readonly className: string = "StaleClaimError";
   constructor(claim: bigint, largest: bigint) {
     super(
       "STALE_CLAIM",
@@ -58,6 +62,7 @@ export class StaleClaimError extends FaultlineError {
 
 /** Thrown if the store of receipts could not be reached, or did not answer in time. */
 export class BufferUnavailableError extends FaultlineError {
+  static override readonly className: string = "BufferUnavailableError";
   /** True: nothing was changed. False: it may have been, or may be still. */
   readonly definite: boolean;
   constructor(reason: string, definite: boolean, options?: ErrorOptions) {

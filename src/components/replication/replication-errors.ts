@@ -6,6 +6,7 @@ import { formatPosition, type Position } from "./position.ts";
  * diverged history.
  */
 export class PositionMismatchError extends FaultlineError {
+  static override readonly className: string = "PositionMismatchError";
   constructor(expected: Position, got: Position) {
     super(
       "REPLICATION_POSITION_MISMATCH",
@@ -17,6 +18,7 @@ export class PositionMismatchError extends FaultlineError {
 
 /** Thrown if the database has no checkpoint from which it could roll back to a position. Restore a snapshot of the primary instead. */
 export class NoCheckpointError extends FaultlineError {
+  static override readonly className: string = "NoCheckpointError";
   constructor(position: Position, oldest: Position) {
     super(
       "REPLICATION_NO_CHECKPOINT",
@@ -28,6 +30,7 @@ export class NoCheckpointError extends FaultlineError {
 
 /** Thrown for a transaction that does not fit into one message to the other nodes. Nothing was changed. */
 export class WriteTooLargeError extends FaultlineError {
+  static override readonly className: string = "WriteTooLargeError";
   constructor(bytes: number, bytesMax: number) {
     super(
       "WRITE_TOO_LARGE",
@@ -39,6 +42,7 @@ export class WriteTooLargeError extends FaultlineError {
 
 /** Changes that the state machine can never apply, refused before they become a transaction. */
 export class ChangesRefusedError extends FaultlineError {
+  static override readonly className: string = "ChangesRefusedError";
   constructor(reason: string) {
     super("REPLICATION_CHANGES", reason, { reason });
   }
