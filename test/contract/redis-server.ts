@@ -6,7 +6,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reservePort } from "../ports.mjs";
-import { findOldRedisEnv } from "./old-redis.mjs";
+import { findOldRedisEnv } from "./old-redis.ts";
 
 /** What the tests call a Redis: `REDIS_SERVER=valkey-server` runs them on another one. */
 const PROGRAM = process.env["REDIS_SERVER"] ?? "redis-server";

@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { reservePort } from "../ports.mjs";
-import { findOldRedisEnv } from "../contract/old-redis.mjs";
 
 const INSTALL = `redis-server is not in the PATH. Install it, and run this again:
   Debian, Ubuntu: apt-get install redis-server
@@ -40,7 +39,7 @@ export class Redis {
   async launch() {
     const { port, folder } = this;
     const args = ["--port", String(port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", folder];
-    const server = spawn("redis-server", args, { stdio: "ignore", env: findOldRedisEnv() });
+    const server = spawn("redis-server", args, { stdio: "ignore" });
     this.#process = server;
     this.lives++;
     for (let tries = 0; tries < 500; tries++) {

@@ -61,6 +61,7 @@ client.on("error", () => undefined);
 await once(client, "ready");
 const epochs = await EpochFolder.open(settings.epochs);
 const lock = new RedisLock({
+  assumeFirstStart: true,
   redis: new IoRedisClient(client),
   clock,
   timers,

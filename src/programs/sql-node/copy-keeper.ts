@@ -384,7 +384,7 @@ export class CopyKeeper {
 
   #onOutvoted(majority: readonly NodeId[]): void {
     const nowMs = this.#env.clock.monotonic();
-    const difference = `The database "${this.#copy.file.path}" differs from the copy of ${majority.join(" and ")} at the same position`;
+    const difference = `The database "${this.#copy.file.path}" differs from the copy of ${majority.toSorted().join(" and ")} at the same position`;
     this.#repairsAtMs = this.#repairsAtMs.filter((atMs) => nowMs - atMs < HOUR_MS);
     if (this.#repairsAtMs.length >= REPAIRS_PER_HOUR) {
       this.#logOnce(`${difference} again, and the next repair waits for up to an hour. ${DIVERGENCE_CAUSES}`);

@@ -6,8 +6,8 @@ import { existsSync, readFileSync, renameSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** @returns {NodeJS.ProcessEnv} The environment for such a redis-server. */
-export function findOldRedisEnv() {
+/** The environment for such a redis-server. */
+export function findOldRedisEnv(): NodeJS.ProcessEnv {
   const source = join(import.meta.dirname, "old-redis.c");
   const hash = createHash("sha256").update(readFileSync(source)).digest("hex").slice(0, 12);
   const library = join(tmpdir(), `faultline-old-redis-${hash}.so`);

@@ -1,1 +1,0 @@
-export function findOldRedisEnv(): NodeJS.ProcessEnv;
