@@ -10,6 +10,8 @@ export interface Scheduler {
   readonly random: Random;
   /** Virtual time that the running code has reached, µs. */
   now(): number;
+  /** How far the running code is ahead of the world, µs. That is the time which its event has taken so far. */
+  aheadUs(): number;
   /** Makes the running code take this long, integer µs. */
   spend(us: number): void;
   /** Blocks the process for an unknown time. @returns a function that lets it continue. */

@@ -65,7 +65,7 @@ async function runProbe(name: string, seed: string): Promise<{ digest: string; a
   return { digest: result.digest, answers };
 }
 
-it.each(["udp", "tcp", "fs", "time", "cut", "moved", "group"])(
+it.each(["udp", "tcp", "fs", "time", "cut", "moved", "group", "clients", "runtime"])(
   "answers the probes of %s as Node.js on Linux does",
   async (name) => {
     expect(await readAnswers(name, "1")).toEqual(readExpected(name));

@@ -71,6 +71,7 @@ const VITEST_TIMEOUT = `import { vi } from "vitest";
 
 // A test with simulate() may need more real time than vitest's default of 5 s. simTest() has its own option timeout.
 vi.setConfig({ testTimeout: 120_000 });
+// vitest --changed and --watch do not see the files that nodes run. List them under forceRerunTriggers in vitest's config.
 `;
 
 /** @param tests  Paths of scenarios, by the names of their tests. */

@@ -15,7 +15,7 @@ export interface TestContext {
 
 /** The further parts of a context in vitest. */
 interface VitestContext extends TestContext {
-  readonly task?: VitestTask & { readonly result?: { readonly state?: string } };
+  readonly task?: VitestTask & { readonly result?: { readonly state?: string; readonly errors?: object[] } };
   readonly onTestFinished?: (handler: () => void) => void;
 }
 
@@ -28,6 +28,8 @@ export interface CurrentTest extends TestIdentity {
   readonly isOver?: () => boolean;
   /** Registers a handler for the end of a test that has not failed. What it throws fails the test. Only vitest needs this. */
   readonly onPassed?: (handler: () => void) => void;
+  /** The failures of `expect.soft` so far, which vitest notes and does not throw. */
+  readonly listSoftFailures?: () => object[];
 }
 
 interface RunnerGlobals {
@@ -66,6 +68,7 @@ export function findCurrentTest(stack: string, context: TestContext | undefined)
       line,
       signal: (context ?? task?.context)?.signal,
       onPassed: (handler) => whenPassed(context ?? task?.context, handler),
+      listSoftFailures: () => (own as VitestContext["task"])?.result?.errors ?? [],
     };
   }
   const jest = expect?.getState?.();

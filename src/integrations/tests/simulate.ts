@@ -173,6 +173,17 @@ function bind(definition: object): ScenarioInput {
   return hasNodes ? bindDefinition(definition as ScenarioDefinition) : (definition as ScenarioInput);
 }
 
+/** Throws the first failure of `expect.soft` when the script has ended, so that it gets its seed and its report. */
+function withSoftFailures(script: Script, { listSoftFailures }: CurrentTest): Script {
+  if (listSoftFailures === undefined) return script;
+  return async (sim) => {
+    const before = listSoftFailures().length;
+    await script(sim);
+    const [failure] = listSoftFailures().splice(before, 1);
+    if (failure !== undefined) throw Object.assign(new Error("A soft assertion failed."), failure);
+  };
+}
+
 /** Runs the script with each seed, and prints the warnings of the runs that pass. @returns the first that does not. */
 export async function findFailingSeed(
   template: LoadedScenario,
@@ -188,7 +199,7 @@ export async function findFailingSeed(
     const seed = seeds.at(index);
     const hasPlan = template.scenario.plan !== undefined;
     const loaded = hasPlan ? await generatePlan(template, seed) : template;
-    const outcome = await runQueued({ loaded, script, test, seed, keepTrace });
+    const outcome = await runQueued({ loaded, script: withSoftFailures(script, test), test, seed, keepTrace });
     const isLast = index === seeds.count - 1 && outcome.failure === undefined;
     const result = isLast ? requireListedRules(outcome.run.result, earlier) : outcome.run.result;
     const run = { ...outcome.run, result };

@@ -70,6 +70,7 @@ export class Incarnation {
       scheduler: {
         random: rng.stream(`scheduler/${id}/${options.number}`),
         now: () => Math.max(kernel.now, host.busyUntil),
+        aheadUs: () => Math.max(0, host.busyUntil - kernel.now),
         commit: () => busy.commit(),
         spend: (us) => busy.spend(us),
         block: () => busy.block(),

@@ -53,7 +53,9 @@ export function readFacts(file: FileText | undefined, block?: Block): CodeFacts 
 
 function analyse({ path, lines }: FileText, sourceType: "module" | "script"): CodeFacts[] | undefined {
   try {
-    const code = isTypeScript(path) ? withoutTypes(path, lines.join(""), true) : lines.join("");
+    const code = isTypeScript(path)
+      ? withoutTypes(path, lines.join(""), { isModule: true, keepsImports: false })
+      : lines.join("");
     const reader = new FactReader();
     const onToken = (token: Token): void => void reader.at(token).tokens.push(code.slice(token.start, token.end));
     const options = { ecmaVersion: "latest", sourceType, locations: true, allowReturnOutsideFunction: true } as const;

@@ -155,7 +155,7 @@ async function main() {
 }
 
 main().catch((error) => {
-  console.error("A request failed: " + (error.cause ?? error).message);
+  console.error("A request failed: " + (error.cause?.message || error.cause?.code || error.message));
   process.exit(2);
 });
 `;

@@ -1,5 +1,6 @@
-import { V4MAPPED } from "node:dns";
+import { promises, Resolver, V4MAPPED } from "node:dns";
 import { isIP } from "node:net";
+import { notSimulated } from "./net/handle.ts";
 import { Network } from "./net/network.ts";
 import { toErrno } from "./linux.ts";
 import type { NodeProcess } from "./node-process.ts";
@@ -14,10 +15,39 @@ const SERVICES = new Map([
   [443, "https"],
 ]);
 
+interface ResolverState {
+  servers: readonly string[];
+  /** For each query that is under way, a function that ends it with `ECANCELLED`. */
+  readonly cancels: Set<() => void>;
+}
+
+const NAME_SERVER = "127.0.0.1";
+
+function createResolverState(): ResolverState {
+  return { servers: [NAME_SERVER], cancels: new Set() };
+}
+
+/** The cluster's DNS stands in for any outside server. One that runs in the scenario would never get its queries. */
+function checkServer(network: Network, server: string): void {
+  const address = server.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, "$1$2");
+  if (server !== NAME_SERVER && network.machineAt(address) !== address)
+    throw notSimulated(
+      "node:dns.setServers",
+      "a server of the scenario",
+      "Use the names of its nodes and groups, which every node resolves.",
+    );
+}
+
 /** `node:dns`: as on a machine whose `/etc/hosts` lists all machines of the cluster and `localhost`. Everything else is not found. */
 export function dns(process: NodeProcess): Shims {
   const network = (): Network => Network.of(process);
-  let servers: unknown = ["127.0.0.1"];
+  const resolvers = new WeakMap<object, ResolverState>();
+  const shared = createResolverState();
+  /** The functions of both modules share one resolver. */
+  const stateOf = (self: unknown): ResolverState =>
+    self instanceof Resolver || self instanceof promises.Resolver
+      ? resolvers.getOrInsertComputed(self, createResolverState)
+      : shared;
   let order: unknown = "verbatim";
 
   /** Calls back in a separate event, like real I/O. */
@@ -46,34 +76,50 @@ export function dns(process: NodeProcess): Shims {
     });
 
   const settings: Shims = {
-    getServers: () => servers,
-    setServers: ([given]) => {
-      servers = given;
+    getServers: (_args, _original, self) => [...stateOf(self).servers],
+    setServers: ([given], _original, self) => {
+      const servers = [...(given as readonly string[])];
+      for (const server of servers) checkServer(network(), server);
+      stateOf(self).servers = servers;
     },
     getDefaultResultOrder: () => order,
     setDefaultResultOrder: ([given]) => {
       order = given;
     },
     setLocalAddress: () => undefined,
-    cancel: () => undefined,
+    cancel: (_args, _original, self) => {
+      for (const cancel of stateOf(self).cancels) cancel();
+    },
   };
 
-  const ask = (query: Query, name: unknown, options: unknown, hasFailed: boolean): unknown => {
-    if (hasFailed) throw dnsError(QUERIES[query], "ESERVFAIL", String(name));
-    return answer(network(), query, String(name), options);
+  const ask = (self: unknown, { query, name, options }: Question, callback: Callback): void => {
+    const { cancels } = stateOf(self);
+    const cancel = (): void => {
+      cancels.delete(cancel);
+      network().soon(() => callback(dnsError(QUERIES[query], "ECANCELLED", String(name))));
+    };
+    cancels.add(cancel);
+    const unlessCancelled: Callback = (...outcome) => {
+      if (cancels.delete(cancel)) callback(...outcome);
+    };
+    later(name, unlessCancelled, (hasFailed) => {
+      if (hasFailed) throw dnsError(QUERIES[query], "ESERVFAIL", String(name));
+      return [answer(network(), query, String(name), options)];
+    });
   };
-  const callbacks = Object.fromEntries(
+  const withCallbacks = Object.fromEntries(
     QUERY_NAMES.map((query): [string, Shim] => [
       query,
-      (args) => {
-        later(args[0], args.at(-1) as Callback, (hasFailed) => [ask(query, args[0], args[1], hasFailed)]);
-      },
+      (args, _original, self) => ask(self, { query, name: args[0], options: args[1] }, args.at(-1) as Callback),
     ]),
   );
-  const promises = Object.fromEntries(
+  const withPromises = Object.fromEntries(
     QUERY_NAMES.map((query): [string, Shim] => [
       query,
-      ([name, options]) => promised(name, (hasFailed) => ask(query, name, options, hasFailed)),
+      ([name, options], _original, self) =>
+        new Promise((resolve, reject) => {
+          ask(self, { query, name, options }, (error, value) => (error === null ? resolve(value) : reject(error)));
+        }),
     ]),
   );
   // Node.js itself rejects an unknown type before it sends a query.
@@ -93,8 +139,8 @@ export function dns(process: NodeProcess): Shims {
   return {
     ...named("node:dns", {
       ...settings,
-      ...callbacks,
-      resolve: resolve(callbacks),
+      ...withCallbacks,
+      resolve: resolve(withCallbacks),
       lookup: (args, original) => {
         const callback = args.at(-1) as Callback;
         const options = args.length > 2 ? args[1] : undefined;
@@ -116,8 +162,8 @@ export function dns(process: NodeProcess): Shims {
     }),
     ...named("node:dns/promises", {
       ...settings,
-      ...promises,
-      resolve: resolve(promises),
+      ...withPromises,
+      resolve: resolve(withPromises),
       lookup: ([name, options], original) => {
         check(original, name, options);
         return new Promise((resolve, reject) => {
@@ -199,6 +245,11 @@ const QUERIES = {
 } as const;
 
 type Query = keyof typeof QUERIES;
+interface Question {
+  readonly query: Query;
+  readonly name: unknown;
+  readonly options: unknown;
+}
 const QUERY_NAMES = Object.keys(QUERIES) as readonly Query[];
 
 /** The query that `resolve(name, type)` stands for. */

@@ -1,7 +1,7 @@
 import { constants, type NetworkInterfaceInfoIPv4 } from "node:os";
-import { createHistogram, type ELDHistogram } from "node:perf_hooks";
 import { Hosts } from "../../tcp/hosts.ts";
 import { INTL_FORMATS } from "../patches/global-rows.ts";
+import { usesHostLocale } from "../patches/locales.ts";
 import { PLATFORM } from "./linux.ts";
 import type { NodeProcess } from "./node-process.ts";
 import { passThrough, type Shim, type Shims } from "./shim.ts";
@@ -140,6 +140,8 @@ const HEAP = {
 /** Of `module.constants.compileCacheStatus`. */
 const CACHE_IS_DISABLED = 3;
 
+const zeroed: Shim = (args, original) => (original(...args) as Buffer).fill(0);
+
 /** Facts about Node.js that could reveal the real surroundings: thread, terminal, memory. */
 export function runtimeFacts({ time }: NodeProcess): Shims {
   return {
@@ -171,40 +173,12 @@ export function runtimeFacts({ time }: NodeProcess): Shims {
     "node:module.enableCompileCache": () => ({ status: CACHE_IS_DISABLED }),
     "node:module.flushCompileCache": () => undefined,
     "node:module.getCompileCacheDir": () => undefined,
-    "node:perf_hooks.monitorEventLoopDelay": (options) => monitorIdleLoop(options as LoopOptions | undefined),
-    "node:perf_hooks.eventLoopUtilization": () => ({ idle: 0, active: 0, utilization: 0 }),
+    // The real one has whatever the simulator left in that memory.
+    "Buffer.allocUnsafe": zeroed,
+    "Buffer.allocUnsafeSlow": zeroed,
     // Returns the time of the read, because Node.js stamps events with the real clock.
     "Event.timeStamp": () => time.now(),
   };
-}
-
-interface LoopOptions {
-  /** Time between two samples, ms. */
-  readonly resolution?: number;
-}
-
-/** The event loop of a node has no delay, so each sample equals the resolution. Without a sample, load shedders take it for blocked. */
-function monitorIdleLoop({ resolution = 10 }: LoopOptions = {}): ELDHistogram {
-  const histogram = createHistogram();
-  const clear = histogram.reset.bind(histogram);
-  let isEnabled = false;
-  const sample = (): void => {
-    if (isEnabled) histogram.record(resolution * 1e6);
-  };
-  const switchTo = (isWanted: boolean): boolean => {
-    const isChange = isEnabled !== isWanted;
-    isEnabled = isWanted;
-    sample();
-    return isChange;
-  };
-  return Object.assign(histogram as unknown as ELDHistogram, {
-    enable: () => switchTo(true),
-    disable: () => switchTo(false),
-    reset() {
-      clear();
-      sample();
-    },
-  });
 }
 
 /** Non-function members of `process`. Writable ones keep the value that the program assigns. */
@@ -291,7 +265,8 @@ const TEMPORAL_TYPES = [
 /** `Intl` and related methods, with the defaults en-US and the zone of `TZ`. */
 export function locale(process: NodeProcess): Shims {
   const { env } = process;
-  const inZone = ([locales = LOCALE, options]: readonly unknown[]): unknown[] => {
+  const inZone = ([named, options]: readonly unknown[]): unknown[] => {
+    const locales = withFallback(named);
     // The real function rejects it.
     if (options === null) return [locales, options];
     const given = (options ?? {}) as Intl.DateTimeFormatOptions;
@@ -325,6 +300,13 @@ export function locale(process: NodeProcess): Shims {
 
 function withLocale(args: readonly unknown[], place: number): unknown[] {
   const given = [...args];
-  given[place] ??= LOCALE;
+  given[place] = withFallback(given[place]);
   return given;
+}
+
+function withFallback(locales: unknown): unknown {
+  if (locales === undefined) return LOCALE;
+  if (!usesHostLocale(locales)) return locales;
+  const isOne = typeof locales === "string" || locales instanceof Intl.Locale;
+  return [...(isOne ? [locales] : Array.from(locales as ArrayLike<unknown>)), LOCALE];
 }

@@ -50,7 +50,9 @@ export function inspection({ env, variables }: NodeProcess): Shims {
       noteHooks();
       return { deregister: nothing };
     },
-    "node:tls.getCACertificates": () => [],
+    // Those of the system and of NODE_EXTRA_CA_CERTS are the host's.
+    "node:tls.getCACertificates": ([type = "default"], original) =>
+      type === "system" || type === "extra" ? [] : original(type === "default" ? "bundled" : type),
     "node:tls.setDefaultCACertificates": nothing,
     "node:trace_events.getEnabledCategories": nothing,
     "node:v8.getCppHeapStatistics": () => ({ committed_size_bytes: 0, resident_size_bytes: 0, used_size_bytes: 0 }),

@@ -83,7 +83,12 @@ export class NodeProcess {
     const clock = new PolledClock(env.clock, scheduler);
     this.env = { ...env, clock, timers: this.loop };
     this.time = new ProcessTime(clock, env.clock);
-    this.timers = new ProcessTimers(this.loop, this.contexts, (...args) => this.emitWarning(...args));
+    this.timers = new ProcessTimers({
+      timers: this.loop,
+      contexts: this.contexts,
+      warn: (...args) => this.emitWarning(...args),
+      readMs: () => env.clock.monotonic(),
+    });
     const { loop, contexts, variables } = this;
     this.pool = new ThreadPool({ loop, contexts, variables, random: scheduler.random });
     this.afterEvent.push(() => {

@@ -2,6 +2,7 @@ import type { NodeEnv } from "../../../ports/node.ts";
 import type { Storage } from "./async-contexts.ts";
 import { shortenPaths } from "./border.ts";
 import { dates, readings } from "./clock/dates.ts";
+import { loopLoad } from "./clock/loop-load.ts";
 import { performanceObservers, performanceReadings } from "./clock/performance.ts";
 import { abortSignals, timerPromises, timers } from "./clock/timers.ts";
 import { blockingWaits } from "./clock/waiting.ts";
@@ -23,19 +24,23 @@ import { NodeProcess, type Outside } from "./node-process.ts";
 import { keys } from "./random/key-pairs.ts";
 import { randomness } from "./random/randomness.ts";
 import { signatures } from "./random/signatures.ts";
+import { readline } from "./readline.ts";
 import type { ApiModule, Shim, Shims } from "./shim.ts";
 import { stateChannels } from "./state-channels.ts";
+import { subscriptions } from "./subscriptions.ts";
 import { asyncWaits } from "./threads/atomics.ts";
 import { messageChannels } from "./threads/channels.ts";
 import { tls } from "./tls/tls-api.ts";
 import { vmContexts } from "./vm.ts";
 import { warnings } from "./warnings.ts";
+import { webStorage } from "./web-storage.ts";
 
 /** All simulated API modules. */
 const API_MODULES: readonly ApiModule[] = [
   environment,
   asyncContexts,
   stateChannels,
+  subscriptions,
   warnings,
   timers,
   timerPromises,
@@ -45,6 +50,9 @@ const API_MODULES: readonly ApiModule[] = [
   readings,
   performanceReadings,
   performanceObservers,
+  loopLoad,
+  readline,
+  webStorage,
   randomness,
   keys,
   signatures,

@@ -6,8 +6,8 @@ import { sandbox } from "../patches/sandbox.ts";
 import { commonBody } from "./common-code.ts";
 import { esCode } from "./es-code.ts";
 import { findPackage } from "./packages.ts";
-import { hasPlainNamespaces } from "./tsconfig-paths.ts";
-import { isTypeScript, unwrapNamespaces, withoutTypes } from "./typescript.ts";
+import { hasPlainNamespaces, keepsUnusedImports } from "./tsconfig-paths.ts";
+import { isTypeScript, needsModule, unwrapNamespaces, withoutTypes } from "./typescript.ts";
 import { hashSource } from "../../../data/source-hash.ts";
 
 export type Format = "commonjs" | "module" | "json" | "addon";
@@ -62,12 +62,13 @@ function read(path: string, source: string): Omit<CodeFile, "sha256"> {
   const named = formatByName(path);
   const textAs = (isModule: boolean): string => {
     if (!isTypeScript(path)) return source;
-    const text = withoutTypes(path, source, isModule);
+    const text = withoutTypes(path, source, { isModule, keepsImports: isModule && keepsUnusedImports(path) });
     const unwrapped = unwrapNamespaces(text);
     return unwrapped !== text && hasPlainNamespaces(path) ? unwrapped : text;
   };
   if (named !== undefined) return { format: named, text: textAs(named === "module") };
   const text = textAs(false);
+  if (needsModule(text)) return { format: "module", text: textAs(true) };
   if (!/\b(?:import|export|await)\b/.test(source) || isCommon(path, text)) return { format: "commonjs", text };
   const asModule = textAs(true);
   return isModule(path, asModule) ? { format: "module", text: asModule } : { format: "commonjs", text };

@@ -1,6 +1,6 @@
 import { dirname, extname } from "node:path/posix";
 import { Script } from "node:vm";
-import { toFilePath } from "../api/border.ts";
+import { toFilePath, toFileUrl } from "../api/border.ts";
 import type { Probes } from "../api/variable-watcher.ts";
 import type { ProcessWatcher } from "../api/process-watcher.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
@@ -137,6 +137,16 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
 
     /** The host's lie in its user's home folder. */
     static globalPaths = [];
+
+    static findPackageJSON(specifier: string | URL, base?: string | URL): string | undefined {
+      const toHost = (given: string | URL): string => {
+        const name = String(given);
+        if (name.startsWith("file:")) return border.toHostUrl(name);
+        return name.startsWith("/") ? border.toHostUrl(toFileUrl(name).href) : name;
+      };
+      const found = outside(() => runtime.findPackageJSON(toHost(specifier), base && toHost(base)));
+      return found && border.toNode(found);
+    }
 
     static createRequire(from: string | URL): NodeJS.Require {
       const file = border.normalize(from instanceof URL || from.startsWith("file:") ? toFilePath(from) : from);

@@ -40,6 +40,7 @@ export class EsModules {
   readonly #host: EsHost;
   readonly #modules = new Map<string, Importable>();
   readonly #evaluator = new Evaluator();
+  #mainPath: string | undefined;
 
   constructor(host: EsHost) {
     this.#host = host;
@@ -55,6 +56,7 @@ export class EsModules {
 
   /** Runs a file as `node FILE` would. @returns its exports, or a promise of them after top-level await. */
   run(path: string): object | Promise<object> {
+    this.#mainPath ??= path;
     const graph = this.#graph((added) => this.#load(toFileUrl(path).href, added));
     return graph.modules.some(({ ready }) => ready !== undefined) ? this.#run(graph) : this.#runNow(graph.root);
   }
@@ -118,10 +120,13 @@ export class EsModules {
     if (url.startsWith("data:")) throw refuse("import of a data: URL", "Put the code into a file.");
     const isFile = url.startsWith("file:");
     const path = isFile ? toFilePath(url) : "";
+    if (path.endsWith(".wasm"))
+      throw refuse("import of a .wasm file", "Read the file, and call WebAssembly.instantiate.");
     const format = isFile ? this.#host.files.read(path).format : "builtin";
     if (format === "module") return this.#loadModule(url, path, added);
-    const module = new ForeignModule(() =>
-      format === "builtin" ? this.#host.builtin(url.slice("node:".length)) : this.#host.require(path),
+    const module = new ForeignModule(
+      () => (format === "builtin" ? this.#host.builtin(url.slice("node:".length)) : this.#host.require(path)),
+      format === "commonjs" ? ["default", "module.exports"] : ["default"],
     );
     this.#modules.set(url, module);
     added.push(url);
@@ -133,7 +138,7 @@ export class EsModules {
   #loadModule(url: string, path: string, added: string[]): EsModule {
     const { scope, files, onFile } = this.#host;
     const file = files.read(path);
-    const { code, probe } = outside(() => {
+    const { code, probe } = compileOrRefuse(file.text, () => {
       onFile(path, file);
       const probed = this.#host.probes?.prepare(files.border.toHost(path), file.text, "module");
       return { code: esCode(files.border.toHostUrl(url), probed?.text ?? file.text), probe: probed?.probe };
@@ -141,6 +146,7 @@ export class EsModules {
     const meta = Object.assign(Object.create(null) as object, {
       dirname: dirname(path),
       filename: path,
+      main: path === this.#mainPath,
       resolve: (specifier: string) => files.resolveImport(specifier, path),
       url,
     });
@@ -151,6 +157,18 @@ export class EsModules {
     added.push(url);
     for (const request of code.requests) module.requests.push(this.#request(request, path, added));
     return module;
+  }
+}
+
+/** The syntax of a source phase import, which Node.js has for WebAssembly. */
+const SOURCE_IMPORT = /\bimport\s+source\s+[\w$]+\s+from\b|\bimport\s*\.\s*source\s*\(/;
+
+/** A module whose syntax only this loader lacks is no fault of the program. */
+function compileOrRefuse<Compiled>(text: string, compile: () => Compiled): Compiled {
+  try {
+    return outside(compile);
+  } catch (error) {
+    throw SOURCE_IMPORT.test(text) ? refuse("import source", "Read the file, and call WebAssembly.compile.") : error;
   }
 }
 

@@ -53,13 +53,15 @@ export class ForeignModule implements Importable {
   readonly namespace = makeNamespace();
   readonly namespaceBinding = new Binding();
   readonly #load: () => unknown;
+  readonly #wholeNames: readonly string[];
   readonly #bindings = new Map<string, Binding>();
   #state: "new" | "loading" | "loaded" = "new";
   readonly #listeners: (() => void)[] = [];
   #error: { readonly reason: unknown } | undefined;
 
-  /** @param load  Gives the module's one value: `module.exports`, Node's own module, or data. */
-  constructor(load: () => unknown) {
+  /** @param load  Gives the module's one value: `module.exports`, Node's own module, or data. @param wholeNames  The exports that are this value. */
+  constructor(load: () => unknown, wholeNames: readonly string[]) {
+    this.#wholeNames = wholeNames;
     this.#load = load;
     this.namespaceBinding.set(this.namespace);
   }
@@ -107,10 +109,10 @@ export class ForeignModule implements Importable {
     const members = isObject
       ? [...namesOf(value), ...["__esModule", ...this.#bindings.keys()].filter((name) => Object.hasOwn(value, name))]
       : [];
-    for (const name of [...new Set([...members, "default"])].sort()) {
+    for (const name of [...new Set([...members, ...this.#wholeNames])].sort()) {
       const binding = this.#bindings.get(name) ?? new Binding();
       this.#bindings.set(name, binding);
-      binding.set(name === "default" ? value : Reflect.get(value as object, name));
+      binding.set(this.#wholeNames.includes(name) ? value : Reflect.get(value as object, name));
       defineBinding(this.namespace, name, binding);
     }
   }

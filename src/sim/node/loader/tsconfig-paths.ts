@@ -14,6 +14,8 @@ type ConfigName = "tsconfig.json" | "jsconfig.json";
 interface Settings {
   readonly matcher: Matcher | null;
   readonly hasPlainNamespaces: boolean;
+  /** Its `verbatimModuleSyntax`; absent without such a file. */
+  readonly isVerbatim?: boolean;
 }
 
 const JS_ENDINGS = ["", ".js", ".json", `${sep}index.js`];
@@ -55,6 +57,11 @@ export function hasPlainNamespaces(path: string): boolean {
   return findSettings(dirname(path), "tsconfig.json").hasPlainNamespaces;
 }
 
+/** Node.js keeps an unused import, and the compiler does so only with `verbatimModuleSyntax`. Without a `tsconfig.json`, `.mts` stands for Node.js. */
+export function keepsUnusedImports(path: string): boolean {
+  return findSettings(dirname(path), "tsconfig.json").isVerbatim ?? path.endsWith(".mts");
+}
+
 function findSettings(folder: string, name: ConfigName): Settings {
   const known = sandbox.cached(createSettingsCache);
   const settings = known.get(join(folder, name)) ?? readSettings(folder, name);
@@ -66,7 +73,7 @@ function readSettings(folder: string, name: ConfigName): Settings {
   const { getTsconfig, createPathsMatcher } = sandbox.cached(loadLibrary);
   try {
     const found = getTsconfig(folder, name);
-    const { module, esModuleInterop, paths = {} } = found?.config.compilerOptions ?? {};
+    const { module, esModuleInterop, verbatimModuleSyntax = false, paths = {} } = found?.config.compilerOptions ?? {};
     const matcher = found && createPathsMatcher(found);
     // By `baseUrl` alone, a project's redis.js would answer for an optional package that is not installed.
     const isAlias = (specifier: string): boolean =>
@@ -74,6 +81,7 @@ function readSettings(folder: string, name: ConfigName): Settings {
     return {
       matcher: matcher && ((specifier) => (isAlias(specifier) ? matcher(specifier) : [])),
       hasPlainNamespaces: module?.toLowerCase() === "commonjs" && esModuleInterop !== true,
+      ...(found && { isVerbatim: verbatimModuleSyntax }),
     };
   } catch {
     // A file that extends a missing one must not stop programs that need no aliases.

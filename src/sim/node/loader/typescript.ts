@@ -21,6 +21,7 @@ interface Visited<Node> {
   readonly node: Node;
   replaceWith(node: object): void;
   remove(): void;
+  getFunctionParent(): object | null;
 }
 interface File {
   readonly ast: { readonly program: StatementList & { sourceType: string } };
@@ -32,15 +33,24 @@ function createJiti(): Jiti {
   return jiti.createJiti(import.meta.url, { fsCache: false });
 }
 
-/**
- * Strips the types from a file, and preserves all positions.
- *
- * @param isModule  Keeps imports and exports. Otherwise they become CommonJS, as in a package without `"type":
- * "module"`.
- * @throws {SyntaxError}
- */
-export function withoutTypes(path: string, source: string, isModule: boolean): string {
-  return translateCached([path, source, String(isModule)], () => stripTypes(path, source, isModule));
+export interface Translation {
+  /** Keeps imports and exports. Otherwise they become CommonJS, as in a package without `"type": "module"`. */
+  readonly isModule: boolean;
+  /** Loads a module even if no value of it is used, unless it is imported with `import type`. */
+  readonly keepsImports: boolean;
+}
+
+/** Ends a CommonJS translation that cannot run, because the file has `import.meta` or an `await` outside functions. */
+const MODULE_MARK = "\n// Only an ES module can have this syntax.";
+
+/** Strips the types from a file, and preserves all positions. @throws {SyntaxError} */
+export function withoutTypes(path: string, source: string, how: Translation): string {
+  return translateCached([path, source, JSON.stringify(how)], () => stripTypes(path, source, how));
+}
+
+/** @param text  A CommonJS result of {@link withoutTypes}. It may well parse, since `await (x)` is also a call. */
+export function needsModule(text: string): boolean {
+  return text.endsWith(MODULE_MARK);
 }
 
 /**
@@ -57,7 +67,8 @@ export function unwrapNamespaces(text: string): string {
   );
 }
 
-function stripTypes(path: string, source: string, isModule: boolean): string {
+function stripTypes(path: string, source: string, { isModule, keepsImports }: Translation): string {
+  let mark = "";
   const options: TransformOptions = {
     source,
     filename: path,
@@ -67,6 +78,8 @@ function stripTypes(path: string, source: string, isModule: boolean): string {
     interopDefault: true,
     babel: {
       plugins: [
+        () => findModuleSyntax(() => (mark = isModule ? "" : MODULE_MARK)),
+        ...(keepsImports ? [keepImports] : []),
         () => ownImports(isModule),
         decoratedFields,
         keepMethodLines,
@@ -79,11 +92,55 @@ function stripTypes(path: string, source: string, isModule: boolean): string {
   };
   const text = sandbox.cached(createJiti).transform(options);
   const failure = /^exports\.__JITI_ERROR__ = (.*)$/s.exec(text)?.[1];
-  if (failure === undefined) return text;
+  if (failure === undefined) return text + mark;
   const { line, column, message } = JSON.parse(failure) as { line: number; column: number; message: string };
   // On Windows, the message begins with the drive.
   const reason = message.replace(/^\w:[\\/]: /, "");
   throw new SyntaxError(`${path}:${line}:${column + 1}: ${reason}`);
+}
+
+/** Babel plugin that finds the syntax which CommonJS has no translation for. */
+function findModuleSyntax(onFound: () => void): object {
+  type Waiting = Visited<{ readonly type: string; readonly await?: boolean; readonly kind?: string }>;
+  return {
+    name: "faultline-module-syntax",
+    pre({ path }: File): void {
+      path.traverse({
+        MetaProperty({ node }: Visited<{ readonly meta: { readonly name: string } }>): void {
+          if (node.meta.name === "import") onFound();
+        },
+        "AwaitExpression|ForOfStatement|VariableDeclaration"(found: Waiting): void {
+          const { type, await: isForAwait, kind } = found.node;
+          const waits = type === "AwaitExpression" || isForAwait === true || kind === "await using";
+          if (waits && found.getFunctionParent() === null) onFound();
+        },
+      });
+    },
+  };
+}
+
+/** Babel plugin that puts `import "name"` behind each import, because Babel removes one whose names are not used as values. */
+function keepImports(): object {
+  interface Import {
+    readonly type: string;
+    readonly importKind?: string;
+    readonly source?: { readonly value: string };
+    readonly specifiers?: readonly object[];
+    readonly attributes?: readonly object[];
+  }
+  const withBareImport = (statement: Import): Import[] => {
+    const { type, importKind, source, specifiers = [], attributes = [] } = statement;
+    if (type !== "ImportDeclaration" || importKind === "type" || specifiers.length === 0 || attributes.length > 0)
+      return [statement];
+    const name = { type: "StringLiteral", value: source?.value ?? "" };
+    return [statement, { type, source: name, specifiers: [] }];
+  };
+  return {
+    name: "faultline-keep-imports",
+    pre({ ast }: File): void {
+      ast.program.body = ast.program.body.flatMap(withBareImport);
+    },
+  };
 }
 
 /** Babel plugin that redirects `import(…)` and `import.meta` to this loader, before other plugins see them. */

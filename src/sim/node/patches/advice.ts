@@ -14,6 +14,13 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     "Use an AsyncLocalStorage for data of a request, because the runtime's async ids differ between runs.",
   ],
   [/^node:crypto\.generateKeyPair/, "Use a key type that can be generated from the seed: ed25519, x25519, ec or rsa."],
+  [
+    /^node:crypto\.KeyObject\.export/,
+    "Export the key without a cipher, because its salt cannot be generated from the seed.",
+  ],
+  [/node:fs\.Utf8Stream/, "Leave out periodicFlush, and call flush() from a setInterval."],
+  [/timerify$/, "Measure the call with performance.now()."],
+  [/node:zlib\.\w*[zZ]ip/, "Use a package for ZIP archives, such as fflate."],
   [/^node:crypto/, "Use a deterministic call, because the result of this one cannot be generated from the seed."],
   [/^node:timers\./, "Use setTimeout, and refresh() of the returned timer."],
   [/^(?:new )?node:sqlite/, "Keep the data on another node, because node:sqlite opens files of this machine."],

@@ -1,3 +1,4 @@
+import { usesHostLocale } from "./locales.ts";
 import { isFunctionName, type PatchRow } from "./patch-row.ts";
 
 /** Patch table for the globals of a realm. `Date` and `process.env` have special patches. */
@@ -10,6 +11,7 @@ export function globalRows(realm: typeof globalThis): PatchRow[] {
     { owner: realm, name: "", members: CLEARS, kind: "own" },
     { owner: prototypeOf(performance), name: "performance", members: PERFORMANCE, kind: "read" },
     { owner: prototypeOf(performance), name: "performance", members: PERFORMANCE_ENTRIES, kind: "own" },
+    { owner: prototypeOf(performance), name: "performance", members: ["timerify"], kind: "act" },
     { ...MARKS, owner: realm },
     { owner: prototypeOf(crypto), name: "crypto", members: ["randomUUID", "getRandomValues"], kind: "read" },
     { owner: prototypeOf(crypto.subtle), name: "crypto.subtle", members: isFunctionName, kind: "act" },
@@ -49,7 +51,7 @@ export function languageRows(realm: typeof globalThis): PatchRow[] {
           name: `Temporal.${name}`,
           members: ["toLocaleString"],
           kind: "read",
-          when: ([locale]) => locale === undefined,
+          when: name === "Instant" ? inZone : inLocale(0),
         });
   }
   return rows;
@@ -106,11 +108,12 @@ const PROCESS_READS = [
 const WASM = ["compile", "instantiate", "compileStreaming", "instantiateStreaming"];
 const NAVIGATOR = ["hardwareConcurrency", "language", "languages", "platform", "userAgent"];
 
+const inLocale = (index: number) => (args: readonly unknown[]) => usesHostLocale(args[index]);
+const inZone = (args: readonly unknown[]): boolean =>
+  usesHostLocale(args[0]) || (args[1] as { timeZone?: unknown } | undefined)?.timeZone === undefined;
+
 /** Calls that fall back to the machine's locale or time zone. */
 function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): PatchRow[] {
-  const inLocale = (index: number) => (args: readonly unknown[]) => args[index] === undefined;
-  const inZone = (args: readonly unknown[]): boolean =>
-    args[0] === undefined || (args[1] as { timeZone?: unknown } | undefined)?.timeZone === undefined;
   const of = (owner: object, name: string, members: readonly string[], when?: PatchRow["when"]): PatchRow => ({
     owner,
     name,
@@ -122,7 +125,12 @@ function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): 
   return [
     of(Intl, "Intl", ["DateTimeFormat"], inZone),
     of(Intl, "Intl", INTL_FORMATS, inLocale(0)),
-    of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["formatToParts"], inLocale(0)),
+    of(
+      Intl.DateTimeFormat.prototype,
+      "Intl.DateTimeFormat.prototype",
+      ["formatToParts"],
+      ([date]) => date === undefined,
+    ),
     {
       ...of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["format"]),
       // Reading this getter does not read the clock.

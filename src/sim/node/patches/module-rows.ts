@@ -1,4 +1,5 @@
 import { constants, createPrivateKey, KeyObject } from "node:crypto";
+import { channel } from "node:diagnostics_channel";
 import { CLEARS, MARKS } from "./global-rows.ts";
 import { isFunctionName, type CallKind, type PatchRow } from "./patch-row.ts";
 
@@ -16,7 +17,10 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
   return [
     { ...row("node:crypto", CRYPTO_READS, "read"), isLazy: true },
     row("node:crypto", CRYPTO_ACTS),
-    { ...row("node:crypto", ["verify"]), when: (args) => typeof args.at(-1) === "function" },
+    {
+      ...row("node:crypto", ["verify", "diffieHellman", "decapsulate"]),
+      when: (args) => typeof args.at(-1) === "function",
+    },
     {
       ...row("node:crypto", ["sign"], "read"),
       when: (args) => typeof args.at(-1) === "function" || isRandomSignature(args[2]),
@@ -50,7 +54,7 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
     { ...row("node:net", ["connect"]), owner: prototypeOf("node:net", "Socket"), name: "node:net.Socket" },
     { ...row("node:net", ["setTimeout"], "own"), owner: prototypeOf("node:net", "Socket"), name: "node:net.Socket" },
     { ...row("node:net", ["listen"]), owner: prototypeOf("node:net", "Server"), name: "node:net.Server" },
-    row("node:http", ["request", "get", "createServer"]),
+    row("node:http", ["request", "get", "createServer", "setGlobalProxyFromEnv"]),
     row("node:https", ["request", "get", "createServer"]),
     // Loaded before the patches, because it keeps the `setImmediate` that it finds.
     row("node:http2", ["connect", "createServer", "createSecureServer", "performServerHandshake"]),
@@ -64,7 +68,12 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
       owner: prototypeOf("node:http", "OutgoingMessage"),
       name: "node:http.OutgoingMessage",
     },
-    { ...row("node:buffer", ["stream"], "own"), owner: prototypeOf("node:buffer", "Blob"), name: "Blob" },
+    { ...row("node:buffer", ["stream", "textStream"], "own"), owner: prototypeOf("node:buffer", "Blob"), name: "Blob" },
+    {
+      ...row("node:buffer", ["allocUnsafe", "allocUnsafeSlow"], "own"),
+      owner: Reflect.get(load("node:buffer"), "Buffer") as object,
+      name: "Buffer",
+    },
     row("node:dns", isFunctionName, readsByName),
     row("node:dns/promises", isFunctionName, readsByName),
     ...["node:dns", "node:dns/promises"].flatMap((module) => resolverRows(module, prototypeOf(module, "Resolver"))),
@@ -73,10 +82,22 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
     row("node:worker_threads", ["Worker"]),
     row("node:os", isFunctionName, "read"),
     row("node:diagnostics_channel", ["channel", "subscribe", "unsubscribe"], "own"),
+    {
+      ...row("node:diagnostics_channel", ["subscribe", "unsubscribe"], "own"),
+      owner: findActiveChannel(),
+      name: "node:diagnostics_channel.Channel",
+    },
     row("node:zlib", ["gzipSync"], "own"),
     // A function with a `Sync` variant runs on the thread pool.
-    row("node:zlib", (key) => `${key}Sync` in zlib || /^create[A-Z]|^[A-Z][a-z]+/.test(key)),
+    row("node:zlib", (key) => `${key}Sync` in zlib || /^create[A-Z]|^[A-Z][a-z]+|^zipFiles$/.test(key)),
   ];
+}
+
+/** Every subscription ends in this prototype, which a channel has only while it has subscribers. */
+function findActiveChannel(): object {
+  const unused = channel(Symbol());
+  unused.subscribe(() => undefined);
+  return Object.getPrototypeOf(unused) as object;
 }
 
 /** A resolver queries the real name servers. It inherits some of its methods. */

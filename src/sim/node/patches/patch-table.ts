@@ -2,6 +2,7 @@ import type { Interceptor } from "./calls.ts";
 import { globalRows } from "./global-rows.ts";
 import { findTestGlobal, mainGlobal, mainProcess } from "./main-realm.ts";
 import { moduleRows } from "./module-rows.ts";
+import { createNewExportsRow, REVIEWED_MODULES } from "./new-exports.ts";
 import type { PatchRow } from "./patch-row.ts";
 import { createPatches, type Patch } from "./patch.ts";
 import { createMathPatches } from "./portable-math.ts";
@@ -15,6 +16,8 @@ export class PatchTable {
   patches: Patch[] = [];
   readonly #sandbox: Interceptor;
   readonly #lateModules = new Map(Object.entries(LATE_MODULES));
+  /** The modules that have not been searched for new exports, because Node.js has not loaded them. */
+  readonly #unsearched = new Set(REVIEWED_MODULES);
   /** Number of modules that Node.js had loaded at the last search for late modules. */
   #loadedModules = 0;
   /** The realm of the last test file, if it is not ours, and the patches that only it has. */
@@ -34,6 +37,16 @@ export class PatchTable {
         if (!moduleLoadList.includes(`NativeModule ${name.replace("node:", "")}`)) continue;
         this.#lateModules.delete(name);
         added.push(...createPatches(this.#sandbox, { owner: load(name), name, members, kind: "act" }));
+      }
+      const loaded = new Set(moduleLoadList);
+      for (const name of this.#unsearched) {
+        if (!loaded.has(`NativeModule ${name}`)) continue;
+        this.#unsearched.delete(name);
+        const row = createNewExportsRow(name, load(`node:${name}`));
+        // Some rows take every function of their module.
+        const isOpen = ({ key }: Patch): boolean =>
+          ![...this.patches, ...added].some((patch) => patch.owner === row.owner && patch.key === key);
+        added.push(...createPatches(this.#sandbox, row).filter(isOpen));
       }
     }
     this.patches.push(...added);

@@ -1,3 +1,5 @@
+import { createPrivateKey } from "node:crypto";
+import { createHistogram } from "node:perf_hooks";
 import { isFunctionName, type PatchRow } from "./patch-row.ts";
 
 type Load = (name: string) => object;
@@ -35,6 +37,24 @@ export function rareRows(load: Load): PatchRow[] {
     { ...row("node:crypto", ["createDiffieHellman"], "read"), when: ([prime]) => typeof prime === "number" },
     row("node:crypto", ["publicEncrypt", "encapsulate", "secureHeapUsed"], "read"),
     row("node:crypto", ["argon2", "setEngine", "setFips"]),
+    // OpenSSL draws the salt of an encrypted key.
+    {
+      owner: findPrivateKeyPrototype(),
+      name: "node:crypto.KeyObject",
+      members: ["export"],
+      kind: "read",
+      when: ([options]) => (Object(options) as { cipher?: unknown }).cipher != null,
+    },
+    // Its interval is a real timer.
+    {
+      ...row("node:fs", ["Utf8Stream"]),
+      when: ([options]) => Boolean(Reflect.get(Object(options) as object, "periodicFlush")),
+    },
+    ...["ZipEntry", "ZipFile"].map((type) => ({
+      ...row("node:zlib", isFunctionName),
+      owner: (Reflect.get(load("node:zlib"), type) as object | undefined) ?? {},
+      name: `node:zlib.${type}`,
+    })),
     row("node:dgram", ["Socket", "_createSocketHandle"]),
     native("realpath", "act"),
     native("realpathSync", "read"),
@@ -46,7 +66,13 @@ export function rareRows(load: Load): PatchRow[] {
     row("node:module", ["register", "registerHooks"]),
     row("node:net", ["_createServerHandle", "BoundSocket"]),
     methods("node:net", "Server", ["_listen2"]),
-    row("node:perf_hooks", ["monitorEventLoopDelay", "createSlidingWindowHistogram"]),
+    row("node:perf_hooks", ["monitorEventLoopDelay", "createSlidingWindowHistogram", "timerify"]),
+    {
+      owner: Object.getPrototypeOf(createHistogram()) as object,
+      name: "node:perf_hooks.Histogram",
+      members: ["recordDelta"],
+      kind: "read",
+    },
     row("node:perf_hooks", ["eventLoopUtilization"], "read"),
     { ...row("node:util", ["deprecate"], "own"), isLazy: true },
     { ...row("node:buffer", ["File"], "own"), name: "", isLazy: true },
@@ -78,6 +104,14 @@ export function rareRows(load: Load): PatchRow[] {
     row("node:worker_threads", ["receiveMessageOnPort", "getEnvironmentData", "setEnvironmentData"], "own"),
     row("node:worker_threads", ["isMainThread", "threadId", "threadName", "parentPort", "workerData"], "own"),
   ];
+}
+
+/** An Ed25519 key of zeros in PKCS #8. */
+const ANY_KEY = Buffer.from(`302e020100300506032b657004220420${"00".repeat(32)}`, "hex");
+
+/** Node.js does not export this class. */
+function findPrivateKeyPrototype(): object {
+  return Object.getPrototypeOf(createPrivateKey({ key: ANY_KEY, format: "der", type: "pkcs8" })) as object;
 }
 
 const V8_READS = /^(?:get|query|takeCoverage)/;
@@ -150,6 +184,8 @@ function globalRows(realm: typeof globalThis, load: Load): PatchRow[] {
 export const LATE_MODULES: Readonly<Record<string, PatchRow["members"]>> = {
   "node:domain": ["create", "createDomain", "Domain"],
   "node:ffi": () => true,
+  "node:readline": ["createInterface", "Interface"],
+  "node:readline/promises": ["createInterface", "Interface"],
   "node:repl": ["start", "REPLServer"],
   "node:sqlite": ["DatabaseSync", "Database", "backup"],
   "node:trace_events": ["createTracing", "getEnabledCategories"],

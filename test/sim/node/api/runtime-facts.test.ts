@@ -56,7 +56,7 @@ describe("what a program learns of its runtime", () => {
       const event = new Event("x");
       setTimeout(() => note(event.timeStamp === performance.now()), 5);
     });
-    expect(notes).toEqual(["0 true,10,true", "0 before,after", "5 true", "10 1"]);
+    expect(notes).toEqual(["0 true,0,true", "0 before,after", "5 true", "10 1"]);
   });
 
   it("is what a blob holds, in the event that asks for it", async () => {

@@ -18,7 +18,7 @@ describe("a hosted process", () => {
   it.each([
     ["listens", `(await import("node:net")).createServer().listen(80);`],
     ["has an interval", `setInterval(() => {}, 3000);`],
-    ["connects, even unreferenced", `(await import("node:net")).connect(80, "10.9.9.9").unref();`],
+    ["connects, even unreferenced", `(await import("node:net")).connect(80, "192.0.2.9").unref();`],
   ])("stays up while it %s", async (_name, source) => {
     expect((await run(source)).ends).toEqual([]);
   });

@@ -27,6 +27,23 @@ describe("what a simulated machine cannot do", () => {
     ],
     [`new (require("tls").TLSSocket)(new (require("net").Socket)())`, "new node:tls.TLSSocket", "tls.connect"],
     [`import("data:text/javascript,0").catch(() => {})`, "import of a data: URL", "into a file"],
+    [`require("perf_hooks").timerify(() => {})`, "node:perf_hooks.timerify", "performance.now"],
+    [`new (require("fs").Utf8Stream)({ fd: 1, periodicFlush: 1 })`, "new node:fs.Utf8Stream", "setInterval"],
+    [`require("zlib").ZipEntry.createSync("a", Buffer.alloc(1))`, "node:zlib.ZipEntry.createSync", "ZIP"],
+    [`new (require("zlib").ZipBuffer)()`, "new node:zlib.ZipBuffer", "ZIP"],
+    [`require("dns").setServers(["127.0.0.1:53"])`, "node:dns.setServers with a server of the scenario", "names"],
+    [`crypto.subtle.deriveBits("Argon2id").catch(() => {})`, "crypto.subtle.deriveBits with Argon2id", "synchronous"],
+    [
+      `require("crypto").generateKeyPairSync("ed25519").privateKey.export({ cipher: "aes-256-cbc" })`,
+      "node:crypto.KeyObject.export",
+      "salt",
+    ],
+    [`require("fs").writeFileSync("/tmp/a.wasm", ""); import("/tmp/a.wasm")`, "import of a .wasm file", "instantiate"],
+    [
+      `require("fs").writeFileSync("/tmp/a.mjs", 'import source a from "./a.wasm"'); import("/tmp/a.mjs")`,
+      "import source",
+      "compile",
+    ],
     [`process.dlopen({ exports: {} }, "x.node")`, "process.dlopen", "WebAssembly"],
     [`require("node:repl").start()`, "node:repl.start", "do not support it"],
   ])("%s ends the run with its name, place and a way out", async (call, api, wayOut) => {

@@ -138,12 +138,27 @@ describe("http2", () => {
     expect((await run(HTTP2, { kernel: { drain: "turn" } })).digest).toBe((await run(HTTP2)).digest);
   });
 
+  it("carries all requests of fetch to an origin on one connection, with the same digest each time", async () => {
+    const source = `
+      let connections = 0;
+      const server = require("node:http2").createSecureServer({}, (request, response) => request.pipe(response));
+      server.on("secureConnection", () => connections++).listen(443, async () => {
+        const post = async (body) => (await fetch("https://n1/", { method: "POST", body })).text();
+        console.log((await Promise.all(["a", "b", "c"].map(post))).join(), connections);
+        setTimeout(async () => console.log(await post("d"), connections), 5000);
+      });`;
+    const { prints, digest } = await run({ "main.js": source });
+    expect(prints).toEqual(["a,b,c 1", "d 2"]);
+    expect((await run({ "main.js": source })).digest).toBe(digest);
+  });
+
   it("runs over TLS, beside HTTP/1.1, and closes an idle session on the node's clock", async () => {
     const source = `
       const http2 = require("node:http2");
       const server = http2.createSecureServer({ allowHTTP1: true }, (request, response) => response.end(request.httpVersion));
       server.setTimeout(3000).listen(443, async () => {
-        console.log(await (await fetch("https://n1/")).text());
+        require("node:https").get("https://n1/", (response) => response.on("data", (data) => console.log(String(data))));
+        await require("node:timers/promises").setTimeout(1);
         const session = http2.connect("https://n1").on("close", () => console.log(Math.floor(process.uptime())));
         session.request().on("data", (data) => console.log(String(data), session.alpnProtocol));
       });`;

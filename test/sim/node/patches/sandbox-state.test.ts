@@ -33,9 +33,10 @@ describe("the sandbox", () => {
 
   it("is the only module-level state of the simulator, apart from tables of a pure function", () => {
     const isState = /^(?:export )?(?:let |const [a-z]\w*(?::[^=]+)? = (?:new (?:Map|Set)\b|\[\];))/m;
-    const files = globSync("src/sim/**/*.ts", { exclude: ["src/sim/faults/**"] });
+    const files = globSync("src/sim/**/*.ts", { exclude: ["src/sim/faults/**"] }).toSorted();
     expect(files.filter((file) => isState.test(readFileSync(file, "utf8")))).toEqual([
       "src/sim/network/distributions.ts",
+      "src/sim/node/patches/locales.ts",
     ]);
   });
 });

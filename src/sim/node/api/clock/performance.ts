@@ -17,7 +17,6 @@ interface MeasureOptions {
 
 /** Startup milestones of Node.js, ms; their names are reserved. */
 const MILESTONES = { nodeStart: 1, v8Start: 3, environment: 10, bootstrapComplete: 20, loopStart: 24, loopExit: -1 };
-const IDLE = { idle: 0, active: 0, utilization: 0 };
 
 /** `performance`, with marks and measures of this process alone. */
 export function performanceReadings({ time, timeline }: NodeProcess): Shims {
@@ -65,8 +64,11 @@ export function performanceReadings({ time, timeline }: NodeProcess): Shims {
     "performance.now": () => time.now(),
     "performance.timeOrigin": () => time.origin,
     "performance.nodeTiming": nodeTiming,
-    "performance.eventLoopUtilization": () => ({ ...IDLE }),
-    "performance.toJSON": () => ({ nodeTiming: nodeTiming(), timeOrigin: time.origin, eventLoopUtilization: IDLE }),
+    "performance.toJSON": () => ({
+      nodeTiming: nodeTiming(),
+      timeOrigin: time.origin,
+      eventLoopUtilization: performance.eventLoopUtilization(),
+    }),
     "performance.mark": (args, original, self) => timeline.add(PerformanceMark, createMark(args, original.bind(self))),
     "new PerformanceMark": (args, original) => createEntry(PerformanceMark, createMark(args, original)),
     "performance.measure": ([name, from, to], original) => {

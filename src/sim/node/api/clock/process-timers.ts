@@ -52,6 +52,7 @@ export class Timeout extends Waiting {
   readonly #args: readonly unknown[];
   #callback: Callback | null;
   #number = 0;
+  #dueMs = 0;
 
   constructor(timers: EventLoop, numbers: ProcessTimers, options: TimeoutOptions) {
     super();
@@ -70,6 +71,11 @@ export class Timeout extends Waiting {
 
   protected get timer(): LoopTimer {
     return this.#timer;
+  }
+
+  /** True if its time has come while the process could not run it. */
+  get isOverdue(): boolean {
+    return this.#timer.isArmed && this.#numbers.readMs() >= this.#dueMs;
   }
 
   get _onTimeout(): Callback | null {
@@ -106,7 +112,9 @@ export class Timeout extends Waiting {
   }
 
   #arm(): void {
-    this.#timer.arm(Math.trunc(this._idleTimeout));
+    const delayMs = Math.trunc(this._idleTimeout);
+    this.#dueMs = this.#numbers.readMs() + delayMs;
+    this.#timer.arm(delayMs);
   }
 
   #fire(): void {
@@ -162,6 +170,13 @@ export class Immediate extends Waiting {
   }
 }
 
+interface ProcessTimersOptions {
+  readonly timers: EventLoop;
+  readonly contexts: AsyncContexts;
+  readonly warn: (message: string, type: string) => void;
+  readonly readMs: () => number;
+}
+
 /** The timers of one process, with the API of Node.js. */
 export class ProcessTimers {
   /** Number of immediates, each set by the one before, that led to the current event. */
@@ -172,8 +187,11 @@ export class ProcessTimers {
   readonly #numbered = new Map<number, Timeout>();
   #latest = 0;
   readonly #warn: (message: string, type: string) => void;
+  /** Reads the monotonic clock, without counting as a reading of the program. */
+  readonly readMs: () => number;
 
-  constructor(timers: EventLoop, contexts: AsyncContexts, warn: (message: string, type: string) => void) {
+  constructor({ timers, contexts, warn, readMs }: ProcessTimersOptions) {
+    this.readMs = readMs;
     this.#warn = warn;
     this.#timers = timers;
     this.#contexts = contexts;

@@ -65,6 +65,8 @@ export function compression(process: NodeProcess): Shims {
   };
   const shims: Record<string, Shim> = { "node:zlib.gzipSync": (args) => gzipSync(...args) };
   for (const [name, value] of Object.entries(functions)) {
+    // Archives read the real clock and disk, and are refused.
+    if (/Zip|^zipFiles$/.test(name)) continue;
     const syncVariant = name === "gzip" ? gzipSync : functions[`${name}Sync`];
     if (typeof syncVariant === "function")
       shims[`node:zlib.${name}`] = fromSync(process, `zlib.${name}`, syncVariant as () => unknown, estimateUs);

@@ -57,6 +57,8 @@ export function cryptoJobs(process: NodeProcess): Shims {
     ...job("hkdf", crypto.hkdfSync),
     ...job("checkPrime", crypto.checkPrimeSync),
     ...job("verify", crypto.verify),
+    ...job("diffieHellman", crypto.diffieHellman),
+    ...job("decapsulate", crypto.decapsulate),
   };
 }
 

@@ -1,4 +1,5 @@
 import crypto, { KeyObject, type KeyLike, type webcrypto } from "node:crypto";
+import { notSimulated } from "../net/handle.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shim, Shims } from "../shim.ts";
 import { PBKDF2_ITERATION_US } from "./jobs.ts";
@@ -24,7 +25,33 @@ interface Algorithm {
   readonly modulusLength?: number;
 }
 
-const algorithmOf = (given: unknown): Algorithm => (typeof given === "string" ? { name: given } : (given as Algorithm));
+const AES = ["AES-GCM", "AES-CBC", "AES-CTR"];
+const CIPHERS = [...AES, "ChaCha20-Poly1305", "RSA-OAEP"];
+const SIGNATURES = ["HMAC", "ECDSA", "Ed25519", "Ed448", "RSASSA-PKCS1-v1_5", "RSA-PSS"];
+const AGREEMENTS = ["ECDH", "X25519", "X448"];
+const DERIVATIONS = [...AGREEMENTS, "PBKDF2", "HKDF"];
+/** The algorithms that are simulated, by the call that takes them as its first argument. */
+const ALGORITHMS: Readonly<Record<string, readonly string[]>> = {
+  digest: ["SHA-1", "SHA-256", "SHA-384", "SHA-512", "SHA3-256", "SHA3-384", "SHA3-512"],
+  sign: SIGNATURES,
+  verify: SIGNATURES,
+  encrypt: CIPHERS,
+  decrypt: CIPHERS,
+  deriveBits: DERIVATIONS,
+  deriveKey: DERIVATIONS,
+  generateKey: [...CIPHERS, ...SIGNATURES, ...AGREEMENTS, "AES-KW"],
+};
+/** The beginnings of the other names that Node.js has. */
+const REFUSED = /^(?:AES-OCB|Argon2|ML-|KMAC|cSHAKE|TurboSHAKE|KT\d|MLKEM)/i;
+const SPELLINGS = new Map(
+  Object.values(ALGORITHMS).flatMap((names) => names.map((name) => [name.toLowerCase(), name])),
+);
+
+/** Names are matched without regard to case. */
+function algorithmOf(given: unknown): Algorithm {
+  const algorithm = (typeof given === "string" ? { name: given } : given) as Algorithm;
+  return { ...algorithm, name: SPELLINGS.get(algorithm.name.toLowerCase()) ?? algorithm.name };
+}
 const toBytes = (data: unknown): Buffer =>
   ArrayBuffer.isView(data)
     ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
@@ -32,7 +59,7 @@ const toBytes = (data: unknown): Buffer =>
 const arrayOf = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 const hashOf = (algorithm: Algorithm): string => {
   const { hash = "SHA-256" } = algorithm;
-  return (typeof hash === "string" ? hash : hash.name).replace("-", "").toLowerCase();
+  return (typeof hash === "string" ? hash : hash.name).toLowerCase().replace("sha-", "sha");
 };
 /** Combines the algorithm of a key with the parameters of a call. */
 const joined = (given: unknown, key: CryptoKey): Algorithm => ({
@@ -45,10 +72,15 @@ export function subtleCrypto({ pool }: NodeProcess): Shims {
   const shims: Record<string, Shim> = {
     // These already settle in the same event.
     "crypto.subtle.importKey": (args, original, self) => Reflect.apply(original, self, args),
+    "crypto.subtle.exportKey": (args, original, self) =>
+      new Promise((resolve) =>
+        pool.run("crypto.subtle.exportKey", 0, () => resolve(Reflect.apply(original, self, args))),
+      ),
   };
   for (const [name, work] of Object.entries(CALLS))
     shims[`crypto.subtle.${name}`] = (args) =>
       new Promise((resolve, reject) => {
+        checkCall(name, args);
         const { iterations } = Object(args[0]) as Algorithm;
         pool.run(`crypto.subtle.${name}`, (Number(iterations) || 0) * PBKDF2_ITERATION_US, () => {
           try {
@@ -59,6 +91,20 @@ export function subtleCrypto({ pool }: NodeProcess): Shims {
         });
       });
   return shims;
+}
+
+/** @throws what Node.js rejects a call with before it begins the work. */
+function checkCall(call: string, [given, key]: readonly unknown[]): void {
+  const { name } = algorithmOf(given);
+  if (REFUSED.test(name))
+    throw notSimulated(`crypto.subtle.${call}`, name, "Use the synchronous function of node:crypto.");
+  if (ALGORITHMS[call]?.includes(name) !== true)
+    throw new DOMException("Unrecognized algorithm name", "NotSupportedError");
+  if (call === "digest" || call === "generateKey") return;
+  const { algorithm, usages } = key as CryptoKey;
+  if (algorithm.name !== name) throw new DOMException("Key algorithm mismatch", "InvalidAccessError");
+  if (!usages.includes(call as webcrypto.KeyUsage))
+    throw new DOMException(`Unable to use this key to ${call}`, "InvalidAccessError");
 }
 
 const CALLS: Readonly<Record<string, (...args: readonly unknown[]) => unknown>> = {
@@ -81,15 +127,15 @@ const CALLS: Readonly<Record<string, (...args: readonly unknown[]) => unknown>> 
     arrayOf(derive(algorithmOf(given), KeyObject.from(key as CryptoKey), length as number | null | undefined)),
   deriveKey: (given, key, wanted, isExtractable, uses) => {
     const algorithm = algorithmOf(wanted);
-    const bits = algorithm.length ?? (hashOf(algorithm) === "sha512" ? 1_024 : 512);
+    const bits = findKeyBits(algorithm);
     const secret = arrayOf(derive(algorithmOf(given), KeyObject.from(key as CryptoKey), bits));
     return importSecret(secret, algorithm, isExtractable, uses);
   },
   generateKey: (given, isExtractable, uses) => {
     const algorithm = algorithmOf(given);
-    if (!/^(?:AES|HMAC)/.test(algorithm.name))
+    if (!/^(?:AES|HMAC|ChaCha)/.test(algorithm.name))
       return keyPair(algorithm, isExtractable === true, uses as readonly webcrypto.KeyUsage[]);
-    const bits = algorithm.length ?? (hashOf(algorithm) === "sha512" ? 1_024 : 512);
+    const bits = findKeyBits(algorithm);
     // Uses the node's random stream.
     return importSecret(
       globalThis.crypto.getRandomValues(new Uint8Array(bits / 8)).buffer,
@@ -98,12 +144,17 @@ const CALLS: Readonly<Record<string, (...args: readonly unknown[]) => unknown>> 
       uses,
     );
   },
-  exportKey: (format, key) => exported(String(format), key as CryptoKey),
 };
+
+/** The default length of a key for HMAC is the block size of its hash. */
+function findKeyBits(algorithm: Algorithm): number {
+  if (algorithm.name === "ChaCha20-Poly1305") return 256;
+  return algorithm.length ?? (/^sha(?:384|512)$/.test(hashOf(algorithm)) ? 1_024 : 512);
+}
 
 function importSecret(secret: ArrayBuffer, algorithm: Algorithm, isExtractable: unknown, uses: unknown): unknown {
   const { subtle } = globalThis.crypto;
-  return subtle.importKey("raw", secret, algorithm, isExtractable === true, uses as webcrypto.KeyUsage[]);
+  return subtle.importKey("raw-secret", secret, algorithm, isExtractable === true, uses as webcrypto.KeyUsage[]);
 }
 
 /** Uses of a public key; the private one has the others. */
@@ -150,13 +201,14 @@ function verify(algorithm: Algorithm, key: KeyObject, signature: Buffer, data: B
 }
 
 function cipherOf({ name, iv, counter }: Algorithm, key: KeyObject): readonly [string, KeyObject, Buffer] {
+  if (name === "ChaCha20-Poly1305") return [name.toLowerCase(), key, toBytes(iv)];
   const mode = name.replace("AES-", "").toLowerCase();
   return [`aes-${(key.symmetricKeySize ?? 0) * 8}-${mode}`, key, toBytes(iv ?? counter ?? new Uint8Array(16))];
 }
 function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
   if (algorithm.name === "RSA-OAEP") return crypto.publicEncrypt({ key, oaepHash: hashOf(algorithm) }, data);
   const [name, secret, iv] = cipherOf(algorithm, key);
-  if (algorithm.name !== "AES-GCM") {
+  if (!hasTag(algorithm)) {
     const cipher = crypto.createCipheriv(name, secret, iv);
     return Buffer.concat([cipher.update(data), cipher.final()]);
   }
@@ -167,7 +219,7 @@ function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
 function decrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
   if (algorithm.name === "RSA-OAEP") return crypto.privateDecrypt({ key, oaepHash: hashOf(algorithm) }, data);
   const [name, secret, iv] = cipherOf(algorithm, key);
-  if (algorithm.name !== "AES-GCM") {
+  if (!hasTag(algorithm)) {
     const cipher = crypto.createDecipheriv(name, secret, iv);
     return Buffer.concat([cipher.update(data), cipher.final()]);
   }
@@ -176,6 +228,9 @@ function decrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
   if (algorithm.additionalData !== undefined) cipher.setAAD(toBytes(algorithm.additionalData));
   cipher.setAuthTag(data.subarray(end));
   return Buffer.concat([cipher.update(data.subarray(0, end)), cipher.final()]);
+}
+function hasTag({ name }: Algorithm): boolean {
+  return name === "AES-GCM" || name === "ChaCha20-Poly1305";
 }
 function tagBytes({ tagLength = 128 }: Algorithm): number {
   return tagLength / 8;
@@ -190,15 +245,4 @@ function derive(algorithm: Algorithm, key: KeyObject, bits: number | null | unde
   const publicKey = KeyObject.from(algorithm.public as CryptoKey);
   const secret = crypto.diffieHellman({ privateKey: key, publicKey });
   return bits == null ? secret : secret.subarray(0, Math.ceil(bits / 8));
-}
-
-function exported(format: string, key: CryptoKey): unknown {
-  if (!key.extractable) throw new Error("key is not extractable");
-  const object = KeyObject.from(key);
-  if (format === "jwk") return { ...object.export({ format: "jwk" }), key_ops: key.usages, ext: true };
-  if (format === "spki" || format === "pkcs8") return arrayOf(object.export({ format: "der", type: format }));
-  if (object.type === "secret") return arrayOf(object.export());
-  const { x = "", y } = object.export({ format: "jwk" });
-  const point = [Buffer.from(x, "base64url"), Buffer.from(y ?? "", "base64url")];
-  return arrayOf(Buffer.concat(y === undefined ? point : [Buffer.from([4]), ...point]));
 }

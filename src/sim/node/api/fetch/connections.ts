@@ -1,17 +1,11 @@
 // The connections of one process's `fetch`, with the connect and keep-alive timeouts of undici.
 import net, { type Socket } from "node:net";
-import type { Timers } from "../../../../ports/timers.ts";
 import { mainProcess } from "../../patches/main-realm.ts";
+import { isStale } from "../net/idle-sockets.ts";
+import type { NodeProcess } from "../node-process.ts";
+import type { Sent } from "./request-writer.ts";
 import { findHeader, ResponseParser, type ResponseHead, type ResponsePart } from "./response-parser.ts";
-
-/** Undici's defaults, ms. */
-const CONNECT_MS = 10_000;
-const IDLE_MS = 4_000;
-/** Margin that is subtracted from a server's keep-alive hint. */
-const HINT_MARGIN_MS = 2_000;
-/** Idle connections that are kept for each origin. */
-const IDLE_MAX = 256;
-const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 1_000 };
+import { UNDICI_DEFAULTS } from "./undici-defaults.ts";
 
 /** The request that is using a connection. */
 export interface ConnectionUser {
@@ -22,31 +16,49 @@ export interface ConnectionUser {
   onClose(): void;
 }
 
-/** The connections to one origin. The one that was released last is used first. */
+/** The connections to one origin. */
 export class Pool {
   /** Value of the header `host`. */
   readonly host: string;
+  readonly offersHttp2: boolean;
+  /** In the order in which they were opened. */
   readonly open = new Set<Connection>();
-  readonly idle: Connection[] = [];
+  /** Those that became idle in this event. undici offers a connection again only in the next turn of the event loop. */
+  readonly justReleased = new Set<Connection>();
   readonly #isSecure: boolean;
   readonly #address: { readonly host: string; readonly port: number };
-  readonly #timers: Timers;
+  readonly #process: NodeProcess;
 
-  /** @param timers  Must not keep the process alive: the socket of a pending request does that. */
-  constructor(origin: string | URL, timers: Timers) {
+  constructor({ origin, allowH2 = true }: Sent, process: NodeProcess) {
     const { protocol, hostname, port, host } = new URL(origin);
     this.host = host;
     this.#isSecure = protocol === "https:";
+    this.offersHttp2 = this.#isSecure && allowH2;
     this.#address = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || (this.#isSecure ? 443 : 80)) };
-    this.#timers = timers;
+    this.#process = process;
+    process.afterEvent.push(() => {
+      if (this.justReleased.size > 0) this.justReleased.clear();
+    });
   }
 
-  take(user: ConnectionUser): Connection {
-    let connection = this.idle.pop();
-    while (connection?.socket.destroyed === true) connection = this.idle.pop();
-    if (connection === undefined) return new Connection(this, this.#connect(), user);
-    connection.reuse(user);
-    return connection;
+  /** Finds the oldest idle connection, or opens one. @param socket  One that was opened for this user. */
+  take(user: ConnectionUser, socket?: Socket): Connection {
+    if (socket !== undefined) return new Connection(this, socket, user);
+    for (const connection of this.open) {
+      if (!connection.isIdle || this.justReleased.has(connection)) continue;
+      if (isStale(connection.socket)) connection.socket.destroy();
+      if (connection.socket.destroyed) continue;
+      connection.reuse(user);
+      return connection;
+    }
+    return new Connection(this, this.#connect(["http/1.1"]), user);
+  }
+
+  /** Opens a connection on which the server may choose HTTP/2. */
+  connectSecurely(done: (error: Error | null, socket?: Socket) => void): void {
+    const socket = this.#connect(["http/1.1", "h2"]);
+    const onError = (error: Error): void => done(toConnectError(error, socket));
+    socket.once("error", onError).once("secureConnect", () => done(null, socket.off("error", onError)));
   }
 
   /** Frees the parsers, because a killed process or a finished run closes no connection. */
@@ -54,17 +66,37 @@ export class Pool {
     for (const { parser } of this.open) parser.close();
   }
 
-  #connect(): Socket {
-    const options = { ...this.#address, ...SOCKET_OPTIONS };
-    const socket = this.#isSecure ? mainProcess.getBuiltinModule("node:tls").connect(options) : net.connect(options);
-    const timer = this.#timers.create("fetch connect timeout", () => {
-      const facts = `attempted address: ${options.host}:${options.port}, timeout: ${CONNECT_MS}ms`;
-      socket.destroy(undiciError("ConnectTimeoutError", "CONNECT_TIMEOUT", `Connect Timeout Error (${facts})`));
+  #connect(ALPNProtocols: string[]): Socket {
+    const { connectTimeout, keepAliveInitialDelay } = UNDICI_DEFAULTS;
+    const options = { ...this.#address, noDelay: true, keepAlive: true, keepAliveInitialDelay };
+    const socket = this.#isSecure
+      ? mainProcess.getBuiltinModule("node:tls").connect({ ...options, ALPNProtocols })
+      : net.connect(options);
+    // The socket of a pending request keeps the process alive, and not this timer.
+    const timer = this.#process.loop.backgroundTimers.create("fetch connect timeout", () => {
+      socket.destroy(createTimeoutError(listAttempts(socket) ?? `attempted address: ${options.host}:${options.port}`));
     });
-    timer.arm(CONNECT_MS);
+    timer.arm(connectTimeout);
     for (const end of [this.#isSecure ? "secureConnect" : "connect", "close"]) socket.once(end, () => timer.cancel());
     return socket;
   }
+}
+
+function listAttempts(socket: Socket): string | undefined {
+  const addresses = socket.autoSelectFamilyAttemptedAddresses as readonly string[] | undefined;
+  return addresses && `attempted addresses: ${addresses.join(", ")}`;
+}
+
+function createTimeoutError(attempts: string, facts: object = {}): Error {
+  const message = `Connect Timeout Error (${attempts}, timeout: ${UNDICI_DEFAULTS.connectTimeout}ms)`;
+  return undiciError("ConnectTimeoutError", "CONNECT_TIMEOUT", message, facts);
+}
+
+/** undici reports a timeout if one of a name's addresses was silent. */
+function toConnectError(error: Error, socket: Socket): Error {
+  const errors = error instanceof AggregateError ? (error.errors as NodeJS.ErrnoException[]) : [];
+  if (!errors.some(({ code }) => code === "ETIMEDOUT")) return error;
+  return createTimeoutError(listAttempts(socket) ?? "attempted all addresses", { cause: error });
 }
 
 /** A socket with its parser. It serves one request at a time. */
@@ -80,7 +112,7 @@ export class Connection {
       else this.#user.onParts(this.parser.read(data));
     },
     end: (): void => this.#user?.onEnd(),
-    error: (error: Error): void => this.#user?.onError(error),
+    error: (error: Error): void => this.#user?.onError(toConnectError(error, this.socket)),
     timeout: (): void => {
       if (this.#user === undefined) this.socket.destroy();
     },
@@ -98,6 +130,10 @@ export class Connection {
     for (const [event, listener] of Object.entries(this.#listeners)) socket.on(event, listener);
   }
 
+  get isIdle(): boolean {
+    return this.#user === undefined;
+  }
+
   reuse(user: ConnectionUser): void {
     this.#user = user;
     this.socket.setTimeout(0).ref();
@@ -107,14 +143,18 @@ export class Connection {
   release({ rawHeaders }: ResponseHead): void {
     const { socket } = this;
     const hint = /timeout=(\d+)/.exec(findHeader(rawHeaders, "keep-alive") ?? "")?.[1];
-    const restMs = hint === undefined ? IDLE_MS : Number(hint) * 1_000 - HINT_MARGIN_MS;
+    const { keepAliveTimeout, keepAliveTimeoutThreshold, keepAliveMaxTimeout } = UNDICI_DEFAULTS;
+    const restMs =
+      hint === undefined
+        ? keepAliveTimeout
+        : Math.min(Number(hint) * 1_000 - keepAliveTimeoutThreshold, keepAliveMaxTimeout);
     this.#user = undefined;
-    if (restMs <= 0 || !socket.writable || this.#pool.idle.length >= IDLE_MAX) {
+    if (restMs <= 0 || !socket.writable) {
       socket.destroy();
       return;
     }
     socket.setTimeout(restMs).unref();
-    this.#pool.idle.push(this);
+    this.#pool.justReleased.add(this);
   }
 
   /** Gives the socket up, with the data that followed the head of an upgrade. */
@@ -129,10 +169,8 @@ export class Connection {
   }
 
   #leavePool(): void {
-    const { open, idle } = this.#pool;
     this.parser.close();
-    open.delete(this);
-    if (idle.includes(this)) idle.splice(idle.indexOf(this), 1);
+    this.#pool.open.delete(this);
   }
 }
 

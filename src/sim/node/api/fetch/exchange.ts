@@ -1,16 +1,17 @@
+import type { Socket } from "node:net";
 import type { ProcessWatcher } from "../process-watcher.ts";
 import { createClosedError, undiciError, type Connection, type ConnectionUser, type Pool } from "./connections.ts";
 import type { Deadline, Deadlines } from "./deadlines.ts";
 import type { RequestHandler, Steering } from "./request-handler.ts";
 import { RequestWriter, type Sent } from "./request-writer.ts";
 import type { ResponseHead, ResponsePart } from "./response-parser.ts";
-
-/** Time limit for the head of an answer and for each piece of its body, as in Node.js, ms. */
-const ANSWER_MS = 300_000;
+import { UNDICI_DEFAULTS } from "./undici-defaults.ts";
 
 interface ExchangeOptions {
   readonly sent: Sent;
   readonly pool: Pool;
+  /** A connection that was opened for this request. */
+  readonly socket?: Socket;
   readonly handler: RequestHandler;
   readonly deadlines: Deadlines;
   readonly watcher: ProcessWatcher | undefined;
@@ -36,9 +37,9 @@ export class Exchange implements ConnectionUser, Steering, Deadline {
   #isPaused = false;
   #isOver = false;
 
-  constructor({ sent, pool, handler, deadlines, watcher }: ExchangeOptions) {
+  constructor({ sent, pool, socket, handler, deadlines, watcher }: ExchangeOptions) {
     this.#writer = new RequestWriter(sent, pool.host);
-    this.#connection = pool.take(this);
+    this.#connection = pool.take(this, socket);
     this.#connection.parser.expectsBody = this.#writer.method !== "HEAD";
     this.#handler = handler;
     this.#deadlines = deadlines;
@@ -161,7 +162,8 @@ export class Exchange implements ConnectionUser, Steering, Deadline {
   }
 
   #wait(): void {
-    if (!this.#isOver) this.#deadlines.set(this, ANSWER_MS);
+    const { headersTimeout, bodyTimeout } = UNDICI_DEFAULTS;
+    if (!this.#isOver) this.#deadlines.set(this, this.#head === undefined ? headersTimeout : bodyTimeout);
   }
 
   /** @returns false if it had already ended. */

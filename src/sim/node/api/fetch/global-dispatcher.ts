@@ -30,7 +30,7 @@ export function routeGlobalDispatcher(): void {
   });
 }
 
-function readGlobalDispatcher(): object {
+export function readGlobalDispatcher(): object {
   return Reflect.get(mainGlobal, GLOBAL_DISPATCHER) as object;
 }
 

@@ -10,6 +10,7 @@ export interface Sent {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: AsyncIterable<Uint8Array> | string | Uint8Array | null;
   readonly upgrade?: string;
+  readonly allowH2?: boolean;
 }
 
 /** Requests that need no length if they have no body. */
@@ -41,7 +42,7 @@ export class RequestWriter {
     const coding = findHeader(headers, "transfer-encoding");
     const isFramed = coding !== undefined || findHeader(headers, "content-length") !== undefined;
     const addsCoding = !isFramed && (this.#body !== null || !WITHOUT_BODY.has(this.method));
-    if (addsCoding) headers.push("Transfer-Encoding", "chunked");
+    if (addsCoding) headers.push("transfer-encoding", "chunked");
     this.#isChunked = addsCoding || /\bchunked\b/i.test(coding ?? "");
     let head = `${this.method} ${sent.path} HTTP/1.1\r\n`;
     for (let i = 0; i < headers.length; i += 2) head += `${headers[i] as string}: ${headers[i + 1] as string}\r\n`;
@@ -120,15 +121,16 @@ export class RequestWriter {
   }
 }
 
-/** As a flat list, so that they go out in this order and under these names. Only some versions send `sec-fetch-mode`, or take `zstd`. */
+/** As a flat list, so that they go out in the order of undici and under these names. */
 function listHeaders({ headers, upgrade }: Sent, host: string): string[] {
   const list = ["host", host, "connection", upgrade === undefined ? "keep-alive" : "upgrade"];
   if (upgrade !== undefined) list.push("upgrade", upgrade);
+  const length: string[] = [];
   for (const name of Object.keys(headers)) {
-    if (name === "sec-fetch-mode") continue;
     const value = headers[name] as string;
     http.validateHeaderValue(name, value);
-    list.push(name, name === "accept-encoding" ? value.replace("br, gzip, deflate, zstd", "br, gzip, deflate") : value);
+    if (name.toLowerCase() === "content-length") length.push("content-length", value);
+    else list.push(name, value);
   }
-  return list;
+  return list.concat(length);
 }

@@ -156,12 +156,19 @@ export function wholeFileOperations(files: OpenFiles) {
     writeFile: (path: unknown, data: unknown, how?: unknown) => writeFile(path, data, how, "w"),
     appendFile: (path: unknown, data: unknown, how?: unknown) => writeFile(path, data, how, "a"),
     *readFile(given: unknown, how?: unknown): Steps<Buffer | string> {
-      const { encoding, flag, signal } = parseOptions(how);
+      const { encoding, flag, signal, buffer } = parseOptions(how);
+      if (buffer !== undefined && typeof buffer !== "function" && !ArrayBuffer.isView(buffer))
+        throw invalidType(
+          "options.buffer",
+          "of type function or an instance of Buffer, TypedArray, or DataView",
+          buffer,
+        );
       checkAborted(signal);
-      const bytes = yield* withFile(given, [flag], (fd) =>
+      const read = yield* withFile(given, [flag], (fd) =>
         call({ syscall: "read" }, () => files.read(fd, Infinity, null)),
       );
       checkAborted(signal);
+      const bytes = buffer === undefined ? read : copyInto(buffer as GivenBuffer, read);
       return Boolean(encoding) && encoding !== "buffer" ? bytes.toString(encoding as BufferEncoding) : bytes;
     },
     *truncate(given: unknown, length?: unknown): Steps<void> {
@@ -169,4 +176,18 @@ export function wholeFileOperations(files: OpenFiles) {
       yield* withFile(given, ["r+"], (fd) => single.ftruncate(fd, length));
     },
   };
+}
+
+/** The option `buffer` of `readFile`. */
+type GivenBuffer = ArrayBufferView | ((size: number) => ArrayBufferView);
+
+function copyInto(given: GivenBuffer, bytes: Buffer): Buffer {
+  const view = typeof given === "function" ? given(bytes.length) : given;
+  if (view.byteLength < bytes.length) {
+    const name = `options.buffer${typeof given === "function" ? "()" : ""}.byteLength`;
+    throw invalidValue(name, view.byteLength, `is smaller than the file size of ${bytes.length} bytes`);
+  }
+  const target = Buffer.from(view.buffer, view.byteOffset, bytes.length);
+  bytes.copy(target);
+  return target;
 }

@@ -74,6 +74,7 @@ export function readingOperations(system: FileSystem) {
       const numbers = Object.entries({
         type: EXT4,
         bsize: BLOCK,
+        frsize: BLOCK,
         blocks,
         bfree,
         bavail: bfree,

@@ -59,7 +59,19 @@ export function createStats(place: Place | undefined, isBig: boolean): Stats {
   // Some versions compute the dates in getters of the prototype.
   for (const [name, value] of fields)
     Object.defineProperty(stats, name, { value, enumerable: true, writable: true, configurable: true });
+  // The getters of the prototype need fields that only Node.js can set.
+  for (const [name, ms] of isBig ? [] : times)
+    Object.defineProperty(stats, `${name}Instant`, {
+      get: () => toInstant(ms),
+      configurable: true,
+    });
   return stats;
+}
+
+/** The types of the project have no `Temporal`. */
+function toInstant(ms: number): object {
+  const { Temporal } = globalThis as unknown as { Temporal: { Instant: new (ns: bigint) => object } };
+  return new Temporal.Instant(BigInt(Math.floor(ms * 1_000)) * 1_000n);
 }
 
 function listNumbers(given: Place | undefined): Record<string, number> {

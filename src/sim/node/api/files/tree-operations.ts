@@ -1,6 +1,6 @@
 import { dirname, isAbsolute, join, resolve } from "node:path/posix";
 import { isBelow } from "../../../../data/folders.ts";
-import { parseBoolean, parseFunction, parseInteger, parseObject, withCode } from "../argument-errors.ts";
+import { invalidValue, parseBoolean, parseFunction, parseInteger, parseObject, withCode } from "../argument-errors.ts";
 import { parseBits, parseFlags, parsePath } from "./arguments.ts";
 import { checkError, Errno } from "./errors.ts";
 import type { FileSystem } from "./file-system.ts";
@@ -67,9 +67,10 @@ export function removingOperations(system: FileSystem) {
     },
     *rmdir(given: unknown, how?: unknown): Steps<void> {
       const path = parsePath(given);
-      const { recursive } = parseSwitches(how, { recursive: false });
-      if (recursive && (yield* find(system, path))?.kind === "directory") yield* removeAll(path);
-      else yield* call({ syscall: "rmdir", path }, () => system.rmdir(path));
+      const { recursive } = Object(how) as { readonly recursive?: unknown };
+      if (recursive !== undefined) throw invalidValue("options.recursive", recursive, "is no longer supported");
+      parseSwitches(how, {});
+      yield* call({ syscall: "rmdir", path }, () => system.rmdir(path));
     },
   };
 }

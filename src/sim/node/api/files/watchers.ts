@@ -1,6 +1,6 @@
 import { EventEmitter, on } from "node:events";
 import type { Stats } from "node:fs";
-import { basename, dirname, resolve } from "node:path/posix";
+import { basename, dirname, matchesGlob, resolve } from "node:path/posix";
 import { isBelow } from "../../../../data/folders.ts";
 import { parseBoolean, parseFunction, parseInteger, parseObject } from "../argument-errors.ts";
 import type { EventLoop, LoopSource, LoopTimer } from "../event-loop.ts";
@@ -40,7 +40,9 @@ class Watcher extends EventEmitter implements LoopSource {
 /** Result of `fs.watch`. As with inotify, it watches the file that had the path, and merges equal unread events. */
 export class FSWatcher extends Watcher {
   readonly #system: FileSystem;
-  readonly #place: Place;
+  /** Absent for a missing file with `throwIfNoEntry: false`, of which it reports nothing. */
+  readonly #place: Place | undefined;
+  readonly #isIgnored: (name: string) => boolean;
   readonly #options: Options;
   readonly #unread: (readonly [ChangeType, string])[] = [];
   readonly #timer: LoopTimer;
@@ -50,11 +52,14 @@ export class FSWatcher extends Watcher {
     const options = parseOptions(how);
     const path = parsePath(given, "filename");
     for (const name of ["recursive", "persistent"]) parseBoolean(`options.${name}`, options[name] ?? false);
-    const place = findWatched(system, path);
+    const isIgnored = parseIgnored(options["ignore"]);
+    const place = findWatched(system, path, options["throwIfNoEntry"] !== false);
     const { loop, contexts, timers } = system.process;
     super(loop, options);
     this.#system = system;
     this.#place = place;
+    this.#isIgnored = isIgnored;
+    if (place === undefined) loop.remove(this);
     this.#options = options;
     this.#timer = loop.createCompletion(
       "fs.watch",
@@ -75,11 +80,13 @@ export class FSWatcher extends Watcher {
   }
 
   readonly #onChange: ChangeListener = (type, path) => {
+    if (this.#place === undefined) return;
     const watched = this.#place.path;
     const isInside = this.#options["recursive"] === true ? isBelow(path, watched) : dirname(path) === watched;
     if (path !== watched && !isInside) return;
     if (path === watched && type === "rename") this.#system.changes.listeners.delete(this.#onChange);
     const name = path === watched ? basename(path) : path.slice(watched.length).replace(/^\//, "");
+    if (this.#isIgnored(name)) return;
     const isDeleted =
       path === watched && type === "rename" && this.#place.kind === "file" && this.#place.file?.links === 0;
     for (const reported of isDeleted ? DELETION : [type]) this.#queue(reported, name);
@@ -98,11 +105,23 @@ export class FSWatcher extends Watcher {
   }
 }
 
-function findWatched(system: FileSystem, path: string): Place {
+/** A glob without a slash matches the last part of a name. */
+function parseIgnored(given: unknown): (name: string) => boolean {
+  const tests = [given ?? []].flat().map((matcher): ((name: string) => unknown) => {
+    if (matcher instanceof RegExp) return (name) => matcher.exec(name);
+    if (typeof matcher !== "string") return parseFunction("options.ignore", matcher);
+    return (name) => matchesGlob(matcher.includes("/") ? name : basename(name), matcher);
+  });
+  return (name) => tests.some((test) => Boolean(test(name)));
+}
+
+function findWatched(system: FileSystem, path: string, mustExist: boolean): Place | undefined {
   try {
     return system.get(path);
   } catch (error) {
-    throw Object.assign(asFileError(error, { syscall: "watch", path }) as Error, { filename: path });
+    const failure = asFileError(error, { syscall: "watch", path }) as NodeJS.ErrnoException;
+    if (!mustExist && failure.code === "ENOENT") return undefined;
+    throw Object.assign(failure, { filename: path });
   }
 }
 

@@ -46,13 +46,17 @@ export abstract class ListenHandle extends Handle {
   }
 }
 
+const UV_TCP_REUSEPORT = 2;
+
 export class PortListenHandle extends ListenHandle {
   readonly #address: string;
   readonly #port: number;
+  readonly #isShared: boolean;
 
-  /** @param address  `::` for all addresses. */
-  constructor(network: Network, address: string, port: number) {
+  /** The address `::` stands for all. */
+  constructor(network: Network, { address, port, flags }: { address: string; port: number; flags: number }) {
     super(network);
+    this.#isShared = (flags & UV_TCP_REUSEPORT) !== 0;
     this.#address = address;
     this.#port = port;
   }
@@ -63,7 +67,7 @@ export class PortListenHandle extends ListenHandle {
     const takesAll = bound === "::" || bound === "0.0.0.0" || this.#port in this.network.tcp.forwarded;
     const isLocal = !takesAll && isLoopback(bound);
     const address = takesAll ? undefined : normalizeAddress(bound);
-    return this.open({ port: this.#port, backlog, isLocal, address }, bound === "::");
+    return this.open({ port: this.#port, backlog, isLocal, address, isShared: this.#isShared }, bound === "::");
   }
 
   getsockname(out: AddressInfo): number {

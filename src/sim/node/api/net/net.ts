@@ -4,14 +4,15 @@ import { Timeout } from "../clock/process-timers.ts";
 import { correctErrorsOf } from "../linux.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shim, Shims } from "../shim.ts";
+import { AddressAttempts } from "./address-attempts.ts";
 import { notSimulated } from "./handle.ts";
 import { ListenHandle, PathListenHandle, PortListenHandle } from "./listen-handles.ts";
 import { Network } from "./network.ts";
 import { initialize, type NativeServer, type NativeSocket, setTimeoutOf, findTimeout } from "./native-socket.ts";
 import { SocketHandle } from "./socket-handle.ts";
 
-/** Default of `autoSelectFamilyAttemptTimeout`. */
-const ATTEMPT_MS = 250;
+/** Node.js raises a shorter `autoSelectFamilyAttemptTimeout` to this. */
+const ATTEMPT_MS_MIN = 10;
 
 /** Normalized arguments of `connect`: options, and the callback or `null`. */
 type Normalized = [options: Record<string, unknown>, callback: unknown];
@@ -62,23 +63,23 @@ function prepared(socket: NativeSocket, args: readonly unknown[], network: Netwo
   else if (!(socket._handle instanceof SocketHandle))
     throw notSimulated("node:net.Socket.connect", "a handle of the runtime's own", "Let the socket make its own.");
   // Node.js would try several addresses with real handles and timers, so the handle tries them.
-  const { autoSelectFamily = true, autoSelectFamilyAttemptTimeout = ATTEMPT_MS, lookup = dns.lookup } = options;
+  const autoSelectFamily = options["autoSelectFamily"] ?? runtimeNet.getDefaultAutoSelectFamily();
+  const attemptMs = options["autoSelectFamilyAttemptTimeout"] ?? runtimeNet.getDefaultAutoSelectFamilyAttemptTimeout();
+  const lookup = options["lookup"] ?? dns.lookup;
   if (typeof autoSelectFamily !== "boolean") return [normalized];
   const handle = socket._handle as SocketHandle;
   const lookUpAll: runtimeNet.LookupFunction = (host, given, done) => {
     (lookup as runtimeNet.LookupFunction)(host, { ...given, all: true }, (error, found, family) => {
-      const addresses = Array.isArray(found) ? found : [{ address: found, family }];
-      const first = addresses.at(0);
-      const others = addresses.slice(1);
-      handle.fallBackTo(
-        others.map(({ address }) => address),
-        Number(autoSelectFamilyAttemptTimeout),
-      );
-      done(error, first?.address ?? "", first?.family);
+      const entries = Array.isArray(found) ? found : [{ address: found, family }];
+      const addresses = [...new Set(entries.map(({ address }) => address))];
+      const timeoutMs = Math.max(Number(attemptMs), ATTEMPT_MS_MIN);
+      if (addresses.length > 1)
+        handle.attempts = new AddressAttempts(socket, { addresses, port: Number(options["port"]), timeoutMs });
+      done(error, addresses[0] ?? "", entries[0]?.family);
     });
   };
-  const triesAll =
-    autoSelectFamily && typeof lookup === "function" && options["family"] !== 4 && options["family"] !== 6;
+  const isOpenChoice = options["family"] !== 4 && options["family"] !== 6 && !options["localAddress"];
+  const triesAll = autoSelectFamily && typeof lookup === "function" && isOpenChoice;
   normalized[0] = { ...options, autoSelectFamily: false, ...(triesAll && { lookup: lookUpAll }) };
   return [normalized];
 }
@@ -89,7 +90,9 @@ function listenOn(network: Network): NativeServer["_listen2"] {
       throw notSimulated("node:net.Server.listen", "a handle or a file descriptor", "Listen on a port or a path.");
     const bound = typeof address === "string" ? address : "::";
     this._handle =
-      port === -1 ? new PathListenHandle(network, bound) : new PortListenHandle(network, bound, Number(port));
+      port === -1
+        ? new PathListenHandle(network, bound)
+        : new PortListenHandle(network, { address: bound, port: Number(port), flags: Number(flags ?? 0) });
     // Looked up late, because this module may be loaded while another run's patches are installed.
     Reflect.apply((runtimeNet.Server.prototype as NativeServer)._listen2, this, [
       bound,

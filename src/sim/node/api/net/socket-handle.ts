@@ -1,5 +1,7 @@
+import { getSystemErrorName } from "node:util";
 import type { Connection, Failure } from "../../../tcp/connection.ts";
 import { LINUX_KEEP_ALIVE, type KeepAliveOptions } from "../../../tcp/keep-alive.ts";
+import type { AddressAttempts } from "./address-attempts.ts";
 import { isLoopback, normalizeAddress, type Network } from "./network.ts";
 import { UNIX } from "./unix-sockets.ts";
 import { deliverInto, findOwner, type NativeSocket, type WriteDone, WRITES } from "./native-socket.ts";
@@ -10,11 +12,11 @@ import type { Timer } from "../../../../ports/timers.ts";
 /** Maximum bytes that Node.js reads from a socket at once. */
 const READ_MAX = 65_536;
 
-/** libuv sends 10 probes, one each second. */
-const nodeKeepAlive = (seconds: number): KeepAliveOptions => ({
+/** Unless the program says otherwise, Node.js sends 10 probes, one each second. */
+const nodeKeepAlive = (seconds: number, intervalSeconds = 1, probes = 10): KeepAliveOptions => ({
   idleMs: seconds * 1_000,
-  intervalMs: 1_000,
-  probes: 10,
+  intervalMs: intervalSeconds * 1_000,
+  probes,
 });
 
 /** Before a socket is open, libuv only notes that keepalive is on. It applies this delay when it opens the socket. */
@@ -51,8 +53,9 @@ export class SocketHandle extends Handle {
   #isLocal = false;
   /** IPv4 addresses are shown as IPv6. */
   readonly #isMapped: boolean;
-  /** Further addresses of the name, each tried when the one before refuses or is silent for `attemptMs`. */
-  #fallbacks: { readonly addresses: string[]; readonly attemptMs: number } | undefined;
+  /** Present while it connects to a name with several addresses. */
+  attempts: AddressAttempts | undefined;
+  #onread: { readonly name: string } | undefined;
   #attempt: Timer | undefined;
   /** Linux keeps these times while keepalive is off. */
   #keepAliveTimes = LINUX_KEEP_ALIVE;
@@ -66,8 +69,12 @@ export class SocketHandle extends Handle {
     this.#take(accepted.connection);
   }
 
-  /** Node.js sets this after it has assigned the handle's owner. */
-  set onread(_reader: unknown) {
+  get onread(): { readonly name: string } | undefined {
+    return this.#onread;
+  }
+  /** Node.js sets this after it has assigned the handle's owner. The handle calls no such reader, but does its work. */
+  set onread(reader: { readonly name: string } | undefined) {
+    this.#onread = reader;
     if (this.#socket !== undefined) return;
     this.#socket = findOwner(this);
     Object.defineProperties(this.#socket, WRITES);
@@ -88,9 +95,10 @@ export class SocketHandle extends Handle {
     return this.#blocked === undefined ? 0 : 1;
   }
 
-  /** Sets the addresses to try after the first, as `autoSelectFamily` does. */
-  fallBackTo(addresses: string[], attemptMs: number): void {
-    this.#fallbacks = { addresses, attemptMs };
+  /** True if something has arrived that the process has not seen yet. */
+  hasPendingRead(): boolean {
+    const connection = this.#connection;
+    return connection !== undefined && (connection.isReadable || connection.failure !== undefined);
   }
 
   /** @param port  Absent if `address` is the path of a Unix socket. */
@@ -107,12 +115,12 @@ export class SocketHandle extends Handle {
     this.#take(connection);
     this.#network.onConnect?.(this.#socket as NativeSocket);
     this.#network.watcher?.onConnect(this.#socket as NativeSocket, connection);
-    if (this.#fallbacks?.addresses[0] !== undefined) {
+    if (this.attempts?.isLast === false) {
       this.#attempt = this.#network.timers.create(
         "connect",
-        this.#network.carry(() => void this.#tryNext(connection)),
+        this.#network.carry(() => this.#tryNext(request, connection)),
       );
-      this.#attempt.arm(this.#fallbacks.attemptMs);
+      this.#attempt.arm(this.attempts.timeoutMs);
     }
     return 0;
   }
@@ -203,11 +211,12 @@ export class SocketHandle extends Handle {
   setNoDelay(): number {
     return 0;
   }
-  /** @param seconds  0 keeps the socket's times. Node.js repeats an early call once the socket has connected. */
-  setKeepAlive(isOn: boolean, seconds = 0): number {
+  /** @param seconds  0, here or in a later argument, keeps the socket's times. Node.js repeats an early call once the socket has connected. */
+  setKeepAlive(isOn: boolean, seconds = 0, intervalSeconds?: number, probes?: number): number {
     if (this.#connection === undefined)
       this.#keepAliveTimes = isOn ? nodeKeepAlive(EARLY_KEEP_ALIVE_SECONDS) : LINUX_KEEP_ALIVE;
-    else if (isOn && seconds > 0) this.#keepAliveTimes = nodeKeepAlive(seconds);
+    else if (isOn && seconds > 0 && intervalSeconds !== 0 && probes !== 0)
+      this.#keepAliveTimes = nodeKeepAlive(seconds, intervalSeconds, probes);
     this.#connection?.keepAlive.set(isOn ? this.#keepAliveTimes : undefined);
     return 0;
   }
@@ -228,17 +237,18 @@ export class SocketHandle extends Handle {
     return addressInto(out, address, port, this.#isMapped && !address.includes(":"));
   }
 
-  /** Gives up a pending connection for the next address. @returns false if there is none. */
-  #tryNext(failed: Connection): boolean {
-    const request = this.#connecting;
-    const address = this.#fallbacks?.addresses.shift();
-    if (request === undefined || address === undefined || this.#connection !== failed) return false;
-    failed.onReady = undefined;
+  /** Gives up a pending connection for the next address of its name. */
+  #tryNext(request: Request, failed: Connection): void {
+    const attempts = this.attempts as AddressAttempts;
     failed.close();
     this.#connection = this.#connecting = undefined;
-    const status = this.connect(request, address, failed.peerPort);
-    if (status !== 0) request.oncomplete(status, this, request, true, true);
-    return true;
+    let address = attempts.fail(failed.failure);
+    while (address !== undefined && !this.#isClosed) {
+      const status = this.connect(request, address, failed.peerPort);
+      if (status === 0) return;
+      address = attempts.fail(getSystemErrorName(status));
+    }
+    this.#socket?.destroy(attempts.error);
   }
 
   #take(connection: Connection): void {
@@ -256,7 +266,7 @@ export class SocketHandle extends Handle {
     const connecting = this.#connecting;
     if (connecting !== undefined) {
       this.#attempt?.cancel();
-      if (connection.failure !== undefined && this.#tryNext(connection)) return;
+      if (connection.failure !== undefined && this.attempts !== undefined) return this.#tryNext(connecting, connection);
       this.#connecting = undefined;
       const status = connection.failure === undefined ? 0 : toStatus(connection.failure);
       connecting.oncomplete(status, this, connecting, true, true);
@@ -268,6 +278,12 @@ export class SocketHandle extends Handle {
 
   #read(connection: Connection): void {
     const socket = this.#socket as NativeSocket;
+    // An HTTP agent closes an idle connection on which anything arrives.
+    if (this.#onread?.name === "freeSocketOnReadGuard") {
+      connection.read(READ_MAX);
+      socket.destroy();
+      return;
+    }
     const available = Math.min(connection.unread, this.#userBuffer?.length ?? READ_MAX);
     const data = connection.read(
       connection.peer === this.#network.id ? available : this.#network.drawReadLength(available),

@@ -1,9 +1,22 @@
 import { randomFillSync } from "node:crypto";
+import { getCallSites } from "node:util";
+import { outsideNodes } from "../../patches/sandbox.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shim, Shims } from "../shim.ts";
 import { RandomSource } from "./random-source.ts";
 
 type Callback = (error: null, value: unknown) => void;
+
+const MASK_POOL_BYTES = 8_192;
+
+/** Node's `WebSocket` refills its shared pool at a moment that depends on earlier runs. No frame keeps such a mask. */
+function isMaskPool(args: readonly unknown[]): boolean {
+  if (args[2] !== MASK_POOL_BYTES) return false;
+  const frames = outsideNodes(() => getCallSites(10));
+  return frames.some(
+    ({ functionName, scriptName }) => functionName === "generateMask" && scriptName.startsWith("node:"),
+  );
+}
 
 /** `Math.random` and the random functions of `crypto`. Node's own functions check the arguments. */
 export function randomness({ env, pool, outside }: NodeProcess): Shims {
@@ -57,7 +70,8 @@ export function randomness({ env, pool, outside }: NodeProcess): Shims {
     "node:crypto.pseudoRandomBytes": bytes,
     "node:crypto.rng": bytes,
     "node:crypto.prng": bytes,
-    "node:crypto.randomFillSync": fill,
+    "node:crypto.randomFillSync": (args, original, self) =>
+      isMaskPool(args) ? outside(() => original(...args)) : fill(args, original, self),
     "node:crypto.randomFill": fill,
     "node:crypto.randomInt": answers((args, check) => {
       check(...args);

@@ -43,8 +43,13 @@ class BroadcastChannel extends MessageTarget {
     this.name = name;
     this.#thread = thread;
     this.#channels = ThreadGroup.of(thread).channels.set(this.#inbox, name);
-    this.#inbox.start(thread, (message) => this.emit("message", message));
+    this.#inbox.start(thread, (message) => this.emit("message", super.toEvent("message", message)));
     thread.loop.add(this.#source);
+  }
+
+  /** It is no `EventEmitter` in Node.js, so `events.once` gets the event too. */
+  protected override toEvent(_type: string, event: unknown): object {
+    return event as object;
   }
 
   static receive(channel: BroadcastChannel): { readonly message: unknown } | undefined {

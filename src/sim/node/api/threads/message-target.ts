@@ -26,13 +26,18 @@ export class MessageTarget extends EventEmitter {
     const remove = (): void => this.removeEventListener(type, listener);
     const wrapper: Listener = (data) => {
       if (options?.once === true) remove();
-      const event = { type, data, ports: this.ports, target: this, currentTarget: this, origin: "", source: null };
+      const event = this.toEvent(type, data);
       if (typeof listener === "function") listener.call(this, event);
       else listener.handleEvent(event);
     };
     this.#wrappers.set(type, wrappers.set(listener, wrapper));
     options?.signal?.addEventListener("abort", remove);
     this.on(type, wrapper);
+  }
+
+  /** The event for a value that is emitted. */
+  protected toEvent(type: string, data: unknown): object {
+    return { type, data, ports: this.ports, target: this, currentTarget: this, origin: "", source: null };
   }
 
   removeEventListener(type: string, listener: WebListener): void {

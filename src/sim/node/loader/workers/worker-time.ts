@@ -55,6 +55,10 @@ export class WorkerTime implements Scheduler, Timers {
     return Math.max(this.#busyUntilUs, this.#outer.now());
   }
 
+  aheadUs(): number {
+    return this.leadUs;
+  }
+
   spend(us: number): void {
     this.#busyUntilUs = this.now() + us;
   }

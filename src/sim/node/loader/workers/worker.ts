@@ -1,12 +1,14 @@
 import { EventEmitter } from "node:events";
 import { isAbsolute, join, resolve } from "node:path/posix";
 import { PassThrough } from "node:stream";
+import v8 from "node:v8";
 import { SHARE_ENV, type WorkerOptions } from "node:worker_threads";
 import { toFilePath } from "../../api/border.ts";
 import type { NodeProcess } from "../../api/node-process.ts";
 import { notSimulated } from "../../api/net/handle.ts";
 import { createChannel, MessagePort, type Parcel } from "../../api/threads/message-port.ts";
 import { ThreadGroup } from "../../api/threads/thread-group.ts";
+import { refuse } from "../../patches/sandbox.ts";
 import { NodeFiles } from "../node-files.ts";
 import { BlockingWaits } from "./blocking-waits.ts";
 import { copyVariables, type Parent } from "./parent.ts";
@@ -25,6 +27,7 @@ export function createWorkerClass(parent: Parent): new (file: string | URL, opti
 
 class WorkerThread extends EventEmitter {
   threadId: number;
+  threadName: string | null;
   readonly stdin = null;
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
@@ -48,6 +51,7 @@ class WorkerThread extends EventEmitter {
     group.add(child.node);
     this.#child = child;
     this.threadId = ++group.lastThreadId;
+    this.threadName = options.name ?? "";
     const [port, parentPort] = createChannel(node, child.node);
     this.#port = port.on("message", (message) => this.emit("message", message)).unref();
     this.#redirectOutput(options);
@@ -82,6 +86,28 @@ class WorkerThread extends EventEmitter {
     return new Promise((done) => this.once("exit", done));
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.terminate();
+  }
+
+  /** These have the constant values of every thread. */
+  cpuUsage(before?: NodeJS.CpuUsage): Promise<NodeJS.CpuUsage> {
+    return Promise.resolve(process.threadCpuUsage(before));
+  }
+  getHeapStatistics(): Promise<object> {
+    return Promise.resolve(v8.getHeapStatistics());
+  }
+
+  startCpuProfile(): never {
+    throw refuseProfile("startCpuProfile");
+  }
+  startHeapProfile(): never {
+    throw refuseProfile("startHeapProfile");
+  }
+  getHeapSnapshot(): never {
+    throw refuseProfile("getHeapSnapshot");
+  }
+
   #redirectOutput(options: WorkerOptions): void {
     const child = this.#child;
     const { print } = child.node;
@@ -95,6 +121,7 @@ class WorkerThread extends EventEmitter {
     for (let next = MessagePort.receive(this.#port); next !== undefined; next = MessagePort.receive(this.#port))
       this.emit("message", next.message);
     this.threadId = -1;
+    this.threadName = null;
     this.stdout.end();
     this.stderr.end();
     try {
@@ -103,6 +130,10 @@ class WorkerThread extends EventEmitter {
       this.emit("exit", code);
     }
   }
+}
+
+function refuseProfile(call: string): Error {
+  return refuse(`node:worker_threads.Worker.${call}`, "Switch off the package that profiles the program.");
 }
 
 interface Facts {

@@ -122,8 +122,8 @@ describe("fetch between nodes", () => {
   });
 
   it("gives up a connection after 10 s, and an answer that stops after 5 min", async () => {
-    const powerOff = (world: NetWorld): unknown => world.at(5, () => world.cluster.node("n1").crash());
-    expect(await resultOf(() => fetch("http://n1/"), { untilMs: 20_000, change: powerOff })).toEqual([
+    const freeze = (world: NetWorld): unknown => world.at(5, () => world.cluster.pause("n1", true));
+    expect(await resultOf(() => fetch("http://n1/"), { untilMs: 20_000, change: freeze })).toEqual([
       "10010 n2 TypeError: fetch failed < ConnectTimeoutError UND_ERR_CONNECT_TIMEOUT: Connect Timeout Error (attempted address: n1:80, timeout: 10000ms)",
     ]);
     expect(await resultOf(() => fetch("http://n1/silent"), { untilMs: 400_000 })).toEqual([
@@ -158,6 +158,6 @@ describe("fetch between nodes", () => {
         .records("sent")
         .filter(({ type, to }) => type === "tcp.connect" && to === "n1")
         .map(({ node }) => node),
-    ).toEqual(["n2", "n3"]);
+    ).toEqual(["n2", "n3", "n2", "n3"]);
   });
 });

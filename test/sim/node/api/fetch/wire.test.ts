@@ -35,7 +35,12 @@ function answerWith(bytes: string, { closes = false } = {}): () => net.Server {
 }
 
 const get = async (init?: RequestInit): Promise<string> => (await fetch("http://n1/", init)).text();
-const getTwice = async (init?: RequestInit): Promise<string[]> => [await get(init), await get(init)];
+/** A connection is free again only in the next turn of the event loop. */
+async function getTwice(init?: RequestInit): Promise<string[]> {
+  const first = await get(init);
+  await new Promise((resolve) => setImmediate(resolve));
+  return [first, await get(init)];
+}
 
 describe("the responses that fetch reads", () => {
   it.each([
