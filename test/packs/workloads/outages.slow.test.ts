@@ -43,12 +43,11 @@ describe("a store that stays read-only after a restart", () => {
     expect(ran.findings).toMatch(/majority-serves: no write was answered from 0\.\d+ s to the end of the run/);
   });
 
-  it("only gets a warning in a finding of an earlier release, whose clients stop as they did", async () => {
+  it("only gets a warning in a saved finding that leaves no time to judge it", async () => {
     const found = 'found: { seed: "1", fingerprint: "set-complete:complete:delivered", version: 0.6.0 }';
-    const ran = await run("hasRestarted", { rest: `${KILL}\n${found}` });
+    const ran = await run("hasRestarted", { rest: `${KILL}\nduration: 8s\n${found}` });
     expect(ran.outcome).toBe("holds");
     expect(listWarnings(ran)).toEqual([expect.stringContaining("majority-serves: no write was answered from")]);
-    expect(ran.result.endTime).toBeLessThan(10_000_000);
   });
 });
 
