@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { junitProblems } from "../output/junit-schema.ts";
+import { toolVersion } from "../../src/lab/run/tool-version.ts";
 import { BULLY, oneProgram } from "./programs.ts";
 import { testFolder } from "./run-cli.ts";
 
@@ -13,7 +14,7 @@ const folder = testFolder();
 folder.write("good.ts", oneProgram("good", ""));
 folder.write("bully.ts", BULLY);
 const FIXED = `found: { seed: "x9", fingerprint: "f", version: "0.1.0", fixedBy: "somebody" },`;
-const OPEN = `found: { seed: "1", fingerprint: "f", version: "0.1.0" },`;
+const OPEN = `found: { seed: "1", fingerprint: "f", version: "${toolVersion()}" },`;
 folder.write("kept.ts", oneProgram("kept", "", { rest: FIXED }));
 folder.write("open.ts", oneProgram("open", "", { rest: OPEN }));
 
