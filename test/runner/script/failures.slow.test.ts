@@ -35,6 +35,16 @@ afterEach(async () => {
 });
 
 describe("a failed script", () => {
+  it("goes on after a soft assertion, and then fails with that error and its seed", async () => {
+    let hasGoneOn = false;
+    const { error } = await attempt(CLUSTER, () => {
+      expect.soft(1).toBe(2);
+      hasGoneOn = true;
+    });
+    expect(hasGoneOn).toBe(true);
+    expect(error?.message).toMatch(/^expected 1 to be 2[^]*FAULTLINE_SEED=1/);
+  });
+
   it("keeps its own error, and adds the story, the report and the replay command", async () => {
     let calls = 0;
     const { error } = await attempt(

@@ -1,5 +1,6 @@
 // Node's own undici, loaded again for one process, so that its timers, pools and parser belong to that process.
-// It serves HTTP/2 and proxies. Plain HTTP/1.1 has a client of its own here, because undici takes much more CPU time.
+// It serves HTTP/2 and proxies. Plain HTTP/1.1 has a client of its own here, because a run of such requests takes a quarter
+// more CPU time with undici.
 
 import { compileFunction } from "node:vm";
 import { mainProcess } from "../../patches/main-realm.ts";
