@@ -15,7 +15,7 @@ export interface TestContext {
 
 /** The further parts of a context in vitest. */
 interface VitestContext extends TestContext {
-  readonly task?: VitestTask & { readonly result?: { readonly state?: string; readonly errors?: object[] } };
+  readonly task?: VitestTask & { readonly result?: { state?: string; readonly errors?: object[] } };
   readonly onTestFinished?: (handler: () => void) => void;
 }
 
@@ -28,8 +28,8 @@ export interface CurrentTest extends TestIdentity {
   readonly isOver?: () => boolean;
   /** Registers a handler for the end of a test that has not failed. What it throws fails the test. Only vitest needs this. */
   readonly onPassed?: (handler: () => void) => void;
-  /** The failures of `expect.soft` so far, which vitest notes and does not throw. */
-  readonly listSoftFailures?: () => object[];
+  /** Begins to watch `expect.soft`, which does not throw. @returns a function that takes its first failure since then away from vitest. */
+  readonly watchSoftFailures?: () => () => object | undefined;
 }
 
 interface RunnerGlobals {
@@ -68,7 +68,7 @@ export function findCurrentTest(stack: string, context: TestContext | undefined)
       line,
       signal: (context ?? task?.context)?.signal,
       onPassed: (handler) => whenPassed(context ?? task?.context, handler),
-      listSoftFailures: () => (own as VitestContext["task"])?.result?.errors ?? [],
+      watchSoftFailures: () => watchSoftFailures(own),
     };
   }
   const jest = expect?.getState?.();
@@ -85,6 +85,17 @@ export function findCurrentTest(stack: string, context: TestContext | undefined)
   const instance = running?.concurrent === false ? running : place;
   const test = { runner: "jest", file: relative(".", jest.testPath), name, instance, line, signal: undefined } as const;
   return running?.concurrent === false ? { ...test, isOver: () => findRunningJestTest() !== running } : test;
+}
+
+function watchSoftFailures(task: VitestContext["task"]): () => object | undefined {
+  const before = task?.result?.errors?.length ?? 0;
+  return () => {
+    const result = task?.result;
+    const [failure] = result?.errors?.splice(before, 1) ?? [];
+    // The test may catch the error that is thrown in its place.
+    if (failure !== undefined && result?.errors?.length === 0) result.state = "run";
+    return failure;
+  };
 }
 
 function whenPassed(context: VitestContext | undefined, handler: () => void): void {

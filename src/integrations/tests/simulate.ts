@@ -174,12 +174,12 @@ function bind(definition: object): ScenarioInput {
 }
 
 /** Throws the first failure of `expect.soft` when the script has ended, so that it gets its seed and its report. */
-function withSoftFailures(script: Script, { listSoftFailures }: CurrentTest): Script {
-  if (listSoftFailures === undefined) return script;
+function withSoftFailures(script: Script, { watchSoftFailures }: CurrentTest): Script {
+  if (watchSoftFailures === undefined) return script;
   return async (sim) => {
-    const before = listSoftFailures().length;
+    const takeFailure = watchSoftFailures();
     await script(sim);
-    const [failure] = listSoftFailures().splice(before, 1);
+    const failure = takeFailure();
     if (failure !== undefined) throw Object.assign(new Error("A soft assertion failed."), failure);
   };
 }
