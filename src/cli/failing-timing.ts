@@ -16,7 +16,10 @@ export async function findFailingTiming(loaded: LoadedScenario, pattern: string 
     const suite = await openSuite(loaded, { output: undefined, isUpdate: true });
     if (suite.isBroken) return SURVEY_SEED;
     await runRows(
-      matchNames(suite.all, pattern, ({ planned }) => [nameTest(name, planned.name), planned.name]),
+      matchNames(suite.all, pattern, ({ planned }) => [nameTest(name, planned.name), planned.name]).toSorted(
+        // A single fault is the better start for shrinking.
+        (a, b) => Number(a.planned.isStorm === true) - Number(b.planned.isStorm === true),
+      ),
       {
         workers: 1,
         onTiming: ({ outcomes }) => (seed = outcomes.find(({ verdict }) => verdict === "failed")?.seed) === undefined,

@@ -4,6 +4,7 @@ import { hasProjectNodes } from "../survey/fault-permissions.ts";
 import { drawsNoFaults, withoutPlan } from "../plans/generate-plan.ts";
 import { drawVariations } from "../plans/variation.ts";
 import { surveyScenario } from "./discovery.ts";
+import { measureScale } from "./reactions.ts";
 
 /** The scenario that a seed runs: of one with a `plan`, its faults drawn; any other as it is. */
 export async function generatePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
@@ -15,6 +16,8 @@ export async function regeneratePlan(loaded: LoadedScenario, seed: string): Prom
   if (drawsNoFaults(loaded)) return withoutPlan(drawVariations(loaded, seed));
   // fast-check is loaded only for random faults.
   const { drawPlan } = await import("../plans/random-plan.ts");
-  const survey = hasProjectNodes(loaded.scenario) ? (await surveyScenario(loaded)).survey : undefined;
-  return drawPlan(loaded, seed, undefined, survey);
+  const survey = hasProjectNodes(loaded.scenario)
+    ? await measureScale(loaded, (await surveyScenario(loaded)).survey)
+    : undefined;
+  return drawPlan(loaded, seed, { survey });
 }

@@ -1,5 +1,6 @@
 import { Rng } from "../sim/kernel/rng.ts";
-import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import type { Draft } from "../lab/pack/incident.ts";
+import type { FaultInput, LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { listStartOrder } from "../lab/scenario/start-order.ts";
@@ -17,7 +18,7 @@ export function withoutPlan(loaded: LoadedScenario): LoadedScenario {
 
 /** True for a plan that only varies settings. */
 export function drawsNoFaults({ scenario: { plan } }: LoadedScenario): boolean {
-  return plan?.count.max === 0 && (plan.incidents?.max ?? 0) === 0;
+  return plan?.count?.max === 0 && (plan.incidents?.max ?? 0) === 0;
 }
 
 /**
@@ -65,4 +66,33 @@ function withSource({ source }: LoadedScenario, loaded: LoadedScenario): LoadedS
 
 function runsCommand({ command, image }: ScenarioInput["nodes"][number]): boolean {
   return (command ?? image) !== undefined;
+}
+
+/** Leaves out the drawn faults that contradict others, or for which the scenario has no nodes. */
+export function addValidFaults(loaded: LoadedScenario, drafts: readonly Draft[]): LoadedScenario {
+  const { input, scenario } = loaded;
+  const written = input.faults ?? [];
+  const taken = written.map(({ id, kind }) => id ?? kind);
+  let drawn = withIds(drafts, taken);
+  for (;;) {
+    const { loaded: valid, problems } = checkScenario({ ...input, faults: [...written, ...drawn] }, scenario.catalog);
+    if (valid !== undefined) return withSource(loaded, valid);
+    if (drawn.length === 0) throw new ScenarioError(problems);
+    const blamed = problems.flatMap(({ path }) => (path[0] === "faults" ? Number(path[1]) - written.length : []));
+    // The later of two that contradict each other may be one that is written.
+    const dropped = blamed.some((index) => index >= 0) ? blamed : [drawn.length - 1];
+    drawn = drawn.filter((_, index) => !dropped.includes(index));
+  }
+}
+
+/** `crash-1`, `crash-2` …; names that others have are left out. */
+function withIds(drafts: readonly Draft[], taken: readonly string[]): FaultInput[] {
+  const used = new Set(taken);
+  return drafts.map((draft) => {
+    let number = 1;
+    while (used.has(`${draft.kind}-${number}`)) number++;
+    const id = `${draft.kind}-${number}`;
+    used.add(id);
+    return { id, ...draft } as unknown as FaultInput;
+  });
 }

@@ -43,7 +43,9 @@ export function groupByCause(rows: readonly RowResult[]): [RowResult, ...RowResu
 function bySeverity(first: RowResult, second: RowResult): number {
   const countFailed = ({ worseFailures, failed }: RowResult): number => (worseFailures === undefined ? 0 : failed);
   const weigh = ({ regressions: [worst] = [] }: RowResult): number => (worst === undefined ? 0 : weighMove(worst));
-  return countFailed(second) - countFailed(first) || weigh(second) - weigh(first);
+  // A single fault tells more than a storm.
+  const rank = ({ isStorm }: RowResult): number => Number(isStorm === true);
+  return rank(first) - rank(second) || countFailed(second) - countFailed(first) || weigh(second) - weigh(first);
 }
 
 /** A row joins a cause only if that hides neither one of its failures nor its largest cost. */

@@ -59,7 +59,7 @@ export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], cont
   const further = all.slice(row.timings);
   const outcomes = all.slice(0, row.timings);
   const judged = decideVerdict(row, outcomes);
-  const failures = sortFailures(outcomes, old);
+  const failures = row.isStorm ? sortStormFailures(outcomes) : sortFailures(outcomes, old);
   const refusals = outcomes.flatMap(({ exitCode }) => exitCode ?? []);
   const isMeasured = outcomes.length === row.timings && isDecided(judged) && refusals.length === 0;
   const cost = isMeasured ? measureCost(row, outcomes.filter(isDecided), further.filter(isDecided)) : undefined;
@@ -108,6 +108,7 @@ export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], cont
     worst,
     highest: worst?.metrics && findHighest(all.filter(isDecided), worst.metrics),
     ...(uncompared.length > 0 && { uncompared }),
+    ...(row.isStorm && { storms: outcomes.flatMap(({ storm }) => storm ?? []) }),
     workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
     cost: endsEarly && refusals.length === 0 ? measureCost(row, outcomes.filter(isDecided)) : cost,
     change,
@@ -214,6 +215,12 @@ function compareRow(
     const isGone = outcomes.length === row.timings && compareVerdicts(judged.verdict, "passed") < 0;
     return isGone ? { change: "gone" } : {};
   }
+  if (row.isStorm)
+    return compareCosts(
+      old,
+      { ...cost, fails: [...old.fails, ...added], failedTimings: old.failedTimings ?? {} },
+      margins,
+    );
   // A known failure goes by its accepted id, which may have had another name.
   const seen = old.fails.map((id) => [id, countTimings(outcomes, [id])] as const).filter(([, timings]) => timings > 0);
   const now = { ...cost, fails: [...seen.map(([id]) => id), ...added], failedTimings: Object.fromEntries(seen) };
@@ -259,6 +266,12 @@ function sortFailures(outcomes: readonly TimingOutcome[], old: Cost | undefined)
   const others = all.filter(({ known }) => !known.some((id) => listKnownFailures(old).includes(id)));
   const strays = others.filter(({ known }) => old !== undefined && countTimings(outcomes, known) === 1);
   return { all, strays, fresh: others.filter((failure) => !strays.includes(failure)) };
+}
+
+/** Any change of the code moves the events of a storm, so it is luck which of the known failures show, and how often. */
+function sortStormFailures(outcomes: readonly TimingOutcome[]): SortedFailures {
+  const all = outcomes.flatMap(({ failures }) => failures);
+  return { all, strays: [], fresh: all.filter(({ known }) => known.length === 0) };
 }
 
 /** The timings that have a failure with one of these accepted ids. */

@@ -143,6 +143,6 @@ function describeOutgrown(rows: readonly RowResult[]): string[] {
   const { length, longestTimer } = first.outgrown;
   const more = others.length === 0 ? "" : ` The same holds for ${plural(others.length, "more row")}.`;
   return [
-    `The fault of "${first.name}" keeps its accepted length of ${shortSeconds(first.length ?? 0)}. The longest ${longestTimer} now, so the fault would last ${shortSeconds(length)}.${more} To use the new length, delete the row's "length" from the accepted results, and run --update.`,
+    `The fault of "${first.name}" keeps its accepted length of ${shortSeconds((first.isStorm ? first.lengthMax : first.length) ?? 0)}. The longest ${longestTimer} now, so the fault would last ${shortSeconds(length)}.${more} To use the new length, delete the row's "length" from the accepted results, and run --update.`,
   ];
 }

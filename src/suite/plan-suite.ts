@@ -4,7 +4,7 @@ import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { describeCommandServices } from "../lab/scenario/services.ts";
 import { listTestedFaults } from "../lab/scenario/start-order.ts";
-import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
+import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW, STORM_ROW } from "../lab/scenario/suite-schema.ts";
 import { measureFailover } from "../runner/faults/failover.ts";
 import { surveyScenario, type Surveyed } from "../examine/discovery.ts";
 import { hasPassed } from "../examine/without.ts";
@@ -30,6 +30,9 @@ import { precedesPromises } from "./revisions.ts";
 import type { Accepted, Margins, PlannedRow } from "./suite.ts";
 import { describeWrittenFaults } from "./written-title.ts";
 import { describeLease } from "./incidents/list/lengths.ts";
+import { measureScale } from "../examine/reactions.ts";
+import { hasProjectNodes } from "../survey/fault-permissions.ts";
+import { shortSeconds } from "../text/words.ts";
 
 const NO_INCIDENTS =
   "No built-in incident fits: no node is a service that makes or gets calls, and no members of a group talk to each other. For a command that serves clients, set service: true. Or list your own incidents under incidents.add.";
@@ -92,13 +95,14 @@ async function planIncidents(
   const { scenario } = loaded;
   const surveyed = await surveyScenario(loaded);
   const measured = await measureFailover(loaded, surveyed.survey);
-  const survey = await withIncidentSurvey(loaded, measured);
+  const survey = await withStormScale(loaded, await withIncidentSurvey(loaded, measured));
   const base = findIncidentBase(loaded, survey);
   // Under the key `explore`, the first survey has kept the written faults.
   const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
   forgetRequests(scenario);
 
   const incidents = chooseIncidents(base);
+  const hasOnlyStorms = readIncidentChoice(scenario).only?.includes(STORM_ROW) === true;
   const stored: Accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map();
   const labels = scenario.nodeList.groups.map(({ label }) => label);
   const renames = findRenames(stored, incidents, labels);
@@ -111,14 +115,20 @@ async function planIncidents(
   return {
     rows: chooseIncidents(base, accepted).map((incident) => {
       const row = { ...planRow(incident, base, accepted), ...(data?.promises && { promises: data.promises }) };
-      const { length = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
+      const { length = 0, lengthMax = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
+      if (incident.isStorm) {
+        const longestTimer = `reaction takes ${shortSeconds(lengthMax)}`;
+        return lengthMax > (incident.lengthMax ?? 0) ? { ...row, outgrown: { length: lengthMax, longestTimer } } : row;
+      }
       return length > incident.length ? { ...row, outgrown: { length, longestTimer: describeLease(base) } } : row;
     }),
     renames: [...renames],
     margins: findMargins(base.template.scenario),
     notes: [
       ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
-      ...(incidents.length === 0 ? [NO_INCIDENTS] : describeCommandServices(base.template.scenario)),
+      ...(incidents.every(({ isStorm }) => isStorm) && !hasOnlyStorms
+        ? [NO_INCIDENTS]
+        : describeCommandServices(base.template.scenario)),
       ...(data?.notes ?? []),
       ...listScenarioNotes(faultless, { judgesData: data?.promises !== undefined && !data.isUnjudged }),
     ],
@@ -131,12 +141,24 @@ async function planIncidents(
   };
 }
 
+/** Adds the scale to the survey on which the incidents build, if the table has storms of the project's programs. */
+async function withStormScale(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
+  const base = findIncidentBase(loaded, survey);
+  const hasStorms = chooseIncidents(base).some(({ isStorm, obstacle }) => isStorm && obstacle === undefined);
+  if (!hasStorms || !hasProjectNodes(loaded.scenario)) return survey;
+  const scaled = await measureScale(base.template, base.survey);
+  return base.survey === survey ? scaled : { ...survey, ofIncidents: { survey: scaled } };
+}
+
 function planRow(incident: Incident, { loaded, template }: IncidentBase, accepted: Accepted): PlannedRow {
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const { name, target, length, describe, obstacle, isUnused, own, timingsMax = timings } = incident;
   const count = isUnused === true ? 1 : Math.min(timings, timingsMax);
   // One timing shows only the shortest length, so its costs could not stand for a range.
-  const lengthMax = count > 1 || accepted.get(name)?.lengthMax !== undefined ? incident.lengthMax : undefined;
+  const lengthMax =
+    count > 1 || incident.isStorm === true || accepted.get(name)?.lengthMax !== undefined
+      ? incident.lengthMax
+      : undefined;
   return {
     name,
     title: describe(formatLength(length, lengthMax)),
@@ -144,6 +166,7 @@ function planRow(incident: Incident, { loaded, template }: IncidentBase, accepte
     timings: obstacle === undefined ? count : 0,
     obstacle,
     isUnused,
+    ...(incident.isStorm && { isStorm: true }),
     load: describeLoad(template.scenario),
     ...(own ? { faults: describeFaults(own.faults) } : length > 0 && { length }),
     ...(lengthMax !== undefined && { lengthMax }),

@@ -140,7 +140,7 @@ export class RowRun {
     // The row of the table already says what has got worse.
     if (regression !== undefined && output === undefined) return;
     const about = change === "worse" ? `"${title}" is worse than accepted: ${differences.join("; ")}` : title;
-    const job = { written: { ...written, about }, seed: worst.seed, output, regression, check };
+    const job = { written: { ...written, about }, seed: worst.seed, output, regression, check, isStorm: row.isStorm };
     const confirmedCounts = this.outcomes.flatMap(({ workCounts = [] }) => workCounts);
     this.explained = await this.#doJob("timeline", { ...job, confirmedCounts });
   }

@@ -27,7 +27,7 @@ import type { Incident } from "./incidents/incident.ts";
 import { findShownPart, joinParts, playParts } from "./sweep-parts.ts";
 import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
-import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming } from "./timeline-jobs.ts";
+import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming, type ShrinkStorm } from "./timeline-jobs.ts";
 import { exportSharedRuns, importSharedRuns } from "../examine/runs/run-cache.ts";
 import { COVERAGE_VARIABLE } from "./coverage/coverage.ts";
 import { failsWithout } from "../examine/without.ts";
@@ -91,13 +91,13 @@ export type DoJob = <Type extends keyof Jobs>(
   onProgress?: (progress: JobProgress) => void,
 ) => Promise<AnswerOf<Type> | undefined>;
 
-export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): DoJob {
+export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal, shrinkStorm?: ShrinkStorm): DoJob {
   return async (type, job, onProgress) => {
     const counter = process.env[COVERAGE_VARIABLE] === "on" ? await import("./coverage/count.ts") : undefined;
     await counter?.startCounting();
     const unwatch = watchSimulations({ ...(onProgress && { onProgress }) });
     try {
-      const answer = await SUITE_JOBS[type](loaded, job as never, { signal });
+      const answer = await SUITE_JOBS[type](loaded, job as never, { signal, shrinkStorm });
       if (signal.aborted) return undefined;
       const hasCoverage = counter !== undefined && (type === "timing" || type === "plan");
       return (hasCoverage ? { ...(answer as object), coverage: await counter.takeCoverage() } : answer) as never;
@@ -131,7 +131,8 @@ async function makeSharedRuns(
   return exportSharedRuns(loaded.scenario.catalog);
 }
 
-async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: JobWatch): Promise<PlayedTiming> {
+async function runTiming(loaded: LoadedScenario, job: TimingJob, { signal }: JobWatch): Promise<PlayedTiming> {
+  const watch = { signal };
   if (job.sharedRuns !== undefined) importSharedRuns(loaded.scenario.catalog, job.sharedRuns);
   const parts = await playParts(
     (part, finishedSites) => runPart(loaded, { ...job, timing: job.timing + part - 1, finishedSites }, watch),

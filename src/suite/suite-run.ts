@@ -25,13 +25,20 @@ import type { Regression } from "../results/regression.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
 import { describeCause, describeRegression, groupByCause, type CauseContext } from "./causes.ts";
 import { describeFaultless, measureFaultless, updateFaultless } from "./faultless.ts";
+import type { JobTools } from "./timeline-jobs.ts";
 
 export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted" | "isQuick">;
 
 /** Plans a suite whose jobs this process does. */
-export async function openSuite(loaded: LoadedScenario, options: Omit<SuiteOptions, "doJob">): Promise<SuiteRun> {
+export async function openSuite(
+  loaded: LoadedScenario,
+  { shrinkStorm, ...options }: Omit<SuiteOptions, "doJob"> & Pick<JobTools, "shrinkStorm">,
+): Promise<SuiteRun> {
   const plan = await planSuite(loaded, { hasIncidents: loaded.input.incidents !== undefined, endsAtFailure: true });
-  return new SuiteRun(loaded, plan, { ...options, doJob: createLocalJobs(loaded, new AbortController().signal) });
+  return new SuiteRun(loaded, plan, {
+    ...options,
+    doJob: createLocalJobs(loaded, new AbortController().signal, shrinkStorm),
+  });
 }
 
 export class SuiteRun {
@@ -139,7 +146,8 @@ export class SuiteRun {
   async explainFailure(run: RowRun): Promise<void> {
     const row = run.judge();
     if (row.exitCode !== 0) await run.nameCulprit();
-    if (row.exitCode === 0 || onlyCostsMore(row)) return;
+    // A later row may show the failure of a storm with a single fault, which saves shrinking it.
+    if (row.exitCode === 0 || onlyCostsMore(row) || row.isStorm) return;
     const earlier = this.chosen.slice(0, this.chosen.indexOf(run)).filter(({ isDone }) => isDone);
     if (findFirstAlike(row, [...earlier.map((other) => other.judge()), row]) === row) await this.explain(run);
   }

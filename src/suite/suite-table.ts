@@ -76,6 +76,7 @@ export function buildSuiteTable(
     notices: suite.brokenPromises ? [...suite.brokenPromises, ...(suite.notices ?? [])] : suite.notices,
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
+      ...describeStorms(suite.rows),
       ...notes,
       ...describeUnmeasured(counted),
       ...measured,
@@ -85,6 +86,17 @@ export function buildSuiteTable(
       ...suite.notes,
     ],
   };
+}
+
+/** A storm in which nothing works tests little, so a pass says how much room it has left. */
+function describeStorms(rows: readonly RowResult[]): string[] {
+  const { storms = [], verdict } = rows.find(({ isStorm }) => isStorm) ?? {};
+  if (storms.length === 0 || verdict === "failed") return [];
+  const faults = storms.reduce((sum, storm) => sum + storm.faults, 0);
+  const shares = storms.flatMap(({ servedPercent }) => servedPercent ?? []);
+  const range = [...new Set([Math.min(...shares), Math.max(...shares)])].join(" to ");
+  const served = shares.length === 0 ? "" : `, and clients were served for ${range}% of a storm's time`;
+  return [`${plural(storms.length, "storm")} had ${plural(faults, "fault")}${served}.`];
 }
 
 function describeBreaks(rows: readonly RowResult[]): string[] {

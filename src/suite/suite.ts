@@ -19,7 +19,7 @@ import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
-import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
+import type { IncidentOutcome, IncidentVerdict, StormFacts } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";
 
@@ -125,6 +125,8 @@ export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margi
   /** Why it cannot run, as a clause. */
   readonly obstacle?: string | undefined;
   readonly isUnused?: boolean | undefined;
+  /** Each timing is a storm. The row has no costs, and only a failure that no row has accepted makes it worse. */
+  readonly isStorm?: true;
   /** If its fault keeps an accepted length that has become too short: the length that it would get today, and the timer behind that. */
   readonly outgrown?: { readonly length: Micros; readonly longestTimer: string };
 }
@@ -160,6 +162,8 @@ export interface RowResult extends PlannedRow {
   readonly uncompared?: readonly string[];
   /** Of a red row that breaks single calls: a sentence about the break that gives its finding alone. */
   readonly culprit?: string | undefined;
+  /** Of storms: those that have run. */
+  readonly storms?: readonly StormFacts[];
   /** The work that any timing has lost or repeated. */
   readonly workCounts?: IncidentOutcome["workCounts"];
   /** Absent unless its timings have decided it: all of them, or those up to `failedAt`. */

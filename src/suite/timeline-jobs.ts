@@ -1,4 +1,6 @@
 // The jobs of a suite that repeat one timing with its records, to explain it and to draw it.
+import { mkdir } from "node:fs/promises";
+import type { FinishedRun } from "../lab/run/run-once.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
@@ -12,10 +14,26 @@ import type { Trace } from "../trace/trace.ts";
 import { isLossProven, type WorkCount } from "../results/work-counts.ts";
 import { leadsRulesOf } from "../lab/scenario/check-schema.ts";
 import { examine } from "../examine/examine.ts";
+import { explainRun } from "../examine/explain-run.ts";
 
 /** The options with which the runs of a job are interrupted. */
 export interface JobWatch {
   readonly signal: AbortSignal;
+}
+
+/**
+ * Removes the faults that the failure of a storm does not need, and writes the scenario into the folder if there is one.
+ *
+ * @returns the run of that scenario; `undefined` if the storm does not fail again.
+ */
+export type ShrinkStorm = (
+  written: LoadedScenario,
+  options: JobWatch & { readonly origin: LoadedScenario; readonly seed: string; readonly folder: string | undefined },
+) => Promise<FinishedRun | undefined>;
+
+export interface JobTools extends JobWatch {
+  /** The shrinker builds on this folder, so the command hands it in. Without it, a storm is explained whole. */
+  readonly shrinkStorm?: ShrinkStorm | undefined;
 }
 
 /** A timing as an ordinary scenario. */
@@ -30,6 +48,7 @@ export interface TimelineJob extends WrittenTiming {
     | { readonly reports: string; readonly name: string | undefined; readonly isBare: boolean }
     | undefined;
   readonly regression?: Regression | undefined;
+  readonly isStorm?: true | undefined;
   /** An entry of `checks` in YAML, which fails on the work that was lost or repeated. Its failure has the steps of one id. */
   readonly check?: string | undefined;
   /** The lost and repeated work that the timings of its row have shown. It needs no second proof. */
@@ -45,14 +64,19 @@ export interface ExplainedTiming {
 export async function writeTimeline(
   loaded: LoadedScenario,
   job: TimelineJob,
-  { signal }: JobWatch,
+  { signal, shrinkStorm }: JobTools,
 ): Promise<ExplainedTiming> {
   const { seed, output, regression, confirmedCounts } = job;
   const detail = { isForPage: output !== undefined, signal };
   const options = { ...detail, seed, keepTrace: true, purpose: "timeline", confirmedCounts } as const;
   const checked = withCheck(loaded, job);
   const confirmedRules = listProvenRules(checked, job);
-  const run = await examine({ ...options, scenario: checked, confirmedRules }, "explanation");
+  if (job.isStorm && output !== undefined) await mkdir(output.reports, { recursive: true });
+  const shrunk =
+    job.isStorm && (await shrinkStorm?.(checked, { origin: loaded, seed, folder: output?.reports, signal }));
+  const run = await (shrunk
+    ? explainRun(shrunk, detail)
+    : examine({ ...options, scenario: checked, confirmedRules }, "explanation"));
   const result = { ...run.result, ...(regression && { regression }) };
   // A replay of this seed compares nothing, and its page must not replace this one.
   const name = regression === undefined ? output?.name : `${output?.name ?? result.scenarioName}-worse`;

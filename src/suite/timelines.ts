@@ -7,11 +7,12 @@ function hasFailureToExplain({ exitCode, verdict, change, worseFailures }: RowRe
   return exitCode !== 0 && verdict === "failed" && (change !== "worse" || worseFailures !== undefined);
 }
 
-/** The first row of the table that shows all failures of this row, which may be the row itself. */
+/** The first row of the table that shows all failures of this row, which may be the row itself. A single fault tells more than a storm. */
 export function findFirstAlike(row: RowResult, rows: readonly RowResult[]): RowResult {
   const ids = row.worst?.failureIds;
   const showsAll = ({ worst }: RowResult): boolean => ids?.every((id) => worst?.failureIds?.includes(id)) === true;
-  return rows.find((other) => hasFailureToExplain(other) && showsAll(other)) ?? row;
+  const alike = rows.filter((other) => hasFailureToExplain(other) && showsAll(other));
+  return alike.find(({ isStorm }) => !isStorm) ?? alike[0] ?? row;
 }
 
 /** The rows that need a timeline of their own: the first row with each failure, and the worst row of each cause. */

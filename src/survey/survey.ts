@@ -135,6 +135,12 @@ export interface ServiceSurvey {
   readonly warnings: readonly string[];
 }
 
+/** The times in which a system reacts to a fault. They scale its storms. */
+export interface Scale {
+  readonly quickest: Micros;
+  readonly slowest: Micros;
+}
+
 export type SurveyWithCluster = Survey & { readonly cluster: ClusterSurvey };
 
 /** Facts from a run without generated faults, by which faults are aimed. Plain data. */
@@ -155,6 +161,8 @@ export interface Survey {
   readonly nodes: readonly NodeSurvey[];
   /** True if a node had the state `role=leader`. */
   readonly hasLeader: boolean;
+  /** Present once a further run has measured it. */
+  readonly scale?: Scale;
   /** Present if its members form a cluster. */
   readonly cluster?: ClusterSurvey;
   /** Present if a server has long-lived clients. */

@@ -92,7 +92,7 @@ describe("a random plan", () => {
 
   it("keeps to its budget", () => {
     for (let seed = 1; seed <= 15; seed++) {
-      const { faults } = drawPlan(template, String(seed), { downMax: 1 }).scenario;
+      const { faults } = drawPlan(template, String(seed), { budget: { downMax: 1 } }).scenario;
       const down = faults.filter(({ kind }) =>
         ["crash", "kill", "restart-loop", "slow", "pause", "disk-slow"].includes(kind),
       );

@@ -11,6 +11,7 @@ export type Purpose =
   | "timing"
   | "discovery"
   | "failover probe"
+  | "reaction probe"
   | "baseline"
   | "shared control"
   | "control"

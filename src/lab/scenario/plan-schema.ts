@@ -57,7 +57,7 @@ export function drawnKindsSchema(known: readonly { readonly kind: string }[]) {
     .describe("Kinds of generated faults; default all built-in kinds that a correct program survives.");
 }
 
-/** Random faults of a scenario. Its written faults remain. */
+/** The storms of a scenario. Its written faults remain. */
 export const planSchema = z.strictObject({
   kinds: drawnKindsSchema(ENGINE_FAULTS.all),
   targets: z
@@ -69,12 +69,12 @@ export const planSchema = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      `Targets for the faults, each a single node: a name, or one of ${SINGLE_ROLES.join(", ")}. By default, faults hit these roles and whole sides of the cluster.`,
+      `Targets for the faults, each a single node: a name, or one of ${SINGLE_ROLES.join(", ")}. By default, faults hit any node, any link and whole sides of the cluster.`,
     ),
   count: countSchema(1)
-    .prefault("1..10")
+    .optional()
     .describe(
-      "Number of faults, such as 3 or 1..5, or 0 for a plan that only has `vary`. Those that exceed `budget` are then dropped.",
+      "Number of faults, such as 3 or 1..5, or 0 for a plan that only has `vary`. Those that exceed `budget`, or find no node, are then dropped. By default each storm draws its density.",
     ),
   incidents: countSchema(0)
     .optional()
@@ -84,7 +84,7 @@ export const planSchema = z.strictObject({
   window: windowSchema
     .optional()
     .describe(
-      "Time in which the faults happen. By default they start at 2s, or while clients are active. They leave the last third of the run, at most 20s, for recovery.",
+      "Time in which the faults happen. By default they start at 2s, or while clients are active. They leave the last third of the run, at most 20s, for recovery. If neither `duration` nor a workload states an end, the storm chooses it.",
     ),
   stragglers: z
     .boolean()
@@ -94,9 +94,9 @@ export const planSchema = z.strictObject({
     ),
   budget: z
     .enum(BUDGETS)
-    .default("quorum-returns")
+    .optional()
     .describe(
-      "Limits the damage at any one time. minority-down keeps a majority of the nodes running. quorum-returns also keeps a majority connected for 10s in every 30s. none sets no limit.",
+      "Limits the damage at any one time. minority-down keeps a majority of the nodes running. quorum-returns also keeps a majority connected for 10s in every 30s. none sets no limit. Default: quorum-returns for built-in programs. For your own, only members that write no file end one at a time.",
     ),
   vary: z
     .record(z.string(), choicesSchema)

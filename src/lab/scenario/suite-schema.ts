@@ -10,6 +10,8 @@ export const DEFAULT_TIMINGS = 8;
 const TIMINGS_MAX = 1_000;
 /** The name of the row that the key `faults` makes. */
 export const WRITTEN_ROW = "written faults";
+/** The name of the first row of a table. */
+export const STORM_ROW = "storms";
 
 const patternsSchema = z.array(z.string().min(1), { error: "a list, such as [db is down, worker]" });
 const entriesSchema = z.array(z.record(z.string(), plainSchema), { error: "a list" });

@@ -47,10 +47,14 @@ export function judgesLateEffects(scenario: Scenario): boolean {
   return scenario.finally.length > 0 || scenario.expect.length > 0 || listsRuleOfLateEffects(scenario);
 }
 
-function listsRuleOfLateEffects({ checks, catalog }: Scenario): boolean {
+/** Final reads wait for late work by themselves, so a rule of the user's own needs no further time beside them. */
+function listsRuleOfLateEffects({ checks, catalog, workload }: Scenario): boolean {
+  const hasFinalReads = workload.length > 0 && workload.every(hasGenerator);
   return [checks]
     .flat()
-    .some((entry) => (typeof entry === "string" ? catalog.code.checker.has(entry) : "at-most-once" in entry));
+    .some((entry) =>
+      typeof entry === "string" ? !hasFinalReads && catalog.code.checker.has(entry) : "at-most-once" in entry,
+    );
 }
 
 /**

@@ -13,6 +13,7 @@ const LISTED_MAX = 40;
 const AIMS: Readonly<Partial<Record<Purpose, string>>> = {
   discovery: "to see which faults fit",
   "failover probe": "to see whether a leader is replaced, and how soon",
+  "reaction probe": "to see how long the faults of a storm must last",
   baseline: "to learn the usual work",
   "shared control": "to confirm the usual work",
   control: "to compare with a run without faults",

@@ -12,6 +12,7 @@ import type { EndedSuite } from "../../suite/tests.ts";
 import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { plural } from "../../text/words.ts";
 import { describeChecked } from "./checked.ts";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { formatProblems } from "./console-report.ts";
 import { formatIncidents, MARKS } from "./incident-lines.ts";
 import { joinParts, keepFirst, type Part } from "./line-budget.ts";
@@ -104,7 +105,10 @@ function formatHead({ scenario, rows }: SuiteResult): string[] {
   ];
 }
 
-function formatCommands({ title, run, state, reason, sameFailure }: SuiteIncident, { table }: EndedSuite): string[] {
+function formatCommands(
+  { title, run, state, reason, sameFailure }: SuiteIncident,
+  { table, explained }: EndedSuite,
+): string[] {
   if (run === undefined || state !== "failed") return [];
   if (sameFailure !== undefined) {
     const place = sameFailure.report === undefined ? "." : `: ${sameFailure.report}`;
@@ -118,8 +122,12 @@ function formatCommands({ title, run, state, reason, sameFailure }: SuiteInciden
   );
   const example = alike[0]?.run?.command;
   const others = `${plural(alike.length, "more row")} failed in the same way. Open the timeline of such a row by its seed:`;
+  const { source, scenario } = explained.find(({ seed }) => seed === run.seed) ?? {};
+  const { found, faults = [] } = (scenario ?? {}) as Partial<ScenarioInput>;
+  const shrunk = found && source && commandLine(`replay ${shellWord(source.path)}`);
   return [
     `  replay ${run.command}`,
+    ...(shrunk === undefined ? [] : [`  shrunk ${shrunk}  ${pc.dim(plural(faults.length, "fault"))}`]),
     ...(run.report === undefined ? [] : [`  report ${run.report}`]),
     ...(example === undefined ? [] : [`  ${others}`, `    ${example} --open`]),
   ];

@@ -26,7 +26,16 @@ export interface CallBreaks {
   readonly finished?: readonly string[];
 }
 
+export interface StormFacts {
+  /** The number of faults that had an effect. */
+  readonly faults: number;
+  /** Of the time in which clients waited for anything. Absent without clients. */
+  readonly servedPercent?: number;
+}
+
 export interface IncidentCost {
+  /** Of a storm, which has no other cost. */
+  readonly storm?: StormFacts;
   /** Of a row that breaks single calls. */
   readonly breaks?: CallBreaks;
   /** The attempts of `http` clients until the service was back to normal, and those that failed. Absent without such clients. */

@@ -9,7 +9,7 @@ import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } 
 import { ClusterMembers } from "./cluster-members.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter } from "../steering/fault-writer.ts";
-import { drawWorld, withMoreLoad } from "./cluster-load.ts";
+import { drawWorld, withMoreLoad } from "../../plans/cluster-load.ts";
 import { examine } from "../../examine/examine.ts";
 
 /** The cut comes after this much of the load, by when the leader shows. */

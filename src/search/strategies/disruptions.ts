@@ -11,7 +11,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatDuration } from "../../text/units.ts";
 import type { Disruption } from "../../plans/harshness.ts";
-import { findFamily } from "../../runner/faults/fault-family.ts";
+import { findFamily } from "../../plans/fault-family.ts";
 
 const OF_FAMILY: Readonly<Partial<Record<SearchFamily, Disruption>>> = {
   delays: "silence",

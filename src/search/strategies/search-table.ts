@@ -1,7 +1,7 @@
 // The strategies of a search. A seed goes to the first row that takes it.
 import { hashText } from "../../data/hash.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { SURVEY_SEED, type Survey } from "../../survey/survey.ts";
+import { SURVEY_SEED, type Survey, type SurveyWithCluster } from "../../survey/survey.ts";
 import type { Strategy } from "../../runner/failures/trial.ts";
 import { searchFirstStart, skipsSnapshot } from "./first-start.ts";
 import { ClusterSearch } from "./nemesis/cluster-search.ts";
@@ -9,7 +9,7 @@ import type { ListSurvey } from "../../races/pair-model.ts";
 import { takesSeed } from "./pairs/pair-seeds.ts";
 import type { Budget } from "../../plans/budget.ts";
 import { trySeed, type SearchStrategy } from "./seed.ts";
-import { assignRun, NEMESIS_SHARES, RANDOM_INCIDENTS_FROM } from "./shares.ts";
+import { assignRun, NEMESIS_SHARES, RANDOM_INCIDENTS_FROM, skipStorms, RUNS_BEFORE_STORMS } from "./shares.ts";
 import { parseSeed } from "./sites/families.ts";
 import { SiteSearch } from "./sites/site-search.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
@@ -18,6 +18,7 @@ import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 import { IncidentSearch } from "./incidents/incident-search.ts";
 import { listOpeningRuns, parseIncidentSeed } from "./incidents/incident-seeds.ts";
 import type { WorkCount } from "../../results/work-counts.ts";
+import { StormSearch } from "./storms.ts";
 
 export interface Search {
   readonly loaded: LoadedScenario;
@@ -37,6 +38,7 @@ interface NumberedSeed {
   readonly seed: string;
   /** True if it is in the share of the nemesis. */
   readonly isNemesis: boolean;
+  readonly isStorm?: true;
   /** Its number within its share; absent if the nemesis has none. */
   readonly number?: number;
 }
@@ -51,6 +53,7 @@ interface StrategyRow {
 // prettier-ignore
 const STRATEGIES: readonly StrategyRow[] = [
   { name: "pairs",       takes: ({ seed }, { list }) => list !== undefined && takesSeed(list, seed),               create: searchPairs },
+  { name: "storms",      takes: ({ isStorm }) => isStorm === true,                                                 create: searchStorms },
   { name: "nemesis",     takes: ({ isNemesis }) => isNemesis,                                                      create: (search) => searchCluster(search) as ClusterSearch },
   { name: "incidents",   takes: takesIncidents,                                                                    create: ({ incidents }) => incidents },
   { name: "first start", takes: ({ seed }, { loaded }) => loaded.scenario.snapshot === true && skipsSnapshot(seed), create: ({ loaded, budget }) => searchFirstStart(loaded, budget) },
@@ -66,7 +69,9 @@ export function createSearch(given: Search): Strategy {
     const isNamed = seed === SURVEY_SEED || (parseIncidentSeed(seed) ?? parseTimingSeed(seed)) !== undefined;
     if (cluster === undefined || !hasTactics || isNamed) return { seed, isNemesis: false };
     const number = parseSeed(seed).number ?? hashText(seed)[0] >>> 0;
-    return { seed, ...assignRun(number, NEMESIS_SHARES[cluster.standing]) };
+    const other = cluster.standing === "subject" ? skipStorms(number) : number;
+    if (other === undefined) return { seed, isNemesis: false, isStorm: true };
+    return { seed, ...assignRun(other, NEMESIS_SHARES[cluster.standing]) };
   };
   const created = new Map<string, ReturnType<StrategyRow["create"]>>();
   /** The lost and repeated work that earlier runs have shown. It needs no second control, nor the whole wait. */
@@ -100,14 +105,18 @@ export function countOpeningRuns(search: Search): number {
   const named = ofIncidents.filter((seed) => typeof seed === "string").length;
   const rows = survey.cluster?.standing === "subject" ? (searchCluster(search)?.rows.length ?? 0) : 0;
   const { opening, runs, of } = NEMESIS_SHARES.subject;
-  const numbered =
-    rows === 0 ? RANDOM_INCIDENTS_FROM : rows + Math.ceil(Math.max(0, rows - opening) / runs) * (of - runs);
+  const others = rows + Math.ceil(Math.max(0, rows - opening) / runs) * (of - runs);
+  const numbered = rows === 0 ? RANDOM_INCIDENTS_FROM : others + Math.max(0, others - RUNS_BEFORE_STORMS);
   return Math.max(ofIncidents.length, named + numbered);
 }
 
 function searchCluster({ loaded, survey, budget }: Search): ClusterSearch | undefined {
   const { cluster } = survey;
   return cluster && new ClusterSearch(loaded, { ...survey, cluster }, budget);
+}
+
+function searchStorms({ loaded, survey, budget }: Search): SearchStrategy {
+  return new StormSearch(loaded, survey as SurveyWithCluster, budget);
 }
 
 async function searchPairs({ loaded, list }: Search): Promise<SearchStrategy> {

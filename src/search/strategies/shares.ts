@@ -97,6 +97,21 @@ export function indexInShare(run: number, { everyNthRun }: Share): number {
   return Math.floor(run / everyNthRun);
 }
 
+/** A tactic finds its bug in one run, where storms need several. So the first few tactics come before any storm. */
+export const RUNS_BEFORE_STORMS = 10;
+
+/**
+ * Gives every second run of a cluster under test to a storm.
+ *
+ * @param run  The number of its seed, from 1.
+ * @returns its number among the other runs; `undefined` for a storm.
+ */
+export function skipStorms(run: number): number | undefined {
+  const later = run - RUNS_BEFORE_STORMS;
+  if (later <= 0) return run;
+  return later % 2 === 1 ? undefined : RUNS_BEFORE_STORMS + later / 2;
+}
+
 /** The runs of the nemesis: the first `opening` seeds, and then `runs` of every `of`. The search at sites has the others. */
 export interface NemesisShare {
   readonly opening: number;

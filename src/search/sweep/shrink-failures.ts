@@ -13,7 +13,7 @@ import { judgeSeed } from "./judge-seed.ts";
 import { NON_DETERMINISTIC } from "../../runner/failures/judges.ts";
 import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "../shrink/finding.ts";
 import { compareFamilies } from "../strategies/sites/families.ts";
-import { findFamily } from "../../runner/faults/fault-family.ts";
+import { findFamily } from "../../plans/fault-family.ts";
 import type { SweepResult } from "./result.ts";
 import { createJudge, findStrategy, type SweepSource } from "./run-batch.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";

@@ -25,6 +25,8 @@ import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
 import { listVariants } from "../../plans/matrix-variants.ts";
+import { measureScale } from "../../examine/reactions.ts";
+import { hasProjectNodes } from "../../survey/fault-permissions.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -143,6 +145,8 @@ async function prepareSearches(
     const { known = [], lengths } = accepted[index] ?? {};
     const { survey: faultless, unsited, result } = await surveyScenario(loaded);
     let survey = await measureFailover(loaded, faultless);
+    const hasStorms = survey.cluster?.standing === "subject" || loaded.scenario.plan !== undefined;
+    if (hasStorms && hasProjectNodes(loaded.scenario)) survey = await measureScale(loaded, survey);
     if (seeds.includes("incident")) survey = await withIncidentSurvey(loaded, survey);
     lists.push(await findListSurvey(loaded));
     costs.push(START_COST + result.counts.records);

@@ -9,6 +9,7 @@ import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
 import { listIncidentNames, listIncidents } from "./list/list-incidents.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
+import { createStormIncident } from "./storms.ts";
 
 /** The lengths to use in place of the derived ones, by the names of incidents. */
 export type Lengths = ReadonlyMap<
@@ -20,10 +21,11 @@ export type Lengths = ReadonlyMap<
 export function chooseIncidents(base: IncidentBase, lengths: Lengths = new Map()): Incident[] {
   const { only = ["*"], skip = [], add = [] } = readIncidentChoice(base.loaded.scenario);
   const { obstacle } = base;
-  const builtIn = listIncidents(base);
+  const aimed = listIncidents(base);
+  const builtIn = [createStormIncident(base), ...aimed];
   const added = add.map((own) => createOwn(own, base));
   // A scenario with an obstacle may not have shown all its work.
-  if (obstacle === undefined && builtIn.length > 0) checkPatterns(base, [...builtIn, ...added]);
+  if (obstacle === undefined && aimed.length > 0) checkPatterns(base, [...builtIn, ...added]);
   const isChosen = (incident: Incident): boolean =>
     only.some((pattern) => matches(incident, pattern)) &&
     !skip.some((pattern) => matches(incident, pattern)) &&
@@ -44,9 +46,9 @@ function chooseLengths(incident: Incident, lengths: Lengths): Pick<Incident, "le
   return length === undefined ? { length: incident.length, lengthMax: incident.lengthMax } : { length, lengthMax };
 }
 
-/** A search breaks single calls at injection points of its own. */
+/** A search breaks single calls at injection points of its own, and has storms of its own. */
 export function chooseSearchedIncidents(base: IncidentBase, lengths?: Lengths): Incident[] {
-  return chooseIncidents(base, lengths).filter(({ ways }) => ways === undefined);
+  return chooseIncidents(base, lengths).filter(({ ways, isStorm }) => (ways ?? isStorm) === undefined);
 }
 
 function createOwn(own: OwnIncident, { template }: IncidentBase): Incident {

@@ -4,7 +4,7 @@ import type { RunHooks } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
 import { listTestedFaults } from "../../lab/scenario/start-order.ts";
-import { recheck, withoutPlan } from "../../plans/generate-plan.ts";
+import { recheck, withoutPlan, addValidFaults } from "../../plans/generate-plan.ts";
 import { withTimeToSettle } from "../../plans/settling.ts";
 import { judgesLateEffects } from "../../lab/scenario/timeline.ts";
 import { readOwnCalls } from "../../service/regular/own-calls.ts";
@@ -16,7 +16,7 @@ import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { IncidentCost } from "../../runner/failures/incident-outcome.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
-import { findFamily } from "../../runner/faults/fault-family.ts";
+import { findFamily } from "../../plans/fault-family.ts";
 import { ActivityWatch, type Evidence } from "./evidence.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
@@ -37,6 +37,8 @@ import { createFollower } from "../../examine/runs/following.ts";
 import { failsOver } from "../../service/serving/fails-over.ts";
 import { examine } from "../../examine/examine.ts";
 import { openRelatedRuns } from "../../examine/runs/related-runs.ts";
+import { drawTiming, ServiceWatch } from "./storms.ts";
+import { withSettledDisks } from "../../plans/variations.ts";
 
 /** An outage is measured from the first probe that fails, and a fault may end before the last one does. */
 const MEASURING: Micros = 1_000_000;
@@ -67,6 +69,8 @@ export async function playTiming(
 ): Promise<IncidentRun> {
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
+    if (incident.isStorm)
+      return playIncidents(base, [{ incident, delay: 0, site: undefined, phase: "before" }], options);
     const aim = aimTiming(fixLength(incident, timing), timing, { work, window: base.survey.window });
     const watch = timing === 1 ? incident.watch : undefined;
     return playIncidents(base, [{ ...aim, timing, watch }], options);
@@ -96,17 +100,22 @@ export async function playWritten(loaded: LoadedScenario, options: TrialOptions)
   };
 }
 
-/** @param aims  One incident, or several built-in ones that do not hit the start-up. */
+/** @param given  One incident, or several built-in ones that do not hit the start-up. */
 export async function playIncidents(
   base: IncidentBase,
-  aims: readonly [Aim, ...Aim[]],
+  given: readonly [Aim, ...Aim[]],
   options: RunOptions,
 ): Promise<IncidentRun> {
   const { template, survey } = base;
   const usual = await readUsual(base, options);
-  const [{ incident, delay }] = aims;
-  const start = survey.window[0] + PROOF_MIN / 2 + findGapMax(usual.work) + delay;
-  const unwatched = withListedFaults(base, prepare(base, aims), { incident, start });
+  const [first] = given;
+  const start = survey.window[0] + PROOF_MIN / 2 + findGapMax(usual.work) + first.delay;
+  const storm = first.incident.isStorm && (await drawTiming(base, first.incident, { seed: options.seed, start }));
+  const { incident } = storm ?? first;
+  const aims: typeof given = storm ? [{ ...first, incident }] : given;
+  const prepared = withListedFaults(base, prepare(base, aims), { incident, start });
+  const unwatched = storm ? addValidFaults(prepared, storm.drafts) : prepared;
+  const service = storm && new ServiceWatch(storm.window);
   const open = withLaterSteps(withProbes(unwatched, survey));
   const listed = open.input.faults?.slice(template.scenario.faults.length) ?? [];
   const listedIds = listed.map(({ id = "" }) => id);
@@ -115,7 +124,7 @@ export async function playIncidents(
     survey,
     aims,
     listedIds,
-    listedAt: start,
+    listedAt: storm?.window[0] ?? start,
     ...usual,
     lease: findLease(base),
   };
@@ -153,6 +162,7 @@ export async function playIncidents(
     ...(follower === undefined ? [] : [follower.extension]),
     recorder.extension,
     activity.extension,
+    ...(service === undefined ? [] : [service.extension]),
     ...(options.extensions ?? []),
   ];
   const run = await examine({ scenario: open, purpose: "timing", ...options, extensions });
@@ -169,7 +179,9 @@ export async function playIncidents(
     trial: { ...run, family, written },
     faultIds,
     evidence,
-    cost,
+    cost: service
+      ? { ...cost, storm: service.read(run.result.faults.filter(({ touched }) => touched > 0).length) }
+      : cost,
     doubt,
     chart: recorder.draw(run.result, endedAt),
   };
@@ -197,11 +209,14 @@ function prepare(base: IncidentBase, aims: readonly Aim[]): LoadedScenario {
   const disruption = { outage, endsProcesses: true, overrun: 0, moreLoad: 0 };
   const settling = withTimeToSettle(template, base.survey, disruption);
   // The player waits for the recovery itself, but not for a single job that is tried again much later.
-  const input = judgesLateEffects(template.scenario)
+  const waiting = judgesLateEffects(template.scenario)
     ? settling
     : { ...settling, explore: { ...template.input.explore } };
+  const isStorm = aims.some(({ incident }) => incident.isStorm);
+  const input = isStorm ? withSettledDisks(waiting, base.survey) : waiting;
   // To exit if the first connection fails is a usual design, which relies on a supervisor.
-  const hitsStartUp = aims.some(({ incident }) => incident.position === "first" || incident.restartsUsers === true);
+  const hitsStartUp =
+    isStorm || aims.some(({ incident }) => incident.position === "first" || incident.restartsUsers === true);
   const nodes = input.nodes.map((group, index) => ({
     ...group,
     ...(hitsStartUp && group.restart === "and-report" && { restart: "on-failure" as const }),
@@ -229,8 +244,8 @@ function withListedFaults(
   const listed = drafts.map((draft, i) =>
     own ? startAt(draft, start) : { id: `start-up-${i + 1}`, ...draft, optional: true },
   );
-  // Beside written faults, the limits were meant for those.
-  const hasLimits = incidents !== undefined && listTestedFaults(loaded.input).length === 0;
+  // Beside written faults, the limits were meant for those. No limit was meant for a storm.
+  const hasLimits = incidents !== undefined && !incident.isStorm && listTestedFaults(loaded.input).length === 0;
   const limits = loaded.input.expect?.filter(({ metric }) => hasLimits && metric !== undefined) ?? [];
   return recheck(prepared, {
     ...input,

@@ -109,6 +109,8 @@ export interface Incident {
   readonly remedies?: readonly IncidentRemedies[];
   /** The reason why a team may never meet it, as a clause. */
   readonly unless?: string | undefined;
+  /** Each timing draws its faults as a storm. See `storms.ts`. */
+  readonly isStorm?: true;
   /** Of an incident that the scenario adds: its entry there. */
   readonly own?: OwnIncident;
 }

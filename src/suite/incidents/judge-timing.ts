@@ -79,6 +79,7 @@ export function judgeTiming(
     ...(workCounts && { workCounts }),
     ...(chart && { chart }),
   };
+  if (cost.storm !== undefined) return { ...verdict, ...(advice.length > 0 && { advice }), storm: cost.storm, seed };
   return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
 }
 

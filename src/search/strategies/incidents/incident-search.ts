@@ -5,7 +5,7 @@ import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import { trySeed, type SearchStrategy } from "../seed.ts";
 import { COMBINED_INCIDENTS, isInShare, SHARES, RANDOM_INCIDENTS_FROM } from "../shares.ts";
 import { parseSeed } from "../sites/families.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { SiteSearch } from "../sites/site-search.ts";
 import { chooseSearchedIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
 import type { IncidentBase } from "../../../suite/incidents/incident-base.ts";

@@ -7,10 +7,10 @@ import { workloadsEnd } from "../../../lab/scenario/timeline.ts";
 import { countVoters, resolveBudget, type Budget } from "../../../plans/budget.ts";
 import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../plans/generate-plan.ts";
 import type { ClusterSurvey, SurveyWithCluster } from "../../../survey/survey.ts";
-import { findFamily } from "../../../runner/faults/fault-family.ts";
+import { findFamily } from "../../../plans/fault-family.ts";
 import { AFTER_DOUBT } from "../sites/fault-lengths.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { isInShare, NEMESIS_SHARES, SHARES } from "../shares.ts";
 import { withSettledDisks, type SearchedScenario } from "../../../plans/variations.ts";
 import { hasCrashed } from "../../../examine/failure/signatures.ts";
@@ -31,9 +31,10 @@ import {
   withFaults,
   withFaultsAndMoreLoad,
   withMoreLoad,
-} from "../../../runner/faults/cluster-load.ts";
+} from "../../../plans/cluster-load.ts";
 import type { RunResult } from "../../../results/result.ts";
 import { examine } from "../../../examine/examine.ts";
+import { hasProjectNodes } from "../../../survey/fault-permissions.ts";
 
 const SECOND: Micros = 1_000_000;
 /** Stands in for the failover of a cluster that has none: the usual time limit of a call between members. */
@@ -182,7 +183,11 @@ export class ClusterSearch implements SearchStrategy {
     const own = drawVariations(template, seed);
     const { faultKinds } = own.scenario.catalog;
     const written = own.input.faults ?? [];
-    const drawn = drawPlan(own, seed, this.#budget, this.#survey).input.faults?.slice(written.length) ?? [];
+    const drawn =
+      drawPlan(own, seed, {
+        budget: this.#budget,
+        survey: hasProjectNodes(own.scenario) ? this.#survey : undefined,
+      }).input.faults?.slice(written.length) ?? [];
     const ofServices = drawn.filter(({ kind }) => faultKinds.find(kind)?.program !== undefined);
     return recheck(own, { ...own.input, faults: [...written, ...ofServices] });
   }
@@ -289,7 +294,7 @@ export class ClusterSearch implements SearchStrategy {
     const { plan } = scenario;
     if (this.#budget !== undefined) return this.#budget.downMax;
     if (plan === undefined || (plan.incidents?.max ?? 0) > 0) return Infinity;
-    return resolveBudget(plan.budget, countVoters(scenario)).downMax;
+    return resolveBudget(plan.budget ?? "quorum-returns", countVoters(scenario)).downMax;
   }
 
   async #attack({ loaded, options, load, doubtsStall }: Attack, runOptions: TrialOptions): Promise<NemesisTrial> {

@@ -1,6 +1,6 @@
 // Tactics against the way in which a store keeps its files. Each has runs of its own, so that no other fault hides what the disk did.
 import type { Scenario } from "../../../lab/scenario/model.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { nameNodes, type Aim, type FaultDefinition, type Fields } from "./faults.ts";
 import type { MoveChoices, Tactic } from "./tactic.ts";
 

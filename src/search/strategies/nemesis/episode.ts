@@ -2,7 +2,7 @@
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { CHANCES_PPM } from "../shares.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import type { MoveFault } from "./faults.ts";
 import type { Length, Tactic, Trigger, Victim } from "./tactic.ts";
 

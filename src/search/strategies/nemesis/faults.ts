@@ -8,7 +8,7 @@ import type { Scenario } from "../../../lab/scenario/model.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
 import { PARTITION } from "../../../runner/faults/cluster-members.ts";
 import type { SearchAction } from "../../../runner/faults/actions.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";
 
 /** The nodes and times of one move. */

@@ -1,6 +1,6 @@
 // Tactics against a replicated log. Each follows a published bug, which random faults seldom reach.
 import type { Micros } from "../../../trace/record.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { BURST_AND_QUIET, listLinks, WRITE_BURST, type Aim, type DrawnFault, type FaultDefinition } from "./faults.ts";
 import type { MoveChoices, Tactic } from "./tactic.ts";
 

@@ -3,7 +3,7 @@ import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { ClusterMembers } from "../../../runner/faults/cluster-members.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { findDefinition, shuffle, type MoveFault } from "./faults.ts";
 import type { Victim } from "./tactic.ts";
 

@@ -17,7 +17,7 @@ import { formatDuration } from "../../../text/units.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";
 import { findDefinition, nameNodes, shuffle, split } from "./faults.ts";
 import { countMinority, Outages, type Members } from "./members.ts";

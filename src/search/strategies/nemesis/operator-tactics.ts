@@ -7,7 +7,7 @@ import { fillNode } from "../../../lab/stack/operator/node-words.ts";
 import type { Plain } from "../../../data/plain.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../text/units.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { listLinks, nameNodes, shuffle } from "./faults.ts";
 import type { Aim, DrawnFault, FaultDefinition, Fields, MoveFault } from "./faults.ts";
 import type { MoveChoices, Tactic } from "./tactic.ts";

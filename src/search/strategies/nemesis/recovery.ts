@@ -18,7 +18,7 @@ import { ClusterWatch } from "../../../runner/faults/cluster-watch.ts";
 import type { NamedFault } from "../../../runner/steering/fault-writer.ts";
 import { split } from "./faults.ts";
 import { RECOVERY_WAIT, type Stall } from "./nemesis.ts";
-import { withFaultsAndMoreLoad } from "../../../runner/faults/cluster-load.ts";
+import { withFaultsAndMoreLoad } from "../../../plans/cluster-load.ts";
 import { examine } from "../../../examine/examine.ts";
 
 const RECOVERY_MIN: Micros = 30_000_000;

@@ -6,7 +6,7 @@ import { formatDuration } from "../../../text/units.ts";
 import { outlast } from "../../../runner/faults/outlast.ts";
 import { isOvertaking, type SearchAction } from "../../../runner/faults/actions.ts";
 import type { RunStrategy } from "./run-strategy.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";
 
 const MS: Micros = 1_000;

@@ -13,7 +13,7 @@ import type { Steering } from "../../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../../lab/scenario/model.ts";
 import type { SearchAction } from "../../../runner/faults/actions.ts";
 import { isAtHolder, type NextFault, type RunStrategy } from "./run-strategy.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import { drawStrength } from "./fault-lengths.ts";
 import type { SearchSpace } from "./search-space.ts";
 import type { ActionLimits } from "../../../runner/faults/action-limits.ts";

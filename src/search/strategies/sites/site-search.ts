@@ -2,7 +2,7 @@
 import { Rng } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Budget } from "../../../plans/budget.ts";
-import { isServiceStack } from "../../../survey/fault-permissions.ts";
+import { isServiceStack, hasProjectNodes } from "../../../survey/fault-permissions.ts";
 import { recheck, withoutPlan, withoutWrittenFaults } from "../../../plans/generate-plan.ts";
 import { withTimeToSettle } from "../../../plans/settling.ts";
 import type { Survey } from "../../../survey/survey.ts";
@@ -159,7 +159,9 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
       import("../../../plans/variation.ts"),
     ]);
     const own = drawVariations(template, seed);
-    const base = isPlanned ? drawPlan(own, seed, this.#budget, survey) : withoutPlan(own);
+    const base = isPlanned
+      ? drawPlan(own, seed, { budget: this.#budget, survey: hasProjectNodes(own.scenario) ? survey : undefined })
+      : withoutPlan(own);
     return { base, limits: new ActionLimits(own.scenario, survey), hasPlan: isPlanned };
   }
 

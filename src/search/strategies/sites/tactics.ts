@@ -10,7 +10,7 @@ import type { FamilyRun } from "./families.ts";
 import { drawLongestPause, drawLongFault, type LongFault } from "./fault-lengths.ts";
 import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
 import type { NextFault, RunStrategy } from "./run-strategy.ts";
-import { pick } from "../../../runner/faults/pick.ts";
+import { pick } from "../../../plans/pick.ts";
 import type { FaultTarget, SearchSpace } from "./search-space.ts";
 import { CHANCES_PPM, FAVOURED_IN_MIXES, indexInShare, isInShare, SHARES, type Share } from "../shares.ts";
 

@@ -19,6 +19,7 @@ import { CLIENTS_ROW, listServiceRows, SERVICE_NAMES } from "./service-rows.ts";
 import { listSplitRows, SPLIT_NAMES } from "./split-rows.ts";
 import { Subjects, type Dependency, type Service, type SurveyedSubject } from "./subjects.ts";
 import { CALL_NAMES, listCallRows } from "./call-rows.ts";
+import { STORM_ROW } from "../../../lab/scenario/suite-schema.ts";
 
 const CLOCK_STEP: Micros = 1_000_000;
 
@@ -77,6 +78,7 @@ export function listIncidentNames(packs: readonly Pack[]): string[] {
   const ofPacks = packs.flatMap(({ incidents = [] }) => incidents);
   const rows = [...CLUSTER_ROWS, ...DEPENDENCY_ROWS, CONTROLLER_ROW, ...ofPacks, CLIENTS_ROW];
   return [
+    STORM_ROW,
     ...rows.map(({ name }) => name),
     ...MEMBER_NAMES,
     ...SERVICE_NAMES,

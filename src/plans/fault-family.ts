@@ -1,6 +1,6 @@
-import type { FaultInput } from "../../lab/scenario/model.ts";
-import type { SearchFamily } from "../../sim/faults/actions.ts";
-import type { FaultKinds } from "../../sim/faults/registry.ts";
+import type { FaultInput } from "../lab/scenario/model.ts";
+import type { SearchFamily } from "../sim/faults/actions.ts";
+import type { FaultKinds } from "../sim/faults/registry.ts";
 
 const FAMILY_OF_KIND: Readonly<Record<string, SearchFamily>> = {
   hold: "delays",

@@ -1,18 +1,18 @@
 // Changes to a scenario that come with the nemesis: a longer load, and other numbers of clients, operations and keys.
-import type { RngStream } from "../../sim/kernel/rng.ts";
-import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../text/units.ts";
-import { findWorkload } from "../../lab/pack/lookups.ts";
-import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
-import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
-import { endsWithWorkloads, hasGenerator, judgesLateEffects, workloadUntil } from "../../lab/scenario/timeline.ts";
-import { recheck, withoutPlan } from "../../plans/generate-plan.ts";
-import { measureDisruption, withTimeToSettle } from "../../plans/settling.ts";
-import type { Survey, ClusterSurvey } from "../../survey/survey.ts";
+import type { RngStream } from "../sim/kernel/rng.ts";
+import type { Micros } from "../trace/record.ts";
+import { formatDuration } from "../text/units.ts";
+import { findWorkload } from "../lab/pack/lookups.ts";
+import type { FaultInput, LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import { chooseAuditedLoad } from "../lab/run/audited-load.ts";
+import type { WorkloadSpec } from "../lab/scenario/nodes.ts";
+import { endsWithWorkloads, hasGenerator, judgesLateEffects, workloadUntil } from "../lab/scenario/timeline.ts";
+import { recheck, withoutPlan } from "./generate-plan.ts";
+import { measureDisruption, withTimeToSettle } from "./settling.ts";
+import type { Survey, ClusterSurvey } from "../survey/survey.ts";
 import { pick } from "./pick.ts";
-import { withSettledDisks, withWindow } from "../../plans/variations.ts";
-import { canEndLoad } from "../../survey/load-end.ts";
+import { withSettledDisks, withWindow } from "./variations.ts";
+import { canEndLoad } from "../survey/load-end.ts";
 
 /** Operations in a second. Below the first value, a fault seldom meets a write. */
 const RATE_MIN = 30;

@@ -1,0 +1,97 @@
+// Measures the scale of time for a scenario's storms. One run cuts all members off from each other, so that every failure detector
+// fires, and notes when a member first does something new. No leader is assumed, and the clients' own timeouts play no part.
+import type { Steering } from "../lab/run/extension.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import { checkScenario } from "../lab/scenario/validate.ts";
+import { withoutPlan, withoutWrittenFaults } from "../plans/generate-plan.ts";
+import { listStartOrder } from "../lab/scenario/start-order.ts";
+import { SURVEY_SEED, type Scale, type Survey } from "../survey/survey.ts";
+import { formatDuration } from "../text/units.ts";
+import type { Micros } from "../trace/record.ts";
+import { maskNumbers } from "./failure/failure.ts";
+import { ONE_SIMULATION } from "./run-spec.ts";
+import { startRun } from "./runs/runs.ts";
+
+const SECOND: Micros = 1_000_000;
+/** The time in which the members show their usual steps, before the cut. */
+const CALM: Micros = 3 * SECOND;
+/** Redis Sentinel waits for 30 s, and a Kafka consumer's session is 45 s. */
+const CUT: Micros = 48 * SECOND;
+/** What comes sooner after the cut was under way before it. */
+const REACTION_MIN: Micros = 100_000;
+/** For a system that shows neither a reaction nor a timer. */
+const UNKNOWN: Scale = { quickest: SECOND, slowest: 5 * SECOND };
+/** A longer timer is more likely the period of a job than a lease or a timeout. */
+const TIMER_MAX: Micros = 60 * SECOND;
+
+/** These keys would end the load of the probe, its cut or the run at other times. */
+const KEYS_OF_THE_END = ["finally", "expect", "promises", "incidents", "explore"];
+
+const measured = new WeakMap<Survey, Promise<Survey>>();
+
+/** Adds the scale to a survey, once. */
+export function measureScale(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
+  return measured.getOrInsertComputed(survey, async () => ({
+    ...survey,
+    scale: survey.scale ?? chooseScale(await listReactions(loaded, survey), survey),
+  }));
+}
+
+/** A session that ends in silence shows no step, but its timer or its lock is known. */
+function chooseScale(reactions: readonly Micros[], { durations, nodes }: Survey): Scale {
+  const waits = [...durations, ...nodes.map(({ lockMs = 0 }) => lockMs * 1_000)].filter((time) => time <= TIMER_MAX);
+  const quickest = roundUp(reactions[0] ?? UNKNOWN.quickest);
+  return { quickest, slowest: roundUp(Math.max(quickest, UNKNOWN.slowest, ...reactions, ...waits)) };
+}
+
+/** To 1, 1.5, 2, 3, 5 or 7 times a power of ten, so that a slightly different run gives the same storms. */
+function roundUp(time: Micros): Micros {
+  for (let unit = REACTION_MIN; ; unit *= 10) {
+    const step = [1, 1.5, 2, 3, 5, 7].find((factor) => factor * unit >= time);
+    if (step !== undefined) return step * unit;
+  }
+}
+
+/** @returns the times from the cut to each new kind of step, in their order. */
+async function listReactions(loaded: LoadedScenario, { window, nodes }: Survey): Promise<Micros[]> {
+  const members = nodes.flatMap(({ id, isOneOff }) => (isOneOff ? [] : id));
+  const cutAt = Math.ceil(window[0] / SECOND) * SECOND + CALM;
+  const probe = members.length < 2 ? undefined : createProbe(loaded, { members, cutAt });
+  if (probe === undefined) return [];
+  let reactions: Micros[] = [];
+  const connect = ({ cluster, faults }: Steering): void => {
+    const seen = new Set<string>();
+    reactions = [];
+    faults.observe(({ type, from, to, kind, operation }) => {
+      if (!members.includes(from) || !members.includes(to)) return;
+      const step = `${from} ${maskNumbers(type === "print" ? operation : kind)}`;
+      const elapsed = cluster.kernel.now - cutAt;
+      if (!seen.has(step) && elapsed >= REACTION_MIN) reactions.push(elapsed);
+      seen.add(step);
+    });
+  };
+  const extensions = [() => ({ addsFaults: true, connect })];
+  await startRun(probe, { ...ONE_SIMULATION, purpose: "reaction probe", seed: SURVEY_SEED, strict: false, extensions });
+  return reactions;
+}
+
+/** Its clients stop soon after the cut, since the members' reactions need no load. */
+function createProbe(
+  loaded: LoadedScenario,
+  { members, cutAt }: { readonly members: readonly string[]; readonly cutAt: Micros },
+): LoadedScenario | undefined {
+  const { input, scenario } = withoutPlan(withoutWrittenFaults(loaded));
+  const rest = Object.fromEntries(Object.entries(input).filter(([key]) => !KEYS_OF_THE_END.includes(key)));
+  const groups = members.map((id) => [id]);
+  const cut = { kind: "partition", shape: "split", groups, at: formatDuration(cutAt), optional: true };
+  const workload = input.workload?.map((entry) =>
+    entry.run === undefined ? { ...entry, until: formatDuration(CALM + SECOND) } : entry,
+  );
+  const probe = {
+    ...rest,
+    ...(workload && { workload }),
+    faults: [...listStartOrder(input), { ...cut, until: formatDuration(cutAt + CUT) }],
+    duration: formatDuration(cutAt + CUT + SECOND),
+  } as ScenarioInput;
+  return checkScenario(probe, scenario.catalog).loaded;
+}

@@ -1,0 +1,258 @@
+// A *storm* is one run with many overlapping faults on any node and link. This is the only generator of random faults: plans, the first
+// row of a table and `explore` all use it. It needs the nodes, the permitted faults and a scale of time, and knows nothing else of a system.
+//
+// An example. Three brokers declare each other dead after 9 s. One seed draws:
+//
+//   pace      7 s, so the storm lasts 120 s
+//   climate   up to 150 ms of jitter on all links, and 20 ms more for each sync
+//   kinds     partition, kill and skew; the other kinds stay off in this storm
+//   faults    about one every 8 s, at most three at a time, from 40 ms to 30 s long, with a calm now and then
+//
+// A few kinds in each run find more than a little of every kind (Groce et al. 2012, "Swarm Testing"). The climate makes messages overtake
+// each other, which most bugs of a protocol need.
+import * as fc from "fast-check";
+import { xorshift128plus } from "pure-rand/generator/xorshift128plus";
+import { hashText } from "../../data/hash.ts";
+import { lasting, type Draft, type Drafted } from "../../lab/pack/incident.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import type { Effect } from "../../sim/faults/drawing.ts";
+import type { GeneratedKind } from "../../sim/faults/fault.ts";
+import { Rng, type RngStream } from "../../sim/kernel/rng.ts";
+import type { Scale, Survey } from "../../survey/survey.ts";
+import { formatDuration } from "../../text/units.ts";
+import type { Micros } from "../../trace/record.ts";
+import { fitsBudget, type Budget, resolveBudget, countVoters } from "../budget.ts";
+import { drawing, findGeneratedKind } from "../generated-kinds.ts";
+import { pick } from "../pick.ts";
+import { drawPace, drawSpread, findStormLength, MS } from "./scale.ts";
+import { Victims } from "./victims.ts";
+
+/** These take a node or a link away, so that the others must react. They are on more often, and get most faults of their storms. */
+const MAIN_KINDS: Readonly<Record<string, { readonly onPpm: number; readonly weight: number }>> = {
+  partition: { onPpm: 800_000, weight: 6 },
+  crash: { onPpm: 550_000, weight: 3 },
+  kill: { onPpm: 450_000, weight: 3 },
+  pause: { onPpm: 400_000, weight: 2 },
+};
+/** The other kinds that are on in an average storm. */
+const FURTHER_KINDS = 2.5;
+
+const CHANCES_PPM = {
+  /** A fault is too short for any reaction, as a restart by a supervisor is. */
+  brief: 300_000,
+  /** A fault outlasts the slowest reaction, if the storm has room for that. */
+  long: 150_000,
+  /** A calm follows a fault, in which the system can make progress. */
+  calm: 100_000,
+  lateStart: 150_000,
+} as const;
+
+/** Shares of the pace. Clients time out after a few seconds whatever the pace, so they count from `CLIMATE_PACE_MAX` at most. */
+const CLIMATES = { jitter: [0, 0.03, 0.15, 0.5], sync: [0, 0.02, 0.08] };
+const CLIMATE_PACE_MAX: Micros = 1_000 * MS;
+
+export interface StormOptions {
+  readonly seed: string;
+  /** Absent for Faultline's own programs. */
+  readonly survey: Survey | undefined;
+  readonly scale: Scale;
+  readonly from: Micros;
+  /** The time by which all its faults have ended. Without it, the storm chooses its length. */
+  readonly to: Micros | undefined;
+  readonly budget: Budget | undefined;
+}
+
+export interface Storm {
+  /** Faults that last for all of it, and a late start. No budget limits them. */
+  readonly climate: readonly Draft[];
+  readonly faults: readonly Drafted[];
+  readonly pace: Micros;
+  readonly to: Micros;
+}
+
+/** @throws {ScenarioError} `SCENARIO_PLAN` if the plan names a kind that cannot be drawn. */
+export function drawStorm(scenario: Scenario, options: StormOptions): Storm {
+  return new StormDraw(scenario, options).draw();
+}
+
+/** Faultline's own programs promise nothing while most of them are down. */
+export function findBudget(scenario: Scenario, survey: Survey | undefined): Budget | undefined {
+  const name = scenario.plan?.budget ?? (survey === undefined ? "quorum-returns" : undefined);
+  return name && resolveBudget(name, countVoters(scenario));
+}
+
+/** A generator of fast-check for one purpose of a seed. */
+export function openFastCheck(seed: string, purpose: string): fc.Random {
+  const generator = xorshift128plus(hashText(`${purpose}/${seed}`)[0] | 0);
+  generator.jump();
+  return new fc.Random(generator);
+}
+
+class StormDraw {
+  readonly #scenario: Scenario;
+  readonly #options: StormOptions;
+  readonly #victims: Victims;
+  readonly #rng: Rng;
+  readonly #random: RngStream;
+  readonly #effects: fc.Random;
+  readonly #pace: Micros;
+  readonly #faults: Drafted[] = [];
+  /** By the name or the role of a node: the end of the fault that has stopped its process. */
+  readonly #busyUntil = new Map<string, Micros>();
+  /** No fault begins before this time. */
+  #quietUntil: Micros = 0;
+
+  constructor(scenario: Scenario, options: StormOptions) {
+    this.#scenario = scenario;
+    this.#options = options;
+    this.#victims = new Victims(scenario, options.survey);
+    this.#rng = new Rng(options.seed);
+    this.#random = this.#rng.open("storm/faults");
+    this.#effects = openFastCheck(options.seed, "storm/effects");
+    this.#pace = drawPace(this.#rng.open("storm/pace"), options.scale);
+  }
+
+  draw(): Storm {
+    const late = this.#drawLateStart();
+    const from = Math.ceil(this.#options.from / MS) * MS + (late?.length ?? 0);
+    const to = Math.max(from + MS, Math.floor((this.#options.to ?? from + findStormLength(this.#pace)) / MS) * MS);
+    const kinds = this.#drawKinds();
+    const { count } = this.#scenario.plan ?? {};
+    if (kinds.length > 0 && count === undefined) this.#fill(kinds, [from, to]);
+    else if (kinds.length > 0 && count !== undefined) {
+      const drawStart = (): Micros => this.#random.integer(from / MS, to / MS - 1) * MS;
+      const starts = Array.from({ length: this.#random.integer(count.min, count.max) }, drawStart);
+      for (const at of starts.sort((a, b) => a - b)) this.#add(pick(this.#random, kinds), { at, window: [from, to] });
+    }
+    const climate = [...(late === undefined ? [] : [late.fault]), ...this.#drawClimate(from, to)];
+    return { climate, faults: this.#faults, pace: this.#pace, to };
+  }
+
+  /** The kinds that are on, each as often as its weight. */
+  #drawKinds(): GeneratedKind[] {
+    const random = this.#rng.open("storm/kinds");
+    const { kinds } = this.#victims;
+    const furtherPpm = Math.min(500_000, Math.round((FURTHER_KINDS * 1_000_000) / kinds.length));
+    const on = kinds.filter(({ kind }) => random.chance(MAIN_KINDS[kind]?.onPpm ?? furtherPpm));
+    if (on.length === 0 && kinds.length > 0) on.push(pick(random, kinds));
+    return on.flatMap((kind) => Array.from({ length: MAIN_KINDS[kind.kind]?.weight ?? 1 }, () => kind));
+  }
+
+  /** Draws a density, and fills the window with faults and calms. */
+  #fill(kinds: readonly GeneratedKind[], window: readonly [Micros, Micros]): void {
+    const random = this.#random;
+    const [from, to] = window;
+    const pace = this.#pace;
+    const gap = Math.min(drawSpread(random, pace / 4, 1.5 * pace), (to - from) / 4);
+    const atOnceMax = this.#scenario.explore?.without.includes("mixed") === true ? 1 : random.integer(2, 4);
+    for (let at = from; at < to; at += random.integer(1, Math.ceil((2 * gap) / MS)) * MS) {
+      if (this.#faults.filter(({ cost }) => cost.to > at).length >= atOnceMax) continue;
+      this.#add(pick(random, kinds), { at, window });
+      if (random.chance(CHANCES_PPM.calm))
+        at = Math.max(at, this.#findHealing()) + drawSpread(random, pace / 2, 2 * pace);
+    }
+  }
+
+  /** The time at which the faults so far have all ended. */
+  #findHealing(): Micros {
+    return Math.max(0, ...this.#faults.map(({ cost }) => cost.to));
+  }
+
+  #drawLength([from, to]: readonly [Micros, Micros]): Micros {
+    const random = this.#random;
+    const pace = this.#pace;
+    const { slowest } = this.#options.scale;
+    if (random.chance(CHANCES_PPM.brief)) return drawSpread(random, pace / 64, pace);
+    const hasRoom = 4 * slowest <= to - from;
+    if (hasRoom && random.chance(CHANCES_PPM.long)) return drawSpread(random, 1.2 * slowest, 2 * slowest);
+    return drawSpread(random, 0.75 * pace, 4 * pace);
+  }
+
+  /** Adds a fault, unless it finds no node or would exceed a limit. */
+  #add(kind: GeneratedKind, { at, window }: { at: Micros; window: readonly [Micros, Micros] }): void {
+    const { catalog, nodeList, duration } = this.#scenario;
+    const { budget, scale } = this.#options;
+    const { family, mayLeaveDown } = catalog.faultKinds.find(kind.kind) ?? {};
+    const stopsProcess = family === "processes";
+    const isFree = (node: string): boolean => !stopsProcess || (this.#busyUntil.get(node) ?? -1) < at;
+    const drawn = this.#scaleClock(kind.effect(drawing).generate(this.#effects, undefined).value, family);
+    const aim = this.#victims.aim(kind, { drawn, random: this.#random, isFree });
+    const [, healing] = window;
+    const to = kind.isMoment
+      ? at + (kind.lasts?.(drawn, nodeList.memberIds.length) ?? 0)
+      : Math.min(healing, at + this.#drawLength(window));
+    if (aim === undefined || !aim.victims.every(isFree) || to > healing || at < this.#quietUntil) return;
+
+    // What only the memory of the members holds survives the end of one of them, and only while the others are well.
+    const { forgetful } = this.#victims;
+    const mayForget = kind.kind === "wipe" || aim.victims.some((node) => forgetful.includes(node));
+    const isAlone = stopsProcess && kind.breaksPromises === true && mayForget && this.#scenario.plan?.budget !== "none";
+    if (isAlone && (aim.victims.length > 1 || (this.#faults.length > 0 && at < this.#findHealing() + scale.quickest)))
+      return;
+
+    const cost = {
+      from: at,
+      to: mayLeaveDown === true ? duration : to,
+      takesDown: kind.risks === "node" ? Math.max(1, aim.victims.length) : 0,
+      endangersQuorum: kind.risks !== "nothing",
+    };
+    if (budget !== undefined && !fitsBudget([...this.#faults.map((fault) => fault.cost), cost], budget)) return;
+    // A moment, not a length: a fault that has to wait for a leader must not reach into the part that heals.
+    const times = { at: formatDuration(at), ...(!kind.isMoment && { until: formatDuration(to) }) };
+    this.#faults.push({ drafts: [{ kind: kind.kind, ...aim.effect, ...times, optional: true }], cost });
+    if (stopsProcess) for (const node of aim.victims) this.#busyUntil.set(node, to);
+    if (isAlone) this.#quietUntil = to + scale.slowest;
+  }
+
+  /** A wrong clock matters only if it is wrong by more than a lease or a session. */
+  #scaleClock(effect: Effect, family: string | undefined): Effect {
+    if (family !== "clocks" || effect["offset"] === undefined || this.#options.survey === undefined) return effect;
+    const size = drawSpread(this.#random, this.#pace / 4, 8 * this.#pace);
+    return { ...effect, offset: formatDuration(pick(this.#random, [-size, size])) };
+  }
+
+  /** A plan that limits the number, the kinds or the targets of its faults gets those and no others. */
+  #mayAddClimate(kind: string): boolean {
+    const { count, kinds, targets } = this.#scenario.plan ?? {};
+    return (count ?? targets) === undefined && (kinds?.includes(kind as never) ?? true) && this.#victims.permits(kind);
+  }
+
+  #drawClimate(from: Micros, to: Micros): Draft[] {
+    const random = this.#rng.open("storm/climate");
+    const drawTime = (shares: readonly number[]): Micros =>
+      Math.ceil((pick(random, shares) * Math.min(this.#pace, CLIMATE_PACE_MAX)) / MS) * MS;
+    const jitter = drawTime(CLIMATES.jitter);
+    const sync = drawTime(CLIMATES.sync);
+    const climate: Draft[] = [];
+    const members = this.#listNodes("jitter");
+    if (jitter > 0 && this.#mayAddClimate("jitter") && members.length > 1) {
+      const links = members.flatMap((sender) =>
+        members.flatMap((other) => (other === sender ? [] : [[sender, other]])),
+      );
+      climate.push(lasting("jitter", { links, upTo: formatDuration(jitter) }, from, to));
+    }
+    if (sync > 0 && this.#mayAddClimate("disk-slow"))
+      climate.push(
+        lasting("disk-slow", { nodes: this.#listNodes("disk-slow"), syncBy: formatDuration(sync) }, from, to),
+      );
+    return climate;
+  }
+
+  /** One member of a cluster is absent while the others first meet. The storm then begins that much later. */
+  #drawLateStart(): { readonly fault: Draft; readonly length: Micros } | undefined {
+    const { survey, to } = this.#options;
+    const random = this.#rng.open("storm/late-start");
+    const peers = survey?.cluster?.standing === "subject" ? survey.cluster.peers : [];
+    const nodes = this.#listNodes("crash").filter((node) => peers.includes(node));
+    const hasRoom = to === undefined && nodes.length > 2 && this.#mayAddClimate("crash");
+    if (!hasRoom || !random.chance(CHANCES_PPM.lateStart)) return undefined;
+    const length = drawSpread(random, this.#pace, 4 * this.#pace);
+    // A fault at 0 s would be a part of the scenario, which its baseline and its shrunk file keep.
+    return { fault: lasting("crash", { node: pick(random, nodes) }, MS, MS + length), length };
+  }
+
+  #listNodes(name: string): string[] {
+    const kind = findGeneratedKind(name, this.#scenario.catalog.faultKinds);
+    return kind === undefined ? [] : [...this.#victims.listNodes(kind)];
+  }
+}
