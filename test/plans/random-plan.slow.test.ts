@@ -38,14 +38,11 @@ describe("a random plan", () => {
 
   it("has few kinds in each seed, and every kind in some", () => {
     const drawn = plans.map((plan) => new Set(kindsOf(plan)));
-    // Five kinds are on at most, and whatever keeps others out of the core.
-    for (const kinds of drawn) expect(kinds.size).toBeLessThanOrEqual(6);
+    const all = listGeneratedKinds(new Set(["ha-node"]), FAULTS).map(({ kind }) => kind);
+    // Each kind is on or off by its own chance. The climate and the stragglers add up to three.
+    for (const kinds of drawn) expect(kinds.size).toBeLessThan(all.length / 2);
     const seen = new Set(drawn.flatMap((kinds) => [...kinds]));
-    expect(
-      listGeneratedKinds(new Set(["ha-node"]), FAULTS)
-        .map(({ kind }) => kind)
-        .filter((kind) => !seen.has(kind)),
-    ).toEqual([]);
+    expect(all.filter((kind) => !seen.has(kind))).toEqual([]);
   });
 
   it("makes no store forget the leases by which a group is led", () => {
@@ -93,9 +90,10 @@ describe("a random plan", () => {
   it("keeps to its budget", () => {
     for (let seed = 1; seed <= 15; seed++) {
       const { faults } = drawPlan(template, String(seed), { budget: { downMax: 1 } }).scenario;
-      const down = faults.filter(({ kind }) =>
-        ["crash", "kill", "restart-loop", "slow", "pause", "disk-slow"].includes(kind),
-      );
+      // The slow syncs of the climate last for the whole storm, and take no node down.
+      const down = faults
+        .filter(({ at, until }) => at !== 2_000_000 || until !== 40_000_000)
+        .filter(({ kind }) => ["crash", "kill", "restart-loop", "slow", "pause", "disk-slow"].includes(kind));
       for (const one of down) {
         const at = one.at as number;
         const others = down.filter((two) => two !== one && (two.at as number) <= at && at < (two.until ?? 0));

@@ -50,7 +50,6 @@ describe("the plan of a scenario", () => {
       targets: ["n1", "leader"],
       count: { min: 1, max: 5 },
       window: [2_000_000, 9_000_000],
-      budget: "quorum-returns",
     });
     expect(loaded(readYaml(stringify(input)).value).scenario.plan).toEqual(plan);
     expect(loaded(JSON.parse(JSON.stringify(loaded(input).input))).scenario.plan).toEqual(plan);

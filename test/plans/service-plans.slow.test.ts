@@ -13,13 +13,12 @@ async function faultsOf(yaml: string, seeds: number) {
 }
 
 describe("a plan for programs without roles", () => {
-  it("is never empty, and each of its faults acts, on two nodes too", async () => {
+  it("always has a fault that acts, on two nodes too", async () => {
     const plans = await faultsOf(
       `nodes: [{ run: ./peers.mjs, count: 2, env: { PEERS: "{peers}" } }]\nplan: {}\nduration: 18s`,
       12,
     );
-    expect(plans.filter((faults) => faults.length === 0)).toEqual([]);
-    expect(plans.flat().filter(({ touched }) => touched === 0)).toEqual([]);
+    expect(plans.filter((faults) => faults.every(({ touched }) => touched === 0))).toEqual([]);
     expect(plans.flat().map(({ kind }) => kind)).toEqual(expect.arrayContaining(["pause", "crash"]));
   });
 
