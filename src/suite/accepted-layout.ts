@@ -13,6 +13,7 @@
 //           downtime: [5s, 5.2s, 6s]
 //
 // This row has also measured `unserved`, as 0. A row that could not measure it would have `unmeasured: [unserved]`.
+// A row without any costs, as that of storms, has `unmeasured: all`.
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { durationSchema } from "../sim/faults/units.ts";
@@ -80,7 +81,7 @@ export const version2Schema = z.strictObject({
       /** Of a row that an update of other rows has carried over from version 1. */
       version: z.literal(1).optional(),
       fails: z.array(z.strictObject({ id: z.string(), timings: z.int().min(1).optional() })).default([]),
-      unmeasured: z.array(z.string()).default([]),
+      unmeasured: z.union([z.array(z.string()), z.literal("all")]).default([]),
       metrics: rangesSchema.default({}),
       work: z.record(z.string(), rangesSchema).default({}),
     }),
@@ -105,7 +106,7 @@ function readRow(row: File["rows"][string], head: File): Cost {
 
   const withZeros = (listed: readonly string[], written: Record<string, unknown>, work?: string): Cost["metrics"] => {
     const isMeasured = (metric: string): boolean =>
-      !listSpellings(metric, work).some((text) => unmeasured.includes(text));
+      unmeasured !== "all" && !listSpellings(metric, work).some((text) => unmeasured.includes(text));
     const zeros = listed.filter(isMeasured).map((metric): [string, Range] => {
       return [metric, createRange([0], listMetricUnits().get(metric) ?? "count")];
     });
@@ -209,10 +210,14 @@ function layOutRow(cost: Cost, head: { readonly shared: Settings; readonly slots
   return {
     ...common,
     ...Object.fromEntries(own),
-    unmeasured: omitEmpty(listUnmeasured(cost, head.slots)),
+    unmeasured: layOutUnmeasured(cost, head.slots),
     metrics: formatRanges(overall.filter(hasCost)),
     work: toSortedMap(costly),
   };
+}
+
+function layOutUnmeasured(cost: Cost, slots: readonly Slot[]): readonly string[] | "all" | undefined {
+  return slots.length > 0 && listSlots(cost).length === 0 ? "all" : omitEmpty(listUnmeasured(cost, slots));
 }
 
 function layOutLength({ length, lengthMax }: Cost): string | string[] | undefined {

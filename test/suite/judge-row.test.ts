@@ -52,6 +52,38 @@ function accept(outcomes: TimingOutcome[], row = {}): Accepted {
   return parseAccepted(formatAccepted(new Map([[ROW.name, cost]])), "a.accepted");
 }
 
+describe("the row of storms", () => {
+  const row = { isStorm: true, length: 1e6, lengthMax: 5e6 };
+  const failed = (known: string[]) => ({ ...stalled(known), metrics: undefined });
+  const judgeStorms = (outcomes: TimingOutcome[], accepted: Accepted) => judge(outcomes, accepted, { row });
+  const once = accept(eight(timing({}), [failed([])]), row);
+
+  it.each([
+    ["in another storm", eight(timing({}), [timing({}), failed([STALL])])],
+    ["in every storm", eight(failed([STALL]))],
+    ["in no storm", eight(timing({}))],
+  ])("is unchanged with a known failure %s", (_, outcomes) => {
+    expect(judgeStorms(outcomes, once)).toMatchObject({ change: "same", exitCode: 0 });
+  });
+
+  it("passes with a failure that only another row has accepted", () => {
+    const result = judgeStorms(eight(failed([STALL])), accept(eight(timing({})), row));
+    expect(result).toMatchObject({ change: "same", exitCode: 0, known: [STALL] });
+  });
+
+  it("is worse with a failure that no row has accepted", () => {
+    const result = judgeStorms(eight(timing({}), [failed([])]), accept(eight(timing({})), row));
+    expect(result).toMatchObject({ change: "worse", exitCode: 1 });
+  });
+
+  it("stores in one line that it has none of the other rows' costs", () => {
+    const accepted = new Map([...accept(eight(usage(3))), ["storms", once.get(ROW.name)!]]);
+    const text = formatAccepted(accepted);
+    expect(text).toContain("    unmeasured: all\n");
+    expect(parseAccepted(text, "a.accepted").get("storms")).toMatchObject({ metrics: {}, fails: [STALL] });
+  });
+});
+
 describe("kinds of work", () => {
   const accepted = accept(eight(timing({ "POST /usage to billing": 3, "GET /plans to billing": 0 })));
 
