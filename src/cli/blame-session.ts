@@ -43,6 +43,7 @@ interface SessionOptions extends BaseChoice {
 /** Searches once for each cause, the worst first. Whatever goes wrong here, the rows keep their verdicts. */
 export function blameSuites(suites: readonly SuiteRun[], options: SessionOptions): Promise<void> {
   return inSession(suites, options, async (session) => {
+    for (const suite of suites) await session.tryFailedStorm(suite);
     for (const suite of suites)
       for (const rows of suite.listWorseRows()) {
         // The worst row may be worse by luck, while another one shows the cause clearly.
@@ -87,6 +88,8 @@ class BlameSession {
   readonly #timer: NodeJS.Timeout;
   readonly #signal: AbortSignal;
   readonly #hasCommands: boolean;
+  /** A search keeps the runs of its row on the base. */
+  readonly #searches = new Map<RowRun, BlameSearch>();
   #versions: Versions | undefined;
   #unpacked: Promise<Versions> | undefined;
 
@@ -102,19 +105,13 @@ class BlameSession {
 
   /** @returns false if the search of another row could find more. */
   async blame(suite: SuiteRun, run: RowRun): Promise<boolean> {
-    const { ref, settings } = this.#options;
-    const base = /^HEAD$|[~^]|^[\da-f]{7,}$/.test(ref) ? "the base" : ref;
+    const base = this.#baseName;
     const { report } = run.judge();
     const regression = report === undefined ? undefined : suite.describeRegression(run);
-    const onProgress = (text: string): void => this.#options.onProgress(`${run.planned.name}: ${text}`);
     let search: BlameSearch | undefined;
     let isFinal = true;
     try {
-      this.#signal.throwIfAborted();
-      onProgress(`unpacking ${base}`);
-      const versions = await (this.#unpacked ??= Promise.resolve().then(() => this.#unpack()));
-      const jobsIn = (folder: string): DoVersionJob => this.#createJobs(suite.loaded, folder);
-      search = new BlameSearch(run, { base, versions, plan: suite.plan, jobsIn, onProgress });
+      search = await this.#openSearch(suite, run);
       run.blame = await search.search(regression);
       isFinal = run.blame.status !== "none";
     } catch (error) {
@@ -122,23 +119,52 @@ class BlameSession {
       const conclusion = `No line is blamed. ${reason}`;
       run.blame = search?.giveUp(reason) ?? { base, status: "none", hunks: [], hunkCount: 0, uses: [], conclusion };
     }
-    if (report !== undefined && regression !== undefined && !this.#options.interruption.aborted)
-      await addToPage(dirname(report), { ...regression, blame: run.blame, onBase: search?.onBase }, settings.bare);
+    if (report !== undefined && regression !== undefined && !this.#options.interruption.aborted) {
+      const blamed = { ...regression, blame: run.blame, onBase: search?.onBase };
+      await addToPage(dirname(report), blamed, this.#options.settings.bare);
+    }
     return isFinal;
   }
 
-  async measure({ loaded, plan }: SuiteRun, run: RowRun): Promise<void> {
-    const { ref: base, onProgress } = this.#options;
+  async tryFailedStorm(suite: SuiteRun): Promise<void> {
+    const run = suite.findFailedStorms();
+    if (run === undefined) return;
     try {
-      this.#signal.throwIfAborted();
-      onProgress(`${run.planned.name}: running the row on ${base}`);
-      const versions = await (this.#unpacked ??= Promise.resolve().then(() => this.#unpack()));
-      const jobsIn = (folder: string): DoVersionJob => this.#createJobs(loaded, folder);
-      const cost = await new BlameSearch(run, { base, versions, plan, jobsIn, onProgress }).measureBase();
+      run.stormOnBase = await (await this.#openSearch(suite, run)).describeStormOnBase();
+    } catch (error) {
+      run.stormOnBase = `This storm did not run on ${this.#baseName}. ${this.#describeEnd(error)}`;
+    }
+  }
+
+  async measure(suite: SuiteRun, run: RowRun): Promise<void> {
+    const { ref, onProgress } = this.#options;
+    try {
+      const search = await this.#openSearch(suite, run);
+      onProgress(`${run.planned.name}: running the row on ${ref}`);
+      const cost = await search.measureBase();
       if (cost !== undefined) run.compareWithBase(cost);
     } catch (error) {
       if (!(error instanceof BlameObstacle || error instanceof BrokenVersion || this.#signal.aborted)) throw error;
     }
+  }
+
+  get #baseName(): string {
+    const { ref } = this.#options;
+    return /^HEAD$|[~^]|^[\da-f]{7,}$/.test(ref) ? "the base" : ref;
+  }
+
+  /** @throws {BlameObstacle} if the base cannot be unpacked. */
+  async #openSearch({ loaded, plan }: SuiteRun, run: RowRun): Promise<BlameSearch> {
+    const base = this.#baseName;
+    const onProgress = (text: string): void => this.#options.onProgress(`${run.planned.name}: ${text}`);
+    this.#signal.throwIfAborted();
+    onProgress(`unpacking ${base}`);
+    const versions = await (this.#unpacked ??= Promise.resolve().then(() => this.#unpack()));
+    const jobsIn = (folder: string): DoVersionJob => this.#createJobs(loaded, folder);
+    return this.#searches.getOrInsertComputed(
+      run,
+      () => new BlameSearch(run, { base, versions, plan, jobsIn, onProgress }),
+    );
   }
 
   #unpack(): Versions {

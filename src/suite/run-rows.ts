@@ -25,6 +25,7 @@ export class RowRun {
   /** The worst timing of a row that does not pass. */
   explained: ExplainedTiming | undefined;
   blame: Blame | undefined;
+  stormOnBase: RowResult["stormOnBase"];
   firstResult: PlayedTiming["result"];
   readonly planned: PlannedRow;
   /** The number of timings to run. A new failure lowers it, and a narrow result that must be confirmed raises it. */
@@ -73,6 +74,7 @@ export class RowRun {
     return {
       ...row,
       ...(this.#culpritText !== undefined && { culprit: this.#culpritText }),
+      ...(this.stormOnBase !== undefined && { stormOnBase: this.stormOnBase }),
       report: this.explained?.result.seed === row.worst?.seed ? this.explained?.report : undefined,
     };
   }

@@ -21,7 +21,7 @@ export interface SuiteSession {
   onRowNews(suite: SuiteRun, name: string, row: SuiteIncident): void;
   /** Runs the rows that an upgrade has left undecided on the base, if the command has one. */
   measureBase(suites: readonly SuiteRun[]): Promise<void>;
-  /** Looks for the changed lines behind the rows that have got worse, if the command has a base. */
+  /** If the command has a base: runs failed storms there, and looks for the changed lines behind the rows that have got worse. */
   blame(suites: readonly SuiteRun[]): Promise<void>;
   /** Ends the workers. */
   close(): Promise<void>;
@@ -60,10 +60,12 @@ export async function runSuites(
     await playRows([...suites.values()], session, options.bail ?? 0);
     if (!session.signal.aborted) await session.measureBase([...suites.values()]);
     await Promise.all([...suites.values()].map((suite) => suite.explainAll()));
-    const hasGotWorse = [...suites.values()].some((suite) => suite.listWorseRows().length > 0);
+    const needsBase = [...suites.values()].some(
+      (suite) => suite.listWorseRows().length > 0 || suite.findFailedStorms() !== undefined,
+    );
     if (session.signal.aborted) signalExitCode = Number(session.signal.reason);
     // The verdict is certain by now, so a signal ends only this search.
-    else if (hasGotWorse) await session.blame([...suites.values()]);
+    else if (needsBase) await session.blame([...suites.values()]);
   } finally {
     await session.close();
   }

@@ -127,6 +127,14 @@ export class SuiteRun {
     return groupByCause(this.chosen.map((run) => run.judge())).map((rows) => rows.map((row) => this.#findRun(row)));
   }
 
+  /** The row of storms, if a failure of it breaks the build. Unlike a single fault, a storm may meet an old bug by luck. */
+  findFailedStorms(): RowRun | undefined {
+    return this.chosen.find((run) => {
+      const { isStorm, verdict, exitCode } = run.judge();
+      return isStorm === true && verdict === "failed" && exitCode !== 0;
+    });
+  }
+
   /** The rows that only the base can decide. */
   listUncomparedRows(): RowRun[] {
     return this.chosen.filter((run) => {

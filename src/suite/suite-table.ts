@@ -161,14 +161,14 @@ export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
   const change = describeChange(row, scenario);
   const { title, target, worst, report, sameFailureAs } = row;
   const alike = origin.rows?.find(({ name }) => name === sameFailureAs);
+  const findings = [row.change === "worse" ? undefined : row.culprit, row.stormOnBase].flatMap((text) => text ?? []);
   return {
     title,
     target,
     state: findState(row),
     verdictText: describeVerdict(row),
     reason: describeOutcome(row).reason,
-    advice:
-      row.culprit === undefined || row.change === "worse" ? worst?.advice : [row.culprit, ...(worst?.advice ?? [])],
+    advice: findings.length === 0 ? worst?.advice : [...findings, ...(worst?.advice ?? [])],
     metrics: describeCost({ ...worst, ...(row.highest && { metrics: row.highest }) }),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },

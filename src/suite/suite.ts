@@ -162,6 +162,8 @@ export interface RowResult extends PlannedRow {
   readonly uncompared?: readonly string[];
   /** Of a red row that breaks single calls: a sentence about the break that gives its finding alone. */
   readonly culprit?: string | undefined;
+  /** Of a failed storm under `--base`: a sentence about what that storm does on the base. */
+  readonly stormOnBase?: string | undefined;
   /** Of storms: those that have run. */
   readonly storms?: readonly StormFacts[];
   /** The work that any timing has lost or repeated. */

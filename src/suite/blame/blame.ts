@@ -121,6 +121,31 @@ export class BlameSearch {
     return judgeRow(planned, await this.#base.playAll(needed), asUpdate).cost;
   }
 
+  /**
+   * Says what the row's failed storm does on the base. Any change moves the events of a storm, so if that one lacks the failure, the
+   * other storms of the row look for it too.
+   *
+   * @throws {BlameObstacle}
+   */
+  async describeStormOnBase(): Promise<string> {
+    const { base, onProgress } = this.#options;
+    const { worst, timings } = this.#run.judge();
+    const timing = worst?.timing ?? 1;
+    const failures = this.#run.outcomes[timing - 1]?.failures ?? [];
+    const isAlike = (outcome: TimingOutcome): boolean => failures.some(({ id }) => hasFailure(outcome, id));
+    onProgress(`running the failed storm on ${base}`);
+    try {
+      const { outcome } = await this.#base.play(timing);
+      if (isAlike(outcome)) return `This storm fails on ${base} too.`;
+      const fact = `This storm ${describeOtherEnd(outcome, base)}`;
+      const alike = (await this.#base.playAll(timings)).find(isAlike);
+      if (alike !== undefined) return `${fact}, but the seed ${alike.seed} has the same failure there.`;
+      return timings === 1 ? `${fact}.` : `${fact}, and none of the ${timings} storms has this failure there.`;
+    } catch (error) {
+      throw error instanceof BrokenVersion ? this.#explainBrokenBase(error) : error;
+    }
+  }
+
   /** The result so far, after an obstacle or an interruption. */
   giveUp(reason: string): Blame {
     return this.#conclude(this.#found.length > 0 ? reason : `No line is blamed. ${reason}`);
@@ -191,14 +216,17 @@ export class BlameSearch {
       const sketch = await this.#base.doJob("sketch", { written, seed: worst.seed, regression });
       this.onBase = { sketch, values: outcomes.flatMap((outcome) => (move && readMove(outcome, move)) ?? []) };
     } catch (error) {
-      if (!(error instanceof BrokenVersion)) throw error;
-      const built = versions.canBuild ? undefined : versions.listBuilt(this.#branch.files).find(isCode);
-      if (built !== undefined)
-        throw new BlameObstacle(
-          `${built} is not in git, so ${base} needs a build. Add its command to the config file, as in build: "npm run build".`,
-        );
-      throw new BlameObstacle(`The code of ${base} ${withoutPeriod(error.message)}.`);
+      throw error instanceof BrokenVersion ? this.#explainBrokenBase(error) : error;
     }
+  }
+
+  #explainBrokenBase({ message }: BrokenVersion): BlameObstacle {
+    const { base, versions } = this.#options;
+    const built = versions.canBuild ? undefined : versions.listBuilt(this.#branch.files).find(isCode);
+    if (built === undefined) return new BlameObstacle(`The code of ${base} ${withoutPeriod(message)}.`);
+    return new BlameObstacle(
+      `${built} is not in git, so ${base} needs a build. Add its command to the config file, as in build: "npm run build".`,
+    );
   }
 
   async #judge(version: VersionRow): Promise<RowResult> {
@@ -342,6 +370,12 @@ export class BlameSearch {
     }
     return this.#lastFinding.answer;
   }
+}
+
+/** Continues "This storm", for a run without the failure that is looked for. */
+function describeOtherEnd({ verdict }: TimingOutcome, base: string): string {
+  if (verdict === "failed") return `fails in another way on ${base}`;
+  return verdict === "passed" || verdict === "warned" ? `passes on ${base}` : `has no verdict on ${base}`;
 }
 
 function ignoreBroken(error: unknown): undefined {

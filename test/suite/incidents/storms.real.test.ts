@@ -1,0 +1,72 @@
+// The row of storms, as a user meets it.
+import { execFileSync } from "node:child_process";
+import { expect, it } from "vitest";
+import { parse } from "yaml";
+import { createFolder } from "../folder.ts";
+
+/** It needs two faults: a failed call, and then a restart. */
+const BUG = 'existsSync("spool")';
+
+function createShop(isStuck: string) {
+  const folder = createFolder({
+    ".gitignore": "reports\nsummary.md\n",
+    "app.mjs": `import { appendFileSync, existsSync } from "node:fs";
+import { createServer } from "node:http";
+console.log("stuck", ${isStuck});
+createServer(async (_, response) => {
+  await fetch("http://pay/charges", { method: "POST", signal: AbortSignal.timeout(500) })
+    .then((answer) => answer.text())
+    .catch(() => appendFileSync("spool", "order\\n", { flush: true }));
+  response.writeHead(202).end();
+}).listen(80);
+`,
+    "shop.yaml": `nodes:
+  - { name: app, run: ./app.mjs, restart: always, observe: { stuck: "stuck (true|false)" } }
+  - { name: pay, program: http-stub, config: { routes: { POST /charges: { status: 201 } } } }
+workload: [{ kind: http, target: "http://app", rate: 1/s, until: 8s, steps: [{ request: POST /orders, expect: 202 }] }]
+checks: [{ never: { stuck: "true" } }]
+incidents: { only: [storms], timings: 2 }
+`,
+  });
+  const commit = "git init -qb main && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm shop";
+  execFileSync("sh", ["-c", commit], { cwd: folder.path });
+  return folder;
+}
+
+it("passes a correct service without costs, and stores its scale", () => {
+  const { run, read } = createShop("Boolean(0)");
+  const { code, text } = run("run shop.yaml --update --no-report");
+  expect(code, text).toBe(0);
+  expect(text).toMatch(/incident +verdict +seed\n.*storms of many faults +survived/);
+  expect(text).toMatch(/2 storms had \d\d faults, and clients were served for \d+ to \d+% of a storm's time/);
+  // The longest timer is the one with which Node's HTTP server checks its connections.
+  const storms = { length: ["1s", "30s"], load: "http 1/s, 1 client, POST" };
+  expect(parse(read("shop.accepted")).rows).toEqual({ storms });
+});
+
+it("shrinks a failed storm to the two faults that its bug needs, and finds that main has the bug too", () => {
+  const { run, read } = createShop(BUG);
+  const { code, stdout } = run("run shop.yaml --base main");
+  expect(code, stdout).toBe(1);
+  expect(stdout).toContain("This storm fails on main too.");
+
+  const [, path = ""] = /shrunk faultline replay (\S+) +2 faults/.exec(stdout) ?? [];
+  const { faults, found } = parse(read(path)) as { faults: { id: string; kind: string }[]; found: { needs: string[] } };
+  expect(faults.map(({ kind }) => kind)).toEqual(["partition", "kill"]);
+  expect(found.needs).toEqual(faults.map(({ id }) => id));
+
+  const story = stdout.slice(stdout.indexOf("✗ shop › storms"), stdout.indexOf("  replay "));
+  expect(story.split("\n").length, story).toBeLessThanOrEqual(24);
+
+  const replayed = run(`replay ${path} --no-report`);
+  expect(replayed.code).toBe(1);
+  for (const text of [story, replayed.stdout]) expect(text).toMatch(/never stuck=true failed/);
+});
+
+it("says that main passes a storm that only the branch fails", () => {
+  const { run, edit } = createShop("Boolean(0)");
+  edit("app.mjs", "Boolean(0)", BUG);
+  const { code, stdout } = run("run shop.yaml --base main --no-report");
+  expect(code, stdout).toBe(1);
+  expect(stdout).toContain("This storm passes on main, and none of the 2 storms has this failure there.");
+});
