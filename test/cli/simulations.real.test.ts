@@ -120,7 +120,7 @@ describe("a cluster", () => {
     `);
   });
 
-  it("lists its rows from a survey and a failover probe", async () => {
+  it("lists its rows from a survey and two probes", async () => {
     const made: EndedSimulation[] = [];
     onTestFinished(watchSimulations({ onEnd: (simulation) => made.push(simulation) }));
     const [loaded] = await loadFile(join(folder.path, "cluster.yaml"));
@@ -129,6 +129,7 @@ describe("a cluster", () => {
       [
         "discovery 23",
         "failover probe 43",
+        "reaction probe 54",
       ]
     `);
   });

@@ -137,7 +137,7 @@ describe("a search", () => {
       workload: [{ kind: http, target: "http://api", rate: 4/s, until: 1s, steps: [{ request: POST / }] }]
       ${only("losses")}`);
     const { found } = await searchPlans(loaded, { seed: 1, runs: 2 });
-    expect([found?.fingerprint.split(":")[0], found?.input.faults?.length]).toEqual(["requests-end", 10]);
+    expect([found?.fingerprint.split(":")[0], found?.input.faults?.length]).toEqual(["work-resumes", 10]);
   });
 
   it.each([

@@ -35,7 +35,7 @@ export function draw(set: string, index: number) {
   function write({ shift, factor }: Variant): object {
     if (family === "cluster") {
       const cluster = writeScenario({ ...form, SCALE: String(3 * factor), SHIFT: String(shift) });
-      return { ...cluster, duration: "30s", incidents: {} };
+      return { ...cluster, duration: "30s", incidents: { skip: ["storms"] } };
     }
     const setting = { timeout: "timeout", lease: "ttl", components: "ttl" }[family as string] ?? "rest";
     const arrival = family === "random-job" ? "random" : "regular";
@@ -54,7 +54,7 @@ export function draw(set: string, index: number) {
       ],
       ...(family === "api" && { workload: [{ kind: "http", target: "http://api", clients: 1, rate: "1/s", steps }] }),
       duration: "30s",
-      incidents: {},
+      incidents: { skip: ["storms"] },
     };
   }
   return { family, write, rows: FAMILIES[family] };

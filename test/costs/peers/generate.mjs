@@ -57,7 +57,8 @@ export function writeScenario({ count = 3, workload = "register", ...variables }
     nodes: [{ name: "n", count, run: findFile(hasLeader ? "elected.mjs" : "leaderless.mjs"), env }],
     workload: [WORKLOADS[workload]],
     duration: "18s",
-    incidents: hasLeader ? { timings: 2 } : { timings: 2, add: LEADERLESS_INCIDENTS },
+    // Storms have no costs to score.
+    incidents: { skip: ["storms"], timings: 2, ...(!hasLeader && { add: LEADERLESS_INCIDENTS }) },
   };
 }
 

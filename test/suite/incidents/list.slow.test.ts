@@ -21,7 +21,9 @@ describe("the rows of a service", () => {
   it("have no length that is a multiple of half a second", async () => {
     const { incidents } = await listRows(createStack("stuck breaker", PAY, { workload: LOAD }));
     expect(incidents.length).toBeGreaterThan(12);
-    expect(incidents.filter(({ length }) => length > 0 && length % 500_000 === 0)).toEqual([]);
+    // The length of storms is their scale, and no fault's.
+    const single = incidents.filter(({ isStorm }) => !isStorm);
+    expect(single.filter(({ length }) => length > 0 && length % 500_000 === 0)).toEqual([]);
   });
 
   it("strike just after the call that a check names, and later just before it", async () => {
@@ -94,9 +96,9 @@ describe("the rows of a cluster", () => {
   });
 
   it("exist only where the scenario asks for incidents, and fit its size", async () => {
-    expect((await listRows(cluster(3))).names).toEqual([]);
+    expect((await listRows(cluster(3))).names).toEqual(["storms"]);
     const { names } = await listRows(cluster(3, { incidents: "all" }));
-    expect(names.filter((name) => !/member|^all of/.test(name))).toHaveLength(13);
+    expect(names.filter((name) => !/member|^all of|^storms/.test(name))).toHaveLength(13);
     expect(names).toEqual(expect.arrayContaining(["a member of db is killed", "all of db loses power twice"]));
     expect((await listRows(cluster(5, { incidents: "all" }))).names).toContain("the leader of db is in a minority");
   });
@@ -114,7 +116,7 @@ it("random plans of a service let its stub answer with errors, unless the stub i
   const listKinds = async (more: object) => {
     const loaded = toLoadedScenario(createStack("stuck breaker", PAY, { workload: LOAD, plan: {}, ...more }));
     const kinds = new Set<string>();
-    for (let seed = 1; seed <= 15; seed++)
+    for (let seed = 1; seed <= 60; seed++)
       for (const { kind } of (await generatePlan(loaded, String(seed))).scenario.faults) kinds.add(kind);
     return [...kinds].filter((kind) => kind.startsWith("stub-")).sort();
   };

@@ -141,7 +141,7 @@ describe("the nemesis", () => {
   });
 
   it("keeps an opening run short, and gives a later one the whole default load", async () => {
-    const [opening, full] = await listTrials(cluster("FILES: 'yes'", { workload: "" }), [3, 29]);
+    const [opening, full] = await listTrials(cluster("FILES: 'yes'", { workload: "" }), [3, 48]);
     expect(opening!.result.endTime).toBeLessThan(15_000_000);
     expect(full!.result.endTime).toBeGreaterThan(20_000_000);
   });
@@ -183,7 +183,7 @@ describe("the nemesis", () => {
 
   it.each([
     ["in its own runs", ["1"]],
-    ["at sites", ["21", "26"]],
+    ["at sites", ["32", "42"]],
   ])("spares a set-up that takes longer than in the survey, %s", async (_, seeds) => {
     const withSetUp = (ms: number) => `
       nodes:
@@ -203,7 +203,7 @@ describe("the nemesis", () => {
 
   it.each([
     ["in its own runs", ["1", "2"], "none"],
-    ["at sites", ["16", "21", "26"], "none"],
+    ["at sites", ["22", "32", "42"], "none"],
     ["while its founder already serves", ["1", "2"], "n1"],
   ])("spares a boot that takes longer than in the survey, %s", async (_, seeds, founder) => {
     const withBoot = (ms: number) =>
