@@ -18,7 +18,7 @@ const runSuite = (file: string, ...flags: string[]) =>
 
 it.each(listScenarios("regressions"))("does not pass %s", async (file) => {
   const { code, stdout, stderr } = await runSuite(file, "--no-report");
-  const isOnlyCostlier = file === "0.11.0/regressions/slow-shop.yaml";
+  const isOnlyCostlier = file.includes("/slow-");
   expect(code, stdout + stderr).toBe(isOnlyCostlier ? 3 : 1);
   expect(stdout).toContain(isOnlyCostlier ? "is not comparable" : "got worse");
 });
