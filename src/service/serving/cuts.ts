@@ -19,6 +19,8 @@ const LINK = "link>";
 
 export class CutLog {
   static readonly triggers = ["state:process", `state:${LINK}*`];
+  /** The moments at which a node stopped running or a link was cut. */
+  readonly breaks: Micros[] = [];
   readonly #nodes: readonly string[];
   readonly #periods: Period[] = [{ from: 0, broken: new Set() }];
 
@@ -37,6 +39,7 @@ export class CutLog {
     // One fault cuts many links at the same time.
     if (last.from < time) this.#periods.push({ from: time, broken: new Set(last.broken) });
     const broken = this.#periods.at(-1)?.broken as Set<string>;
+    if (isBroken && this.breaks.at(-1) !== time) this.breaks.push(time);
     if (isBroken) broken.add(name);
     else broken.delete(name);
   }

@@ -24,36 +24,72 @@ interface Spell extends Span {
 interface OverlapCircumstances {
   readonly sides: readonly Sides[];
   readonly hasSoleServer: boolean;
+  /** The moments at which a node stopped running or a link was cut, in order. Each may have deposed a leader. */
+  readonly breaks: readonly Micros[];
 }
 
 /** @returns them in order, and joined where they meet. */
-export function listOverlaps(writes: readonly Answer[], { sides, hasSoleServer }: OverlapCircumstances): Overlap[] {
+export function listOverlaps(
+  writes: readonly Answer[],
+  { sides, hasSoleServer, breaks }: OverlapCircumstances,
+): Overlap[] {
   const sorted = writes.toSorted((a, b) => a.begunAt - b.begunAt);
-  if (hasSoleServer) return join(findPairs(listSpells(sorted), () => true));
+  if (hasSoleServer) return join(findPairs(listSpells(sorted), breaks, () => true));
   let next = 0;
   const found = sides.flatMap(({ from, to, sideOf }) => {
     const within: Answer[] = [];
     for (; (sorted[next]?.begunAt ?? Infinity) < to; next++) within.push(sorted[next] as Answer);
     const spells = listSpells(within.filter(({ begunAt, time }) => begunAt >= from && time <= to));
-    return findPairs(spells, (a, b) => sideOf.get(a) !== sideOf.get(b));
+    return findPairs(spells, breaks, (a, b) => sideOf.get(a) !== sideOf.get(b));
   });
   return join(found);
 }
 
+/** A node that sends its client on to another node has refused the write, although the client sees only that other node's answer. */
+function withRedirect(write: Answer): Answer[] {
+  const { asked, server } = write;
+  if (asked === "" || asked === server) return [write];
+  return [{ ...write, server: asked, isServed: false, isAcknowledged: false }, write];
+}
+
 function listSpells(writes: readonly Answer[]): Spell[] {
-  const known = writes.filter(({ server, isServed, isAcknowledged }) => server !== "" && isServed === isAcknowledged);
+  const known = writes
+    .flatMap(withRedirect)
+    .filter(({ server, isServed, isAcknowledged }) => server !== "" && isServed === isAcknowledged);
   return [...Map.groupBy(known, ({ server }) => server)].flatMap(([server, own]) => {
     const rows: Answer[][] = [[]];
     for (const write of own) {
       if (write.isAcknowledged) rows.at(-1)?.push(write);
       else if (rows.at(-1)?.length !== 0) rows.push([]);
     }
-    const spells = rows.map((row) => ({ server, writes: row, from: row[0]?.time ?? 0, to: row.at(-1)?.begunAt ?? 0 }));
-    return spells.filter(({ from, to }) => to > from);
+    return rows.map((row) => ({ server, writes: row, ...measureSpell(row) })).filter(({ from, to }) => to > from);
   });
 }
 
-function findPairs(spells: readonly Spell[], areRivals: (one: string, other: string) => boolean): Overlap[] {
+function measureSpell(writes: readonly Answer[]): Span {
+  return { from: writes[0]?.time ?? 0, to: writes.at(-1)?.begunAt ?? 0 };
+}
+
+/**
+ * True if the rival has acknowledged a write between two writes of this spell that no break separates.
+ *
+ * n1 writes and is paused, n2 writes and is paused, n1 writes again, and later n2. All clients wait at the paused node, so nobody sees
+ * a refusal, and the two spells interleave. But one node led at a time.
+ */
+function isInterrupted({ writes }: Spell, rival: Spell, breaks: readonly Micros[]): boolean {
+  const countBreaks = (until: Micros): number => breaks.findLastIndex((time) => time < until) + 1;
+  const undisturbed = writes.filter(({ begunAt, time }) => countBreaks(begunAt) === countBreaks(time));
+  return Map.groupBy(undisturbed, ({ time }) => countBreaks(time))
+    .values()
+    .map(measureSpell)
+    .some(({ from, to }) => rival.writes.some(({ begunAt, time }) => begunAt >= from && time <= to));
+}
+
+function findPairs(
+  spells: readonly Spell[],
+  breaks: readonly Micros[],
+  areRivals: (one: string, other: string) => boolean,
+): Overlap[] {
   const found: Overlap[] = [];
   let open: Spell[] = [];
   for (const later of spells.toSorted((a, b) => a.from - b.from)) {
@@ -62,7 +98,8 @@ function findPairs(spells: readonly Spell[], areRivals: (one: string, other: str
       const span = { from: later.from, to: Math.min(earlier.to, later.to) };
       // A node that nobody has asked for a while may have handed over, and taken over again.
       const areBothSeen = [earlier, later].every((spell) => hasWriteWithin(spell, span));
-      if (areBothSeen && areRivals(earlier.server, later.server))
+      if (!areBothSeen || !areRivals(earlier.server, later.server)) continue;
+      if (isInterrupted(earlier, later, breaks) || isInterrupted(later, earlier, breaks))
         found.push({
           ...span,
           nodes: [earlier.server, later.server].sort(byCodeUnit),

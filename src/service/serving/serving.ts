@@ -96,6 +96,7 @@ function readCluster(load: ServedLoad, log: ServingLog, span: Span): Cluster {
     overlaps: listOverlaps(load.withUsualAcknowledgements(writes.filter(({ time }) => time >= span.from)), {
       sides: log.cuts.listSides(span.to),
       hasSoleServer: load.hasSoleServer,
+      breaks: log.cuts.breaks,
     }),
   };
 }

@@ -3,6 +3,7 @@
 // An early fault may find them still starting. If they then serve beside the first node, that only looks like a split brain. The
 // baseline tells the two apart, and is asked only for a run that shows an overlap.
 import type { OtherRuns, Reading } from "../../lab/checkers/other-runs.ts";
+import type { CutLog } from "./cuts.ts";
 import { listOverlaps } from "./overlaps.ts";
 import { servingLog, type Answer, type ServedLoad, type ServingLog } from "./serving-log.ts";
 
@@ -16,18 +17,18 @@ interface UsualWrites {
 export const USUAL_WRITES: Reading<ServingLog, readonly UsualWrites[]> = {
   sharedAs: "usual writes",
   view: servingLog,
-  read: ({ loads }) =>
+  read: ({ loads, cuts }) =>
     loads.map(({ answers }) => ({
-      areShared: hasSharedWrites(answers.slice(answers.length / 2)),
+      areShared: hasSharedWrites(answers.slice(answers.length / 2), cuts),
       acknowledgements: [...new Set(answers.flatMap(({ isAcknowledged, text }) => (isAcknowledged ? text : [])))],
     })),
 };
 
-export async function confirmStandbys({ loads }: ServingLog, runs: OtherRuns): Promise<void> {
+export async function confirmStandbys({ loads, cuts }: ServingLog, runs: OtherRuns): Promise<void> {
   const hasNewStatus = ({ answers, usualAcknowledgements: usual }: ServedLoad): boolean =>
     answers.some(({ isAcknowledged, text }) => isAcknowledged && !usual.has(text));
   const isOpen = (load: ServedLoad): boolean => load.hasSoleServer || (load.hasLeader && hasNewStatus(load));
-  if (!loads.some((load) => isOpen(load) && hasSharedWrites(load.answers))) return;
+  if (!loads.some((load) => isOpen(load) && hasSharedWrites(load.answers, cuts))) return;
   const { value: usual = [] } = await runs.readBaseline(USUAL_WRITES);
   for (const [i, load] of loads.entries()) {
     if (usual[i]?.areShared === true) load.hasSoleServer = false;
@@ -35,7 +36,7 @@ export async function confirmStandbys({ loads }: ServingLog, runs: OtherRuns): P
   }
 }
 
-function hasSharedWrites(answers: readonly Answer[]): boolean {
+function hasSharedWrites(answers: readonly Answer[], { breaks }: CutLog): boolean {
   const writes = answers.filter(({ isWrite }) => isWrite);
-  return listOverlaps(writes, { sides: [], hasSoleServer: true }).length > 0;
+  return listOverlaps(writes, { sides: [], hasSoleServer: true, breaks }).length > 0;
 }

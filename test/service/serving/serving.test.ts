@@ -93,8 +93,9 @@ const MUTE: Parameters<typeof createCuts>[0] = [
 
 describe("overlaps", () => {
   const sides = createCuts(MUTE).listSides(20 * SECOND);
-  const list = (answers: Answer[][], options = { sides, hasSoleServer: false }) =>
-    inSeconds(listOverlaps(answers.flat(), options));
+  const list = (answers: Answer[][], options = { sides, hasSoleServer: false }, breaks: number[] = []) =>
+    inSeconds(listOverlaps(answers.flat(), { ...options, breaks: breaks.map((second) => second * SECOND) }));
+  const alone = { sides: [], hasSoleServer: true };
 
   it("need acknowledgements on both sides of a cut where standbys forward", () => {
     expect(list([ask("n1", "++++++++--"), ask("n2", "++---+++++")])).toEqual(["5-7"]);
@@ -113,6 +114,21 @@ describe("overlaps", () => {
 
   it("do not take a leader that nobody asked for one that went on", () => {
     expect(list([ask("n1", "+++     ++"), ask("n2", "---++++---")], { sides: [], hasSoleServer: true })).toEqual([]);
+  });
+
+  it("do not join two terms of office that pauses separate", () => {
+    const answers = [ask("n1", "++    ++    "), ask("n2", "   ++    ++")];
+    expect(list(answers, alone, [1.5, 4.5, 7.5])).toEqual([]);
+  });
+
+  it("include a single write of a former leader that wakes from a pause", () => {
+    const answers = [ask("n1", "++    +-"), ask("n2", "   +++ +")];
+    expect(list(answers, alone, [1.5])).toEqual(["3-6"]);
+  });
+
+  it("end a term of office at a redirect", () => {
+    const redirected = ask("n1", "   +", { server: "n2" });
+    expect(list([ask("n1", "++    ++"), redirected, ask("n2", "    +    ++")], alone)).toEqual([]);
   });
 });
 
