@@ -63,6 +63,8 @@ export type Aside =
   | { readonly type: "environment"; readonly variables: Readonly<Record<string, string>> }
   /** A process has loaded a file of any name as an env file. */
   | { readonly type: "env-file"; readonly variables: Readonly<Record<string, string>> }
+  /** A process connects to a machine whose address it has found by itself, and so may keep. */
+  | { readonly type: "own-address"; readonly to: NodeId }
   /** A way to let the scenario check more. */
   | { readonly type: "advice"; readonly text: string };
 

@@ -60,7 +60,7 @@ export const REVISIONS: readonly Revision[] = [
     addsPromises: true,
   },
   // The keepalive of fetch, its choice of a connection and the errors of ARP are those of Node.js 26 on Linux, in every row.
-  { metrics: [], rows: ["*"], incidents: ["storms"] },
+  { metrics: [], rows: ["*"], incidents: ["storms", "* restarts at a new address"] },
 ];
 
 export const REVISION = REVISIONS.length;

@@ -22,10 +22,16 @@ export class SessionSurveyor {
   readonly #called = new Set<string>();
   /** The nodes that changed a file, or that may have given their data to another node. */
   readonly #storing = new Set<string>();
+  /** The ports on which each node listens. */
+  readonly #ports = new Map<string, Set<number>>();
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
     this.#topology = new Topology(listClusterNodes(scenario.nodeList));
+  }
+
+  onListen(node: string, port: number): void {
+    this.#ports.getOrInsertComputed(node, () => new Set()).add(port);
   }
 
   onStep({ type, from, to, connection, message }: Step): void {
@@ -73,6 +79,9 @@ export class SessionSurveyor {
     const member = members.find(({ id }) => id === client);
     if (member === undefined) return isDecoded;
     if (!this.#topology.areAlike(client, server)) return this.#isOwn(client);
+    // A member that leads nothing gets no connection, but it listens as the others do.
+    const served = this.#ports.get(server);
+    if (served !== undefined && served.isSubsetOf(this.#ports.get(client) ?? new Set())) return false;
     // One file may play both parts of a WebSocket or of an event stream, unless the scenario calls them a cluster.
     const hasOtherArgs =
       JSON.stringify(member.group.args) !== JSON.stringify(members.find(({ id }) => id === server)?.group.args);

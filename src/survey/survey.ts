@@ -65,6 +65,10 @@ export interface NodeSurvey {
   readonly hasBreaker?: boolean;
   /** True if its program had a listener for SIGTERM. */
   readonly handlesStop?: true;
+  /** The nodes that have connected to it by an address, or with a look-up of their own. Absent without any. */
+  readonly knownByAddressTo?: readonly string[];
+  /** The delays of its calls of `setTimeout`, rounded up to seconds. Unlike {@link Survey.durations}, they include no timer of a socket or a server. */
+  readonly timeouts?: readonly Micros[];
   /** The longest time without an activity; absent for one that it never showed. */
   readonly gaps: Readonly<Partial<Record<Activity, Micros>>>;
 }

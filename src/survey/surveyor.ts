@@ -61,6 +61,8 @@ export class Surveyor {
   /** Times of each node's activities. */
   readonly #activities = new Map<string, ActivityTimes>();
   readonly #durationsMs = new Set<number>();
+  /** By node: {@link NodeSurvey.timeouts}. */
+  readonly #timeouts = new Map<string, Set<Micros>>();
   /** Number of writes to each subject. */
   readonly #writes = new Map<string, number>();
   /** The time of the exit of each. */
@@ -68,6 +70,8 @@ export class Surveyor {
   readonly #leaders = new Set<string>();
   readonly #graceful = new Set<string>();
   readonly #primaries = new Set<string>();
+  /** By node: {@link NodeSurvey.knownByAddressTo}. */
+  readonly #addressUsers = new Map<string, Set<string>>();
   /** Clients that are in the setup of their workload. */
   readonly #preparing = new Set<string>();
   /** The last time at which a timer of each length was due, by its seconds. */
@@ -102,12 +106,23 @@ export class Surveyor {
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
     cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
     cluster.trace.listen(this.#cluster);
+    cluster.asideListeners.push((id, aside) => {
+      if (aside.type === "own-address" && aside.to !== id)
+        this.#addressUsers.getOrInsertComputed(aside.to, () => new Set()).add(id);
+    });
+    const { onListen } = cluster;
+    cluster.onListen = (id, port) => {
+      if (port !== undefined) this.#sessions.onListen(id, port);
+      onListen?.(id, port);
+    };
     for (const id of memberIds) {
       const node = cluster.node(id);
       node.onTimer = (name, delayMs) => {
         // The one timer of a command is set to whichever of its threads wakes next.
         if (this.#commands.has(id)) return;
         if (name.startsWith("setInterval")) this.#services.onInterval(delayMs);
+        if (name.startsWith("setTimeout") && delayMs <= LONGEST_MS)
+          this.#timeouts.getOrInsertComputed(id, () => new Set()).add(Math.ceil(delayMs / 1_000) * 1_000_000);
         this.#noteDuration(delayMs);
         if (delayMs >= LATE_MIN_MS && delayMs <= LATE_MAX_MS)
           this.#timers.set(Math.ceil(delayMs / 1_000), cluster.kernel.now + delayMs * 1_000);
@@ -282,8 +297,12 @@ export class Surveyor {
       return times.length === 2 ? [] : [[activity, gap] as const];
     });
     const isSetUp = (this.#oneOffs.get(id) ?? Infinity) <= from;
+    const addressUsers = this.#addressUsers.get(id);
+    const timeouts = this.#timeouts.get(id);
     return {
       id,
+      ...(timeouts && { timeouts: [...timeouts] }),
+      ...(addressUsers && { knownByAddressTo: [...addressUsers] }),
       isOneOff: this.#oneOffs.has(id),
       ...(isSetUp && { isSetUp }),
       ...(this.#graceful.has(id) && ({ handlesStop: true } as const)),

@@ -1,5 +1,5 @@
 // What an outage may leave behind although the work is back: replicas that a balancer no longer uses, and too many connections.
-// A lost replica is a failure. More connections may be by design, and only warn.
+// A replica that a balancer has lost is a failure. More connections, and a replica that a service avoids, may be by design and only warn.
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -12,6 +12,7 @@ import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { placeAt, type Place } from "./circumstances.ts";
 import { inquiryView, type Inquiry } from "./inquiry.ts";
 import type { Conclusion } from "./suspicion.ts";
+import { UnusedServers } from "./unused-servers.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { describeMoment, formatRate } from "./words.ts";
 
@@ -49,18 +50,22 @@ export class Leftovers {
   readonly #inquiry: Inquiry;
   readonly #backends: Backends;
   readonly #connections: ConnectionLog;
+  readonly #unusedServers: UnusedServers;
 
   constructor(views: Views) {
     this.#inquiry = views.of(inquiryView);
     this.#backends = views.of(backendsView);
     this.#connections = views.of(connectionLog);
+    this.#unusedServers = new UnusedServers(views, this.#inquiry.circumstances);
   }
 
   async find(runs: OtherRuns, endTime: Micros): Promise<Conclusion[]> {
     if (!this.#inquiry.circumstances.hasFaults) return [];
     const [violation] = await this.#findLostBackend(runs, endTime);
     if (violation !== undefined) return [{ type: "failure", violation }];
-    return (await this.#findConnections(runs, endTime)).map((message) => ({ type: "warning", message }));
+    const ofConnections = await this.#findConnections(runs, endTime);
+    const ofServers = await this.#unusedServers.find(runs, endTime);
+    return [...ofConnections, ...ofServers].map((message) => ({ type: "warning", message }));
   }
 
   /** A standby is never ready, and may change places with its primary. So only the number of the unused servers counts. */

@@ -66,6 +66,18 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     remedies: LOST_CONNECTION,
   },
   {
+    kind: "new-address",
+    name: "{target} restarts at a new address",
+    title: "{victim} restarts at a new address in {length}",
+    families: ["deployments"],
+    length: "restart",
+    faults: ({ victim, length }) => [{ kind: "restart", node: victim, how: "stop", down: length, newAddress: true }],
+    fits: ({ isKnownByAddress }) => isKnownByAddress,
+    timingsMax: 4,
+    remedies: { ...LOST_CONNECTION, stuck: "Connect by name, or look the name up again for each new connection." },
+    unless: "the address of {target} never changes",
+  },
+  {
     kind: "outage",
     name: "{target} is down",
     replaces: ["{target} is unreachable", "{target} refuses connections"],

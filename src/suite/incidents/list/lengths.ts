@@ -96,9 +96,14 @@ export function findBriefPause({ survey }: SearchedScenario, nodes: readonly str
   return offBeat(outlast(lock || (survey.durations.findLast((duration) => duration < longest) ?? longest)));
 }
 
-/** A time in which a cluster certainly replaces its leader. */
-export function outlastFailover({ cluster }: Survey): Micros {
-  return offBeat(outlast(Math.max(LIMITS.failoverMin, FAILOVERS * (cluster?.failover ?? 0))));
+/** A time in which the other members certainly react. If no failover was seen, any of their timeouts may be the one that ends a session. */
+export function outlastFailover({ cluster, nodes }: Survey): Micros {
+  const timeouts = nodes.flatMap(({ id, timeouts = [] }) => (cluster?.peers.includes(id) === true ? timeouts : []));
+  const reactions =
+    cluster?.failover === undefined
+      ? timeouts.filter((timeout) => timeout <= LIMITS.timerMax)
+      : [FAILOVERS * cluster.failover];
+  return offBeat(outlast(Math.max(LIMITS.failoverMin, ...reactions)));
 }
 
 function findLongestTimer({ durations }: Survey): Micros {

@@ -40,6 +40,8 @@ export interface Dependency extends SurveyedSubject {
   /** True for a stand-in of another company's service, whose restarts nobody sees. */
   readonly isOutside: boolean;
   readonly mayBeKilled: boolean;
+  /** True if a user finds its address by itself. Node.js looks a name up again for each connection. */
+  readonly isKnownByAddress: boolean;
   /** Its calls in a protocol between services, such as HTTP. A store answers in order, so it cannot skip one answer. */
   readonly requests: readonly Site[];
 }
@@ -120,7 +122,10 @@ export class Subjects {
     const isAskedFor = this.#scenario.incidents !== undefined;
     const talking = isAskedFor ? this.#listTalking() : [];
     this.clusters = this.#listClusters(talking);
-    const callers = [...this.#listNodeServices(isAskedFor), ...(isAskedFor ? this.#listCallersOnPorts() : [])];
+    const callers = [
+      ...this.#listNodeServices(isAskedFor, talking.flat()),
+      ...(isAskedFor ? this.#listCallersOnPorts() : []),
+    ];
     const services = callers.map((caller) => ({ caller, service: this.#describeService(caller) }));
     services.sort((a, b) => Number(b.service.hasRole) - Number(a.service.hasRole));
     this.#callers = services.map(({ caller }) => caller);
@@ -189,16 +194,22 @@ export class Subjects {
     });
   }
 
-  /** Without those that only talk within their cluster. */
-  #listNodeServices(isAskedFor: boolean): Caller[] {
+  /**
+   * Without those that only talk within their cluster.
+   *
+   * @param talking  The nodes that have the rows of members.
+   */
+  #listNodeServices(isAskedFor: boolean, talking: readonly string[]): Caller[] {
     const { service, cluster } = this.#survey;
     const members = cluster?.standing === "subject" ? [...cluster.peers, ...cluster.gateways] : [];
     if (members.length > 0 && cluster?.operations === "history" && !isAskedFor) return [];
     // One file may be a server and its client, in two entries of `nodes`. Without a leader, they are a service and its dependency.
     const isPeer = (caller: string, id: string): boolean =>
       members.includes(id) && (!isAskedFor || this.clusters.length > 0 || this.#areReplicas(caller, id));
+    // A gateway, or an API with a protocol of its own to its backends, has no rows as a member. So it keeps those of a service.
+    const isMember = (node: string): boolean => (isAskedFor ? talking : members).includes(node);
     const isOnlyMember = ({ node, dependencies }: ServiceGroup): boolean =>
-      members.includes(node) && dependencies.every((dependency) => isPeer(node, dependency.node));
+      members.includes(node) && isMember(node) && dependencies.every((dependency) => isPeer(node, dependency.node));
     const groups = service?.groups.filter((group) => !isOnlyMember(group)) ?? [];
     const own = new Set(groups.flatMap(({ node }) => this.#replicas.filter(({ nodes }) => nodes.includes(node))));
     return [...own].map((replicas) => {
@@ -271,6 +282,9 @@ export class Subjects {
       stopGrace: Math.max(0, ...stoppableUsers.map((user) => this.#findGroup(user)?.stopGrace ?? GRACE)),
       hasConnections: callers.length === 0 || callers.some(({ starts }) => starts.length > 0),
       isOutside: this.#isOutside(first),
+      isKnownByAddress: this.#listSurveys(nodes).some(({ knownByAddressTo = [] }) =>
+        knownByAddressTo.some((node) => users.includes(node)),
+      ),
       requests: this.#listSites((site) => isBetween(site) && nodes.includes(site.to) && this.#isRequest(site)),
       mayBeKilled: this.#limits.permits({ family: "kills", kind: "kill", needs: "mayEnd" }, first),
     };

@@ -66,6 +66,8 @@ function prepared(socket: NativeSocket, args: readonly unknown[], network: Netwo
   const autoSelectFamily = options["autoSelectFamily"] ?? runtimeNet.getDefaultAutoSelectFamily();
   const attemptMs = options["autoSelectFamilyAttemptTimeout"] ?? runtimeNet.getDefaultAutoSelectFamilyAttemptTimeout();
   const lookup = options["lookup"] ?? dns.lookup;
+  const { host } = options;
+  if (typeof host === "string" && (lookup !== dns.lookup || runtimeNet.isIP(host) !== 0)) network.noteOwnAddress(host);
   if (typeof autoSelectFamily !== "boolean") return [normalized];
   const handle = socket._handle as SocketHandle;
   const lookUpAll: runtimeNet.LookupFunction = (host, given, done) => {

@@ -162,6 +162,13 @@ export class Network {
     return isLoopback(address) ? this.id : (this.hosts.machineAt(address.replace("::ffff:", "")) ?? address);
   }
 
+  /** Reports a connect that does not leave the look-up of its host to Node.js. */
+  noteOwnAddress(host: string): void {
+    const { machine } = this.#process.env;
+    const to = isIP(host) === 0 ? machine?.names.find((name) => name === host) : this.machineAt(host);
+    if (to !== undefined) machine?.noteAside?.({ type: "own-address", to });
+  }
+
   /** The machine and the port that a connection reaches. */
   route(address: string, port: number): [NodeId, number] {
     const to = isLoopback(address) ? this.tcp.forwarded[port] : undefined;

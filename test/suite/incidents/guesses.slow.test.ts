@@ -1,0 +1,109 @@
+// A wrong guess at the shape of a system, or at its timeouts, must not take rows away.
+import { describe, expect, it } from "vitest";
+import { project } from "../../lab/stack/project.ts";
+import { listRows } from "./play.ts";
+
+const { load } = project({
+  "lines.mjs": `
+    import { createServer } from "node:net";
+    createServer((socket) => socket.on("error", () => {}).on("data", () => socket.write("250\\n"))).listen(7000);`,
+  "asks-lines.mjs": `
+    import { createServer } from "node:http";
+    import { connect } from "node:net";
+    const sockets = ["prices1", "prices2"].map((host) => connect(7000, host).on("error", () => {}));
+    let turn = 0;
+    createServer((_, response) => sockets[turn++ % 2].once("data", (price) => response.end(price)).write("tea\\n")).listen(80);`,
+  "broker.mjs": `
+    import { connect, createServer } from "node:net";
+    createServer((socket) => socket.on("data", () => setTimeout(() => socket.write('{"type":"records"}\\n'), 500))).listen(9092);
+    for (const leader of ["b1", "b2"].filter((id) => id !== process.env.ID)) {
+      const pull = () => socket.write('{"type":"fetch"}\\n');
+      const socket = connect(9092, leader, pull).on("data", pull).on("error", () => {});
+    }
+    if (process.env.SESSION_MS) setTimeout(() => {}, Number(process.env.SESSION_MS));`,
+  "prices.mjs": `
+    import { createServer } from "node:http";
+    createServer((_, response) => response.end("250")).listen(80);`,
+  "api.mjs": `
+    import { lookup } from "node:dns/promises";
+    import { createServer } from "node:http";
+    const { FIXED } = process.env;
+    const findAddress = async () => (await lookup("prices")).address;
+    const ask = async (host) => (await fetch("http://" + host, { signal: AbortSignal.timeout(1000) })).text();
+    let address, turn = 0, hosts = ["prices1", "prices2"];
+    const WAYS = {
+      name: () => ask("prices"),
+      address: async () => ask(FIXED ? await findAddress() : (address ??= await findAddress())),
+      balance() {
+        const host = hosts[turn++ % hosts.length];
+        return ask(host).catch(() => {
+          const others = hosts.filter((other) => other !== host);
+          if (!FIXED) hosts = others;
+          return ask(others[0]);
+        });
+      },
+    };
+    createServer((_, response) =>
+      WAYS[process.argv[2]]().then((price) => response.end(price), () => response.writeHead(502).end()),
+    ).listen(80);`,
+});
+
+const SHOP = `
+workload: [{ kind: http, target: "http://api", rate: 1/s, until: 12s, steps: [{ request: GET /tea }] }]
+incidents: { timings: 1 }`;
+
+async function listShopRows(prices: string, api: string) {
+  return listRows(await load(`nodes: [{ name: prices, ${prices} }, { name: api, after: prices, ${api} }]${SHOP}`));
+}
+
+async function listBrokerRows(env = "") {
+  const nodes = ["b1", "b2", "b3"].map((id) => `{ name: ${id}, run: ./broker.mjs, env: { ID: ${id}, ${env} } }`);
+  return listRows(await load(`nodes: [${nodes.join()}]\nduration: 10s\nincidents: { timings: 1 }`));
+}
+
+it("keeps the rows of a service that speaks a protocol of its own to its backends", async () => {
+  const { names } = await listShopRows("count: 2, run: ./lines.mjs", "run: ./asks-lines.mjs");
+  expect(names).toEqual(expect.arrayContaining(["prices restarts", "api is killed"]));
+});
+
+describe("the rows of members", () => {
+  it("hit a member that only follows", async () => {
+    const { incidents } = await listBrokerRows();
+    expect(incidents.find(({ name }) => name === "a member of b is paused")?.nodes).toEqual(["b1", "b2", "b3"]);
+  });
+
+  it("outlast a session, if no failover shows its end", async () => {
+    const { incidents } = await listBrokerRows('SESSION_MS: "18000"');
+    expect(incidents.find(({ name }) => name === "a member of b is isolated")?.length).toBe(22_300_000);
+  });
+});
+
+describe("a dependency that returns at a new address", () => {
+  const ROW = "prices restarts at a new address";
+  const listAddressRows = (more: string) => listShopRows("run: ./prices.mjs", `run: ./api.mjs, ${more}`);
+
+  it("fails a service that keeps the old one, and passes one that looks it up again", async () => {
+    const bug = await (await listAddressRows("args: [address]")).play(ROW);
+    expect(bug.verdict).toBe("failed");
+    expect(bug.advice?.join()).toContain("look the name up again");
+    const fix = await (await listAddressRows('args: [address], env: { FIXED: "1" }')).play(ROW);
+    expect(fix.verdict).toBe("passed");
+  });
+
+  it("is no row for a service that connects by name", async () => {
+    const { names } = await listAddressRows("args: [name]");
+    expect(names).toContain("prices restarts");
+    expect(names).not.toContain(ROW);
+  });
+});
+
+it("warns of a replica that is back and gets no work, and passes once it gets some", async () => {
+  const play = async (env: string) =>
+    (await listShopRows("count: 2, run: ./prices.mjs", `run: ./api.mjs, args: [balance], env: { ${env} }`)).play(
+      "prices restarts",
+    );
+  const bug = await play("");
+  expect(bug.verdict).toBe("warned");
+  expect(bug.reason).toMatch(/api sent prices\d no work after the faults/);
+  expect((await play('FIXED: "1"')).verdict).toBe("passed");
+});
