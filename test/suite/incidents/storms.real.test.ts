@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
+import { missingLine, snippetsOf } from "../../docs/snippets.ts";
 import { createFolder } from "../folder.ts";
 
 /** It needs two faults: a failed call, and then a restart. */
@@ -33,11 +34,17 @@ incidents: { only: [storms], timings: 2 }
   return folder;
 }
 
+/** @param part  Some text of a block in the manual's page. */
+function expectShown(output: string, part: string): void {
+  const { text } = snippetsOf("docs/reference/storms.md").find((snippet) => snippet.text.includes(part))!;
+  expect(missingLine(output, text), output).toBeUndefined();
+}
+
 it("passes a correct service without costs, and stores its scale", () => {
   const { run, read } = createShop("Boolean(0)");
   const { code, text } = run("run shop.yaml --update --no-report");
   expect(code, text).toBe(0);
-  expect(text).toMatch(/incident +verdict +seed\n.*storms of many faults +survived/);
+  expectShown(text, "survived");
   expect(text).toMatch(/2 storms had \d\d faults, and clients were served for \d+ to \d+% of a storm's time/);
   // The longest timer is the one with which Node's HTTP server checks its connections.
   const storms = { length: ["1s", "30s"], load: "http 1/s, 1 client, POST" };
@@ -48,7 +55,7 @@ it("shrinks a failed storm to the two faults that its bug needs, and finds that 
   const { run, read } = createShop(BUG);
   const { code, stdout } = run("run shop.yaml --base main");
   expect(code, stdout).toBe(1);
-  expect(stdout).toContain("This storm fails on main too.");
+  expectShown(stdout, "This storm fails on main too.");
 
   const [, path = ""] = /shrunk faultline replay (\S+) +2 faults/.exec(stdout) ?? [];
   const { faults, found } = parse(read(path)) as { faults: { id: string; kind: string }[]; found: { needs: string[] } };
