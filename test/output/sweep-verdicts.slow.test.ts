@@ -83,14 +83,29 @@ it("a search names the traffic at which no fault can start", async () => {
 });
 
 describe("the groups of a sweep", () => {
-  it("are one for one error, and one with a seed for a rule that broke after it", async () => {
+  const FINALLY = `finally: [{ request: "GET http://api/", equals: { json.count: 1 }, wait: 1s }]`;
+
+  it("are one for one error, and one for the runs whose wrong data says more than that error", async () => {
     const loaded = await load(`
       nodes: [${RATES}, { name: api, run: ./fragile.mjs }, { name: job, run: ./fragile.mjs, env: { FAILS: 1 }, after: rates }]
-      finally: [{ request: "GET http://api/", equals: { json.count: 1 }, wait: 1s }]`);
+      ${FINALLY}`);
+    const { failures, groups } = await sweep([loaded], { seeds: "1..8" });
+    const broken = failures.filter(({ what }) => what.includes("finally"));
+    expect(groups.toSorted((a, b) => a.what.length - b.what.length)).toMatchObject([
+      { count: 8 - broken.length, message: expect.stringContaining("already exists") as string },
+      { count: broken.length, first: broken[0]?.seed, fingerprint: expect.stringMatching(/^finally/) as string },
+    ]);
+  });
+
+  it("have one with a seed for a rule that only broke after another", async () => {
+    const loaded = await load(`
+      nodes: [{ name: api, run: ./fragile.mjs }]
+      checks: [{ never: { process: up } }]
+      ${FINALLY}`);
     const result = await sweep([loaded], { seeds: "1..8" });
     const broken = result.failures.filter(({ what }) => what.includes("finally"));
     expect(result.groups).toMatchObject([
-      { count: 8, message: expect.stringContaining("already exists") as string },
+      { count: 8, fingerprint: expect.stringMatching(/^never/) as string },
       { what: ["finally"], count: broken.length, first: broken[0]?.seed, isSecondary: true },
     ]);
     expect(sweepText(report(result))).toMatch(new RegExp(`finally.* first seed ${broken[0]?.seed ?? ""}`));
