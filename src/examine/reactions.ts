@@ -38,8 +38,8 @@ export function measureScale(loaded: LoadedScenario, survey: Survey): Promise<Su
 }
 
 /** A session that ends in silence shows no step, but its timer or its lock is known. */
-function chooseScale(reactions: readonly Micros[], { durations, nodes }: Survey): Scale {
-  const waits = [...durations, ...nodes.map(({ lockMs = 0 }) => lockMs * 1_000)].filter((time) => time <= TIMER_MAX);
+function chooseScale(reactions: readonly Micros[], { ownDurations = [], nodes }: Survey): Scale {
+  const waits = [...ownDurations, ...nodes.map(({ lockMs = 0 }) => lockMs * 1_000)].filter((time) => time <= TIMER_MAX);
   const quickest = roundUp(reactions[0] ?? UNKNOWN.quickest);
   return { quickest, slowest: roundUp(Math.max(quickest, UNKNOWN.slowest, ...reactions, ...waits)) };
 }
@@ -66,7 +66,8 @@ async function listReactions(loaded: LoadedScenario, { window, nodes }: Survey):
       if (!members.includes(from) || !members.includes(to)) return;
       const step = `${from} ${maskNumbers(type === "print" ? operation : kind)}`;
       const elapsed = cluster.kernel.now - cutAt;
-      if (!seen.has(step) && elapsed >= REACTION_MIN) reactions.push(elapsed);
+      // What is new after the cut follows from the healing.
+      if (!seen.has(step) && elapsed >= REACTION_MIN && elapsed < CUT) reactions.push(elapsed);
       seen.add(step);
     });
   };

@@ -160,6 +160,8 @@ export interface Survey {
   readonly sites: readonly Site[];
   /** Delays of the programs' timers, and lifetimes in their calls, from short to long. */
   readonly durations: readonly Micros[];
+  /** The same without the housekeeping of Node.js, which says nothing about a program's reactions. Earlier releases lack it. */
+  readonly ownDurations?: readonly Micros[];
   /** The time at which the last timer of a member was due, if that is after the window. */
   readonly lastTimer?: Micros;
   readonly nodes: readonly NodeSurvey[];

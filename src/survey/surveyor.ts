@@ -23,6 +23,8 @@ const BURST: Micros = 5_000_000;
 const DURATIONS_MAX = 12;
 const SHORTEST_MS = 100;
 const LONGEST_MS = 120_000;
+/** The timers that Node.js arms for every HTTP server and for idle connections. */
+const HOUSEKEEPING_TIMERS = ["http slow requests", "tcp keepalive"];
 /** Timers that a search waits for: up to a good hour, while the most frequent one fires at most so often. */
 const LATE_MIN_MS = 1_000;
 const LATE_MAX_MS = 3_700_000;
@@ -63,6 +65,7 @@ export class Surveyor {
   readonly #durationsMs = new Set<number>();
   /** By node: {@link NodeSurvey.timeouts}. */
   readonly #timeouts = new Map<string, Set<Micros>>();
+  readonly #ownDurationsMs = new Set<number>();
   /** Number of writes to each subject. */
   readonly #writes = new Map<string, number>();
   /** The time of the exit of each. */
@@ -123,7 +126,7 @@ export class Surveyor {
         if (name.startsWith("setInterval")) this.#services.onInterval(delayMs);
         if (name.startsWith("setTimeout") && delayMs <= LONGEST_MS)
           this.#timeouts.getOrInsertComputed(id, () => new Set()).add(Math.ceil(delayMs / 1_000) * 1_000_000);
-        this.#noteDuration(delayMs);
+        this.#noteDuration(delayMs, { isOwn: !HOUSEKEEPING_TIMERS.includes(name) });
         if (delayMs >= LATE_MIN_MS && delayMs <= LATE_MAX_MS)
           this.#timers.set(Math.ceil(delayMs / 1_000), cluster.kernel.now + delayMs * 1_000);
       };
@@ -187,7 +190,8 @@ export class Surveyor {
       ...(sessions && { sessions }),
       ...(lastTimer > to && { lastTimer }),
       sites: sites.filter((site) => frequent.has(site)),
-      durations: thinOut([...this.#durationsMs].sort((a, b) => a - b)).map((ms) => ms * 1_000),
+      durations: listDurations(this.#durationsMs),
+      ownDurations: listDurations(this.#ownDurationsMs),
       nodes: [...this.#members].map((id) => this.#describeNode(id, timing.window)),
       hasLeader: this.#leaders.size > 0,
     };
@@ -286,8 +290,11 @@ export class Surveyor {
     if (times.at(-1) !== time) times.push(time);
   }
 
-  #noteDuration(delayMs: number): void {
-    if (delayMs >= SHORTEST_MS && delayMs <= LONGEST_MS) this.#durationsMs.add(Math.ceil(delayMs / 100) * 100);
+  #noteDuration(delayMs: number, { isOwn = true } = {}): void {
+    if (delayMs < SHORTEST_MS || delayMs > LONGEST_MS) return;
+    const roundedMs = Math.ceil(delayMs / 100) * 100;
+    this.#durationsMs.add(roundedMs);
+    if (isOwn) this.#ownDurationsMs.add(roundedMs);
   }
 
   #describeNode(id: string, [from, to]: Survey["window"]): NodeSurvey {
@@ -317,6 +324,10 @@ export class Surveyor {
 /** `api -> db` for the site `api -> db SELECT …`. */
 function nameLink(site: string): string {
   return site.split(" ", 3).join(" ");
+}
+
+function listDurations(durationsMs: ReadonlySet<number>): Micros[] {
+  return thinOut([...durationsMs].sort((a, b) => a - b)).map((ms) => ms * 1_000);
 }
 
 /** Of sorted durations, keeps the longest of those that lie close together. */

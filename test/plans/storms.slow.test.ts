@@ -27,6 +27,16 @@ const { load } = project({
         if (performance.now() - time > Number(process.env.TIMEOUT_MS)) console.log("a peer is dead");
       }
     }, 500);`,
+  // Its first new call connects only when the cut has healed.
+  "caller.mjs": `
+    import { createServer, get } from "node:http";
+    createServer((_, response) => response.end()).listen(80);
+    let path = "/usual";
+    const call = (peer) => get("http://" + peer + path, { agent: false, timeout: 500 }, (answer) => answer.resume());
+    setInterval(() => {
+      const request = call(process.env.PEERS).on("error", () => (path = "/rejoin"));
+      request.on("timeout", () => request.destroy());
+    }, 500);`,
 });
 
 async function openCluster(rest: string, { timeoutMs = 2_500, files = "yes" } = {}) {
@@ -103,6 +113,14 @@ it("the scale follows a doubled timeout", async () => {
   const measure = async (timeoutMs: number) => (await openCluster("duration: 10s", { timeoutMs })).survey.scale;
   expect(await measure(9_000)).toEqual({ quickest: 10 * SECOND, slowest: 10 * SECOND });
   expect(await measure(18_000)).toEqual({ quickest: 20 * SECOND, slowest: 20 * SECOND });
+});
+
+it("the scale takes neither the healing nor the housekeeping of an HTTP server for a reaction", async () => {
+  const loaded = await load(
+    `nodes: [{ name: n, count: 2, run: ./caller.mjs, env: { PEERS: "{peers}" } }]\nduration: 10s`,
+  );
+  const { scale } = await measureScale(loaded, (await surveyScenario(loaded)).survey);
+  expect(scale?.slowest).toBeLessThan(10 * SECOND);
 });
 
 describe("a search of a cluster", () => {

@@ -46,8 +46,8 @@ it("passes a correct service without costs, and stores its scale", () => {
   expect(code, text).toBe(0);
   expectShown(text, "survived");
   expect(text).toMatch(/2 storms had \d\d faults, and clients were served for \d+ to \d+% of a storm's time/);
-  // The longest timer is the one with which Node's HTTP server checks its connections.
-  const storms = { length: ["1s", "30s"], load: "http 1/s, 1 client, POST" };
+  // The longest timer is the connect timeout of fetch.
+  const storms = { length: ["1s", "10s"], load: "http 1/s, 1 client, POST" };
   expect(parse(read("shop.accepted")).rows).toEqual({ storms });
 });
 
