@@ -54,7 +54,7 @@ function accept(outcomes: TimingOutcome[], row = {}): Accepted {
 
 describe("the row of storms", () => {
   const row = { isStorm: true, length: 1e6, lengthMax: 5e6 };
-  const failed = (known: string[]) => ({ ...stalled(known), metrics: undefined });
+  const failed = (known: string[]) => ({ ...stalled(known), metrics: {} });
   const judgeStorms = (outcomes: TimingOutcome[], accepted: Accepted) => judge(outcomes, accepted, { row });
   const once = accept(eight(timing({}), [failed([])]), row);
 
