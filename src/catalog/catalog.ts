@@ -21,9 +21,10 @@ import { SERVICE_ANALYSIS } from "../packs/service.ts";
 import { finallyHolds } from "../lab/checkers/stack/finally-holds.ts";
 import { SurvivesRestart } from "../lab/checkers/states/survives-restart.ts";
 import { NeverDecreases } from "../lab/checkers/states/values.ts";
+import { assertionsHold } from "../lab/checkers/assertions-hold.ts";
 
 const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, ...SERVICE_ANALYSIS.rules];
-const UNASKED_RULES = [...SERVICE_ANALYSIS.unaskedRules, finallyHolds];
+const UNASKED_RULES = [...SERVICE_ANALYSIS.unaskedRules, finallyHolds, assertionsHold];
 
 /** For the manual: the rules that no catalog lists, and the assumptions of the rules about states. */
 export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = [

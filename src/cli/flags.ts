@@ -113,6 +113,10 @@ export const RUN = table({
     describe: "run two timings of each incident, and all timings only if those two fail or cost more",
   },
   coverage: { ...SWITCH, describe: "list the error handlers that never ran, and write lcov.info beside the reports" },
+  "require-coverage": {
+    ...SWITCH,
+    describe: "exit with 3 if no run reaches a `sometimes` of a scenario or its programs",
+  },
   "require-accepted": { ...SWITCH, describe: "exit with 3 if a scenario or an incident has no accepted result" },
   base: text(
     "<ref>",
@@ -146,7 +150,8 @@ export const RUN = table({
 const SUMMARY_FLAGS = {
   "require-coverage": {
     ...SWITCH,
-    describe: "exit with 3 (inconclusive) if a fault, or an event under `sometimes`, occurred in no run",
+    describe:
+      "exit with 3 (inconclusive) if a fault, or a `sometimes` of the scenario or its programs, occurred in no run",
   },
   json: JSON_RESULT,
   reporter: {

@@ -36,6 +36,7 @@ import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
 import { describeSimulation, listingSimulations } from "../output/console/simulation-lines.ts";
 import { examine } from "../examine/examine.ts";
 import { asInconclusive } from "../lab/run/outcome.ts";
+import { listUnreached } from "../results/properties.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -81,7 +82,13 @@ export async function run(flags: Flags): Promise<number> {
 }
 
 async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoice): Promise<number> {
-  const { grep, shard, update: isUpdate, "require-accepted": requiresAccepted } = flags;
+  const {
+    grep,
+    shard,
+    update: isUpdate,
+    "require-accepted": requiresAccepted,
+    "require-coverage": requiresCoverage,
+  } = flags;
   // A workflow passes an empty base outside a pull request.
   const limitMs = parseRealTime("--base-timeout", flags["base-timeout"], BASE_TIMEOUT_MS);
   const base = flags.base ? { ref: flags.base, limitMs } : undefined;
@@ -110,6 +117,7 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
         base,
         isUpdate,
         requiresAccepted,
+        requiresCoverage,
         isQuick: flags.quick,
         coverage,
       });
@@ -119,7 +127,8 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
       const output = { choice, streams: OUTPUT, env: process.env, page, isBare: settings.bare };
       reporters = await Reporters.open(RUN_FORMATS, output);
     },
-    finish: (test) => finishTest(test, { ...settings, verify: settings.verify && !live, logs, live, onTest }),
+    finish: (test) =>
+      finishTest(test, { ...settings, verify: settings.verify && !live, logs, live, requiresCoverage, onTest }),
   };
   const end = await runTests(planned, command, { grep, shard, bail: settings.bail });
   if (shard !== undefined && planned.length > 0 && end.planned === 0 && end.exitCode === 0)
@@ -142,6 +151,7 @@ interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" 
   /** Show the output of programs; default for a single program's file. */
   readonly logs: boolean | undefined;
   readonly live: boolean;
+  readonly requiresCoverage: boolean;
   readonly onTest: (test: ReportedTest) => Promise<void>;
 }
 
@@ -221,6 +231,11 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
     result = { ...requireListedRules(result), ...(row && { row }) };
+    const [unreached] = args.requiresCoverage && result.exitCode === 0 ? listUnreached(result.properties) : [];
+    if (unreached !== undefined) {
+      const reason = `The run has not reached "${unreached.name}", which --require-coverage demands.`;
+      result = { ...asInconclusive(result, reason), unproven: [reason] };
+    }
     if (doubt !== undefined) result = asInconclusive(result, doubt);
     if (result.files !== undefined || result.outcome === "violated") {
       const { explainRun } = await import("../examine/explain-run.ts");

@@ -31,6 +31,7 @@ export interface SuiteSettings extends VerbSettings {
   readonly base?: BaseChoice | undefined;
   readonly isUpdate: boolean;
   readonly requiresAccepted: boolean;
+  readonly requiresCoverage?: boolean;
   readonly isQuick: boolean;
   readonly coverage?: CoverageSum | undefined;
 }

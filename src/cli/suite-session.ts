@@ -24,7 +24,16 @@ import type { DoJob } from "../suite/suite-jobs.ts";
 import type { Coverage } from "../suite/coverage/coverage.ts";
 
 export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSettings): SuiteSession {
-  const { report, reports, bare, isUpdate, requiresAccepted, isQuick, workers = availableParallelism() } = settings;
+  const {
+    report,
+    reports,
+    bare,
+    isUpdate,
+    requiresAccepted,
+    requiresCoverage,
+    isQuick,
+    workers = availableParallelism(),
+  } = settings;
   const line = new StatusLine();
   const isEveryRowWanted = line.isTerminal || settings.reporters.includes("verbose");
   const interruption = onSignals();
@@ -64,7 +73,7 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
       // A change that deletes the accepted results would otherwise be compared with nothing.
       const path = findAcceptedPath(loaded);
       const isDeleted = base !== undefined && path !== undefined && !existsSync(path) && isOnBase(path, base.ref);
-      return { doJob, output, isUpdate, requiresAccepted: requiresAccepted || isDeleted, isQuick };
+      return { doJob, output, isUpdate, requiresAccepted: requiresAccepted || isDeleted, requiresCoverage, isQuick };
     },
     onChosen(suites) {
       running = suites.flatMap(({ chosen }) => chosen);

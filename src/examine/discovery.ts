@@ -3,13 +3,14 @@ import type { RunResult } from "../results/result.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../plans/generate-plan.ts";
 import { StartUpCost } from "../survey/start-up-cost.ts";
-import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
+import { SURVEY_SEED, type Survey, type MarkedPoint } from "../survey/survey.ts";
 import type { Checker } from "../lab/checkers/checker.ts";
 import type { Steering } from "../lab/run/extension.ts";
 import { createOtherRuns } from "./runs/related-runs.ts";
 import type { RunOptions } from "./run-spec.ts";
 import type { Surveyor } from "../survey/surveyor.ts";
 import { startRun } from "./runs/runs.ts";
+import type { AssertionLog } from "../sim/process/assertion-log.ts";
 
 export interface Surveyed {
   readonly survey: Survey;
@@ -60,8 +61,10 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
     import("../survey/cluster-window.ts"),
   ]);
   let surveyor: Surveyor | undefined;
+  let assertions: AssertionLog | undefined;
   const connect = (steering: Steering): void => {
     surveyor = new Surveyor(template.scenario, steering);
+    assertions = steering.cluster.assertions;
   };
   const hooks = { addsFaults: true, views: Surveyor.views, changeRule: expectNoFaults, connect };
   const extensions = [() => hooks, ...(watch.extensions ?? [])];
@@ -80,9 +83,19 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
     // The surveyor has hooks in the clocks and timers of the nodes, and would count what happens after the end.
     createOtherRuns: (run) => createOtherRuns({ ...run, assume: undefined }),
   });
-  const survey = withShortClusterWindow((surveyor as Surveyor).finish(result), template);
+  const points = listPoints(result, assertions as AssertionLog);
+  const seen = { ...(surveyor as Surveyor).finish(result), ...(points.length > 0 && { points }) };
+  const survey = withShortClusterWindow(seen, template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };
+}
+
+function listPoints({ properties = [] }: RunResult, { sites }: AssertionLog): MarkedPoint[] {
+  return properties.flatMap(({ kind, name }) => {
+    if (kind !== "faultPoint" && kind !== "rarely") return [];
+    const { nodes = [] } = sites.find((site) => site.kind === kind && site.name === name) ?? {};
+    return { kind, name, nodes: [...nodes].sort() };
+  });
 }
 
 /** The requests of an auditor are no work of the programs, and no place for a fault. */

@@ -11,6 +11,7 @@ import type { WorkloadSpec } from "../lab/scenario/nodes.ts";
 import { endsWithFinalReads, endsWithWorkloads, hasGenerator, workloadUntil } from "../lab/scenario/timeline.ts";
 import { runsFile } from "../survey/fault-permissions.ts";
 import type { Survey } from "../survey/survey.ts";
+import { isAtCall } from "../sim/faults/trigger.ts";
 
 const SECOND: Micros = 1_000_000;
 
@@ -38,7 +39,7 @@ export function measureDisruption(faults: readonly { readonly kind: string }[], 
       microsOf(down),
       ...[length].flat().map(microsOf),
       Math.abs(microsOf(offset)),
-      microsOf(until) - microsOf(at),
+      microsOf(until) - microsOf(isAtCall(at) ? at.since : at),
     ),
   );
   const endsProcesses = faults.some(

@@ -6,6 +6,25 @@ export const EVENT_CHANNEL = "faultline";
 /** The channel of {@link InstanceRequest}s. */
 export const INSTANCE_CHANNEL = "faultline.instance";
 
+/** The channel of {@link AssertionCall}s. Only a simulation subscribes to it. */
+export const ASSERTION_CHANNEL = "faultline.assertion";
+
+export const ASSERTION_KINDS = ["always", "sometimes", "unreachable", "agree", "faultPoint", "rarely"] as const;
+export type AssertionKind = (typeof ASSERTION_KINDS)[number];
+
+/** One call of `always` or its siblings. */
+export interface AssertionCall {
+  readonly kind: AssertionKind;
+  /** Its message, its key or its name. */
+  readonly name: string;
+  /** Its condition. For `rarely`, the subscriber sets it. */
+  isTrue: boolean;
+  /** Its details, or the value of `agree`. */
+  readonly value: unknown;
+  /** The function that was called. Its caller is the line of the assertion. */
+  readonly callee: (...args: never[]) => unknown;
+}
+
 /** Asks a subscriber that tells the instances of a process apart to set `number`. Without such a subscriber it stays 1. */
 export interface InstanceRequest {
   readonly subject: string;
@@ -38,6 +57,7 @@ interface StateFields {
 }
 
 type PointFields = {
+  "assertion.broken": { kind: "always" | "unreachable"; message: string; details?: unknown };
   "breaker.config": {
     name: string;
     mode: "consecutive" | "count" | "time";

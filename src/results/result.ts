@@ -12,6 +12,7 @@ import type { Verdict } from "./verdict.ts";
 import type { Warning } from "./warning-kinds.ts";
 import type { Regression } from "./regression.ts";
 import type { TestScript } from "./test-script.ts";
+import type { Property } from "./properties.ts";
 
 /** Version of `result.json`. */
 export const RESULT_VERSION = 1;
@@ -192,6 +193,8 @@ export interface RunResult {
   readonly notes?: readonly string[];
   /** If the seed stands for a timing of an incident: its row, with the verdict and the reason that a table gives this timing. */
   readonly row?: { readonly name: string; readonly verdict: string; readonly reason?: string };
+  /** The assertions of its programs, and its `sometimes`. Absent without any, and before version 0.14. */
+  readonly properties?: readonly Property[];
   /** The main failure and what led to it, as all outputs show it. Absent if no rule failed, and before version 0.13. */
   readonly account?: RunAccount;
   /** The main failure in requests and lines of code; absent without an explaining run, or if no request bears on it. */

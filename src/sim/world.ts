@@ -34,6 +34,7 @@ import { Hosts } from "./tcp/hosts.ts";
 import { FaultActivity } from "../trace/fault-activity.ts";
 import { EPOCH_MS } from "../text/units.ts";
 import type { Aside } from "../ports/machine.ts";
+import { AssertionLog } from "./process/assertion-log.ts";
 
 export interface SimWorldOptions {
   readonly kernel: Kernel;
@@ -89,6 +90,8 @@ export class SimWorld {
   /** Present in the run of a scenario. */
   deployer: Deployer | undefined;
   readonly hostNames: HostNames;
+  /** @internal */
+  readonly assertions: AssertionLog;
   readonly #errors: ProgramError[] = [];
   readonly #worldHandler: number;
 
@@ -97,6 +100,7 @@ export class SimWorld {
     this.kernel = kernel;
     this.trace = kernel.trace;
     this.rng = rng;
+    this.assertions = new AssertionLog(kernel.trace);
     this.groups = options.groups ?? new Map();
     this.clusters = new Clusters(options.clusters);
     const faults = new FaultActivity();
@@ -128,6 +132,7 @@ export class SimWorld {
       errors: this.#errors,
       hostNames: this.hostNames,
       faults,
+      assertions: this.assertions,
       onAside: (id, aside) => this.asideListeners.forEach((listener) => listener(id, aside)),
       onListen: (id, port) => this.onListen?.(id, port),
       shims: options.shims,

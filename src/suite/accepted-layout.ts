@@ -62,6 +62,7 @@ export const version2Schema = z.strictObject({
   ...settings,
   metrics: z.array(z.string()).default([]),
   faultless: rangesSchema.optional(),
+  reached: z.array(z.string()).optional(),
   work: z
     .record(
       z.string(),
@@ -127,6 +128,7 @@ function readRow(row: File["rows"][string], head: File): Cost {
     ...(omitAbsent(Object.fromEntries(own)) as Settings),
     metrics: withZeros(head.metrics, row.metrics),
     ...(head.faultless && { faultless: parseRanges(head.faultless) }),
+    ...(head.reached && { reached: head.reached }),
     byWork: Object.fromEntries(byWork),
     failedTimings: Object.fromEntries(counts),
   };
@@ -180,6 +182,7 @@ export function layOutVersion2(accepted: Accepted): object {
     ...shared,
     metrics: omitEmpty(listMetrics(undefined)),
     faultless: formatRanges(Object.entries(findCommonest(current.map((cost) => cost.faultless)) ?? {})),
+    reached: findCommonest(current.map((cost) => cost.reached)),
     work: toSortedMap(work),
     rows: toSortedMap([...accepted].map(([name, cost]) => [name, layOutRow(cost, { shared, slots })])) ?? {},
   };

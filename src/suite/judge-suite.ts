@@ -9,6 +9,7 @@ import { groupByCause } from "./causes.ts";
 import type { BrokenPromise } from "./incidents/audited-table.ts";
 import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
 import { linkTimelines } from "./timelines.ts";
+import { type Property, sumProperties, listUnreached } from "../results/properties.ts";
 
 /** What is known of a suite apart from its rows. Plain data. */
 export interface SuiteFacts extends Pick<
@@ -25,6 +26,10 @@ export interface SuiteFacts extends Pick<
     /** The rules that the scenario lists, and that must have checked something in some row. */
     readonly requiredRules: readonly string[];
   };
+  /** The `sometimes` that the accepted results have reached. */
+  readonly reached?: readonly string[] | undefined;
+  /** `--require-coverage`. */
+  readonly requiresCoverage?: boolean | undefined;
   /** With `--require-accepted`: the file that must have every row. */
   readonly requiredFile?: string | undefined;
   /** A sentence about accepted results that seem to be those of this scenario under an old name. */
@@ -39,6 +44,7 @@ export interface JudgedRow {
   readonly isAccepted: boolean;
   /** The rules that have judged something. */
   readonly checked: readonly string[];
+  readonly properties?: readonly Property[] | undefined;
   /** What has changed, if it got worse. */
   readonly details: readonly string[];
   readonly blame?: Blame | undefined;
@@ -61,10 +67,19 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
   const mayPass = rows.every((row) => row.exitCode === 0 && !isUnfinished(row));
   // A row that fails has better evidence than a control run.
   const broken = mayPass ? listBrokenPromises(parts.facts, ["any", update === undefined ? "check" : "update"]) : [];
-  const doubts = mayPass && broken.length === 0 ? listDoubts(parts, coverage) : [];
+  const properties = sumProperties(parts.rows.map((row) => row.properties));
+  const isWhole = !coverage.isShard && rows.length === parts.facts.rowCount && !rows.some(({ isSample }) => isSample);
+  const unreached = mayPass && !coverage.isShard ? listUnreached(properties).map(({ name }) => name) : [];
+  const required = parts.facts.requiresCoverage === true ? unreached : [];
+  const lost = isWhole ? unreached.filter((name) => parts.facts.reached?.includes(name)) : [];
+  const doubts = [
+    ...(mayPass && broken.length === 0 ? listDoubts(parts, coverage) : []),
+    ...required.map((name) => `No run has reached "${name}", which --require-coverage demands.`),
+  ];
   const notices = [
     ...listBrokenPromises(parts.facts, ["update"]),
     ...listUnaccepted(parts),
+    ...lost.map((name) => `No run reaches "${name}" any more. The accepted results did.`),
     ...rows.flatMap((row) => row.notices ?? []),
   ];
   return {
@@ -84,6 +99,7 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     notes: [...notes, ...(mayPass ? describeOutgrown(rows) : [])],
     notices: update === undefined ? [...new Set(notices)] : [],
     checked,
+    ...(properties.length > 0 && { properties }),
     isDataUnjudged,
     exitCode: worstExitCode([
       ...rows.map(({ exitCode }) => exitCode),

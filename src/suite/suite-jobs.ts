@@ -184,7 +184,12 @@ async function runPart(
     ...subject,
     incident: await fitRemedies(subject.incident, run.trial, options),
   };
-  const outcome: TimingOutcome = { ...judgeTiming(run, advised), failures: [], judged };
+  const outcome: TimingOutcome = {
+    ...judgeTiming(run, advised),
+    failures: [],
+    judged,
+    ...(result.properties && { properties: result.properties }),
+  };
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
     outcome: { ...outcome, ...more },
     written: written.input,

@@ -26,8 +26,10 @@ import { commandLine, shellWord } from "../results/replay-line.ts";
 import { describeCause, describeRegression, groupByCause, type CauseContext } from "./causes.ts";
 import { describeFaultless, measureFaultless, updateFaultless } from "./faultless.ts";
 import type { JobTools } from "./timeline-jobs.ts";
+import { sumProperties } from "../results/properties.ts";
 
-export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted" | "isQuick">;
+export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "requiresAccepted" | "isQuick"> &
+  Pick<SuiteFacts, "requiresCoverage">;
 
 /** Plans a suite whose jobs this process does. */
 export async function openSuite(
@@ -52,6 +54,7 @@ export class SuiteRun {
   readonly accepted: Accepted | undefined;
   readonly #path: string | undefined;
   readonly #requiresAccepted: boolean;
+  readonly #requiresCoverage: boolean | undefined;
   #update: SuiteResult["update"];
 
   constructor(loaded: LoadedScenario, plan: SuitePlan, options: SuiteOptions) {
@@ -59,6 +62,7 @@ export class SuiteRun {
     this.loaded = loaded;
     this.plan = plan;
     this.#requiresAccepted = options.requiresAccepted === true;
+    this.#requiresCoverage = options.requiresCoverage;
     this.#path = findAcceptedPath(loaded);
     const stored = readAccepted(this.#path);
     const accepted = (this.accepted = stored && applyRenames(stored, new Map(plan.renames)));
@@ -185,11 +189,20 @@ export class SuiteRun {
     }
     const [{ faultless: old } = {}] = [...(stored?.values() ?? [])].filter((cost) => cost.faultless !== undefined);
     const faultless = updateFaultless(old, this.#faultlessCosts, this.plan.margins);
-    for (const [name, cost] of next) next.set(name, { ...cost, faultless });
+    const reached = this.#listReached(listAcceptedReached(stored));
+    for (const [name, { reached: _, ...cost }] of next)
+      next.set(name, { ...cost, faultless, ...(reached.length > 0 && { reached }) });
     const text = formatAccepted(next);
     const isSame = text === formatAccepted(stored ?? new Map<string, Cost>());
     if (!isSame && this.#path !== undefined) await writeWhole(this.#path, text);
     if (!isSame || stored !== undefined) this.#update = isSame ? "unchanged" : "written";
+  }
+
+  /** Only an update of all rows shows that a `sometimes` is no longer reached. */
+  #listReached(old: readonly string[] = []): string[] {
+    const properties = this.chosen.flatMap(({ outcomes }) => outcomes.flatMap((outcome) => outcome.properties ?? []));
+    const own = properties.filter(({ kind, isForeign, reached }) => kind === "sometimes" && !isForeign && reached > 0);
+    return [...new Set([...(this.chosen.length < this.all.length ? old : []), ...own.map(({ name }) => name)])].sort();
   }
 
   get parts(): SuiteParts {
@@ -200,6 +213,9 @@ export class SuiteRun {
         result,
         isAccepted: this.accepted?.has(result.name) === true,
         checked: [...new Set(run.outcomes.flatMap(({ judged }) => judged))],
+        ...(run.outcomes.some(({ properties }) => properties) && {
+          properties: sumProperties(run.outcomes.map(({ properties }) => properties)),
+        }),
         details: result.change === "worse" ? describeCause(result, this.#causeContext) : [],
         blame: run.blame,
       };
@@ -230,11 +246,17 @@ export class SuiteRun {
       isDataUnjudged: this.plan.isDataUnjudged,
       brokenPromises: this.plan.brokenPromises,
       rowCount: this.all.length,
+      reached: listAcceptedReached(this.accepted),
+      requiresCoverage: this.#requiresCoverage,
       ...(input.incidents !== undefined && { incidents }),
       requiredFile: this.#requiresAccepted ? (this.#path ?? "their file") : undefined,
       orphanDoubt: orphan && `${orphan} belongs to no scenario. Rename it to ${this.#path ?? ""}, or delete it.`,
     };
   }
+}
+
+function listAcceptedReached(accepted: Accepted | undefined): readonly string[] | undefined {
+  return accepted?.values().find(({ reached }) => reached !== undefined)?.reached;
 }
 
 function onlyCostsMore({ change, exitCode, worseFailures }: RowResult): boolean {

@@ -22,6 +22,7 @@ import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict, StormFacts } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";
+import type { Property } from "../results/properties.ts";
 
 /** Version of `suite.json`. */
 export const SUITE_VERSION = 1;
@@ -100,6 +101,8 @@ export interface Conditions {
 
 /** A row as the accepted results store it. */
 export interface Cost extends Conditions, Settings {
+  /** The `sometimes` that any row of its suite has reached. */
+  readonly reached?: readonly string[];
   /** The ids of its failures. */
   readonly fails: readonly string[];
   /** By those ids: the number of timings with that failure. */
@@ -135,6 +138,7 @@ export interface TimingOutcome extends IncidentOutcome {
   readonly failures: readonly IdentifiedFailure[];
   /** The rules that have judged something. */
   readonly judged: readonly string[];
+  readonly properties?: readonly Property[];
   /** Of a failure that cannot be accepted, such as an error of the run: its exit code. */
   readonly exitCode?: number;
 }
@@ -212,6 +216,8 @@ export interface Cause {
 
 /** `suite.json` */
 export interface SuiteResult {
+  /** The assertions of its programs and its `sometimes`, over all timings. Absent without any, and before version 0.14. */
+  readonly properties?: readonly Property[];
   readonly schema: typeof SUITE_VERSION;
   readonly kind: "suite";
   readonly scenario: string;

@@ -139,6 +139,14 @@ export interface ServiceSurvey {
   readonly warnings: readonly string[];
 }
 
+/** A call of `faultPoint` or `rarely`. */
+export interface MarkedPoint {
+  readonly kind: "faultPoint" | "rarely";
+  readonly name: string;
+  /** The members that have reached it without faults. */
+  readonly nodes: readonly string[];
+}
+
 /** The times in which a system reacts to a fault. They scale its storms. */
 export interface Scale {
   readonly quickest: Micros;
@@ -167,6 +175,8 @@ export interface Survey {
   readonly nodes: readonly NodeSurvey[];
   /** True if a node had the state `role=leader`. */
   readonly hasLeader: boolean;
+  /** The fault points and the rare paths of its programs, also those that only their source shows. Absent without any. */
+  readonly points?: readonly MarkedPoint[];
   /** Present once a further run has measured it. */
   readonly scale?: Scale;
   /** Present if its members form a cluster. */

@@ -31,6 +31,7 @@ describe("kinds of faults that plans draw", () => {
       ["leave", "It needs the group's own command, so the search of a cluster makes it."],
       ["lull", "It breaks nothing by itself, and only prepares an `idle-drop`."],
       ["no-answer", "Only a client with a timeout survives it. The incidents of a service include it."],
+      ["rare-path", "Storms take its names from the programs."],
       ["reads-only", "It breaks nothing by itself, and only goes with a partition."],
       ["refuse", "Only programs with TCP connections are affected. The incidents of a service include it."],
       ["surge", "It needs a group with `surge: true`. The incidents of a service include it."],

@@ -21,6 +21,7 @@ import {
 } from "./stamp.ts";
 import { PhysicalTime } from "./physical-time.ts";
 import { StoredBound, type Bound } from "./stored-bound.ts";
+import { always, faultPoint } from "../../ports/assertions.ts";
 
 /** Distance of the durable bound from physical time, ms. */
 const AHEAD_MS = 3_000;
@@ -279,6 +280,7 @@ export class HlcClock {
       this.#renew().catch(() => undefined);
       throw new HlcBoundError({ ms, boundMs: this.#boundMs });
     }
+    always(ms > this.#ms || (ms === this.#ms && counter > this.#counter), "each stamp of a clock is above its last");
     this.#ms = ms;
     this.#counter = counter;
     const stamp = Object.freeze({ ms, counter, nodeId: this.#nodeId });
@@ -363,6 +365,7 @@ export class HlcClock {
     const boundMs = Math.max(Math.max(this.#ms, this.#wantedMs) + 1, this.#baseMs + AHEAD_MS);
     if (this.#store === undefined || boundMs <= this.#boundMs) return;
     try {
+      faultPoint("before a clock stores its bound");
       await this.#store.save({ boundMs, wallMs: this.#wallMsMax });
     } catch (error) {
       this.#boundErrors++;

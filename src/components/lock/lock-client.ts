@@ -29,6 +29,7 @@ import {
 import { runLocked } from "./run-locked.ts";
 import { followSignal } from "./signals.ts";
 import { WaiterPace } from "./waiter-pace.ts";
+import { always, faultPoint } from "../../ports/assertions.ts";
 
 export interface LockClientPorts extends Partial<Ports> {
   /**
@@ -180,6 +181,8 @@ export class LockClient implements LockPort {
       );
       return { result: { outcome: "unavailable", error }, doubt: "unusable" };
     }
+    always(untilMs <= askedAtMs + ttlMs, "a holder counts on no more time than it has asked for");
+    faultPoint("after a lock is granted, before its holder knows");
     const grant = { key, token, fencing, ttlMs, untilMs, autoExtend };
     const parts = { granter: this.#granter, clock, timers, states: this.#states };
     return { result: { outcome: "granted", lock: new GrantedLock({ ...parts, ...grant }) }, doubt: "none" };

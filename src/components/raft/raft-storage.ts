@@ -12,6 +12,7 @@ import { readFrames, type StoredFrame } from "./frame-reader.ts";
 import type { LogBase, LogEntry } from "./raft-log.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { foldFrames, NOTHING_STORED, type Frame, type StoredState } from "./stored-state.ts";
+import { faultPoint } from "../../ports/assertions.ts";
 
 /** Content of a rewritten file beside term and vote. */
 export interface LogImage {
@@ -67,6 +68,7 @@ export class RaftStorage {
   #bytes: Uint8Array = new Uint8Array(0);
   #round: readonly (() => void)[] = [];
   readonly #onAppended = (): void => {
+    faultPoint("after Raft appends to its log, before the sync");
     this.#disk.sync(FILE).then(this.#onSynced, this.#onNotSynced);
   };
   readonly #onNotAppended = (error: unknown): Promise<void> => this.#writeLater(error);

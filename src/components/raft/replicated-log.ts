@@ -13,6 +13,7 @@ import { RaftStorage, type LogImage } from "./raft-storage.ts";
 import { snapshotOf, type Snapshot } from "./snapshot.ts";
 import type { StateMachinePort } from "./state-machine-port.ts";
 import type { StoredState } from "./stored-state.ts";
+import { always, sometimes } from "../../ports/assertions.ts";
 
 export type { Applied } from "./state-machine-port.ts";
 
@@ -180,6 +181,7 @@ export class ReplicatedLog {
   commitTo(index: number, currentTerm: number): void {
     if (index <= this.#commitIndex) return;
     const { observer } = this.#options;
+    always(index <= this.#entries.lastIndex, "Raft commits nothing beyond its log");
     this.#commitIndex = index;
     observer.point("raft.commit", { index, term: currentTerm, entryTerm: this.#entries.termAt(index) });
     while (this.#appliedIndex < index) {
@@ -301,6 +303,7 @@ export class ReplicatedLog {
 
   #truncate(from: number): void {
     assert(from > this.#commitIndex, "a committed entry is never replaced", { from, commitIndex: this.#commitIndex });
+    sometimes(true, "a follower of Raft truncates its log");
     this.#entries.truncate(from);
     this.#storage.saveTruncate(from);
     if (this.#configs.truncate(from)) this.#takeForce();

@@ -12,6 +12,7 @@ import { requireOwner } from "../raft/disk-owner.ts";
 import { epochOf, MarkerFolder, ownerOf, type Found } from "./marker-folder.ts";
 import { requireMarkerMount } from "./marker-mount.ts";
 import { isCertain } from "../../ports/port-answer.ts";
+import { always, faultPoint } from "../../ports/assertions.ts";
 
 const PRIMARY = ".primary";
 const BLOCKED = ".primary.blocked";
@@ -314,6 +315,8 @@ export class WriteFence implements ConflictResolutionPort {
         node: this.#id,
         epoch,
       });
+    faultPoint("after a fence has marked its primary, before its gate opens");
+    always(epoch > this.#fenceEpoch, "a fence opens only above its fenced epoch");
     const wasFenced = this.#isFenced;
     const { fenceEpoch } = this;
     this.#isFenced = false;

@@ -13,6 +13,7 @@ import type { ExperimentRef } from "../../races/pair-model.ts";
 import { labelWarning, listWarnings } from "../../results/warnings.ts";
 import type { ShownSetting } from "../../lab/scenario/model.ts";
 import { findKeptVerdict, keepsExpectation, ruleOf } from "./stored-names.ts";
+import { truncate } from "../../trace/decoder.ts";
 
 /** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */
 export type RunNumber = number;
@@ -197,6 +198,8 @@ export function isOverdue({ record, time }: Violation, records: Trace): boolean 
 
 /** Kinds of the record that broke a rule and of its cause. */
 function shapeOf(violation: Violation, records: Trace): string {
+  // One rule has all assertions, and what happened just before says nothing about them.
+  if (violation.facts?.["assertion"] !== undefined) return truncate(String(violation.facts["check"]), 80);
   if (isOverdue(violation, records)) return "overdue";
   const { kind } = records.record(violation.record);
   const trigger = findTrigger(records, violation.record);

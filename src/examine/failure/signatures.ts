@@ -19,6 +19,7 @@ import {
   quoteFingerprint,
 } from "./failure.ts";
 import { createMask } from "../../catalog/find-secrets.ts";
+import { ASSERTIONS_HOLD } from "../../results/properties.ts";
 
 export interface JudgedFailure {
   readonly failure: Omit<Failure, "place">;
@@ -99,7 +100,8 @@ function findSignature(result: RunResult, trace: Trace, mask: (text: string) => 
   const crash = violation.crash?.signature;
   if (crash !== undefined) return `${verdict.checker}:${withoutNodes(mask(maskSecrets(crash)), result)}`;
   const fingerprint = fingerprintOf(result, trace);
-  if (result.files === undefined || isOverdue(violation, trace)) return fingerprint;
+  if (result.files === undefined || verdict.checker === ASSERTIONS_HOLD || isOverdue(violation, trace))
+    return fingerprint;
   const check = violation.facts?.["check"];
   return typeof check === "string"
     ? `${verdict.checker}:${truncate(check, 80)}`

@@ -16,6 +16,7 @@ import { RestartLoops } from "./restart-loops.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
 import { listWords, plural } from "../../text/words.ts";
 import { StandIns, watchAdvice, watchHeavyReads } from "./asides.ts";
+import { PropertyWatch } from "./properties.ts";
 
 /** The hooks of every run, in the order in which they review its findings. */
 export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
@@ -23,6 +24,7 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
   return [
     // It comes first, because an excused violation is none for those below.
     new SimulatorLimits(),
+    new PropertyWatch(scenario),
     new PrintedLines(observed.triggers),
     { review: explainMissingCalls },
     new MissingEvidence(),

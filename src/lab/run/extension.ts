@@ -26,6 +26,7 @@ import type { RunFiles } from "./files-of-run.ts";
 import type { Machines } from "./machines.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 import type { Micros } from "../../trace/record.ts";
+import type { Property } from "../../results/properties.ts";
 
 /** Called before each run, also before a repetition of a starved one, so state in the hooks belongs to one run. */
 export type RunExtension = (scenario: Scenario) => RunHooks | Promise<RunHooks>;
@@ -89,6 +90,7 @@ export interface Steering {
 
 /** The judgement of a run, before its outcome is decided. */
 export interface RunFindings {
+  readonly properties?: readonly Property[];
   readonly verdicts: readonly Verdict[];
   readonly expects: readonly JudgedExpect[];
   readonly faults: readonly FaultOutcome[];
@@ -106,6 +108,8 @@ export interface EndedRun {
   readonly loaded: LoadedScenario;
   readonly kernel: Kernel;
   readonly cluster: SimWorld;
+  /** The hashes of the files that its programs have loaded, by their paths. */
+  readonly files: Readonly<Record<string, string>>;
   /** When the faults were stopped for the final checks, if they were. */
   readonly settledAt?: Micros | undefined;
 }

@@ -61,6 +61,7 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
     faults,
     verdicts: [...verdicts, ...listUnjudgedRules(loaded.scenario)],
     expects: expects.map((judged) => judged.outcome),
+    ...(findings.properties?.[0] !== undefined && { properties: findings.properties }),
     ...(errors.length === 0 ? {} : { errors }),
     ...(unproven.length === 0 ? {} : { unproven }),
     ...(unmatched.length === 0 ? {} : { unmatched }),
@@ -102,7 +103,7 @@ function collectFindings(
     warnings: run.stack.listWarnings(),
     notes: [],
   };
-  const ended = { loaded, kernel, cluster, settledAt: run.stack.settledAt };
+  const ended = { loaded, kernel, cluster, files: run.files.all, settledAt: run.stack.settledAt };
   for (const hook of run.hooks) findings = hook.review?.(findings, ended) ?? findings;
   // A stack that never started explains everything else that is missing.
   const unfinished = run.stack.describeUnfinished();

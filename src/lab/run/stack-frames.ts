@@ -73,3 +73,9 @@ function relativeTo(place: string): string {
   const here = relative(".", place);
   return here.startsWith("..") ? place : here;
 }
+
+/** `file:line:col` of the innermost frame of a stack; `undefined` if that is one of this package. */
+export function findCallerPlace(stack: string): string | undefined {
+  const [frame] = listFrames(stack);
+  return frame === undefined || OWN.some((own) => frame.includes(own)) ? undefined : placeOf([frame]);
+}

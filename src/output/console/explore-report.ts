@@ -44,6 +44,7 @@ import { formatKnown } from "./known-lines.ts";
 import { formatIncidents } from "./incident-lines.ts";
 import { describeChecked, listSearchedRules } from "./checked.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
+import { formatProperties } from "./property-lines.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
@@ -111,11 +112,13 @@ function formatHead({ name, survey }: SweptScenario, { runs, sites = {}, tactics
   return `${head}  ${pc.dim(`${tried.join(" and ")}, from ${formatSeconds(from)} to ${formatSeconds(to)}`)}`;
 }
 
-/** The entries of `sometimes` that no run had. */
-function formatUnreached({ sometimes }: RunStatistics): string[] {
-  return sortRows(sometimes).flatMap(([name, runs]) =>
-    runs > 0 ? [] : `  ${pc.yellow("!")} ${describeAbsence(name)}`,
-  );
+/** The assertions of its programs, and the entries of `sometimes` that no run had. */
+function formatUnreached({ sometimes, properties }: RunStatistics): string[] {
+  const unreached = sortRows(sometimes).filter(([, runs]) => runs === 0);
+  return [
+    ...formatProperties(properties),
+    ...unreached.map(([name]) => `  ${pc.yellow("!")} ${describeAbsence(name)}`),
+  ];
 }
 
 function formatUndecided(report: ReportedSweep, scenario: number): string[] {

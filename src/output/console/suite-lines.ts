@@ -17,6 +17,7 @@ import { formatProblems } from "./console-report.ts";
 import { formatIncidents, MARKS } from "./incident-lines.ts";
 import { joinParts, keepFirst, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
+import { formatProperties } from "./property-lines.ts";
 
 /** The message about a changed row, with its commands. */
 const MESSAGE_LINES_MAX = 15;
@@ -56,6 +57,7 @@ export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): stri
         ...formatRun(row, false),
         ...formatCommands(row, suite),
       ]),
+    formatProperties(result.properties),
     formatAcceptedFailures(result),
     formatFoot(suite),
   ];

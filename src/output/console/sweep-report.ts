@@ -22,6 +22,7 @@ import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
 import { listComparisons } from "../../search/sweep/comparisons.ts";
 import { formatComparison } from "./metric-lines.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
+import { formatProperties } from "./property-lines.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
 export interface ReportedSweep extends SweepEnding {
@@ -181,6 +182,7 @@ function probes(tally: RunStatistics): string[] {
       ? `  ${pc.yellow("!")} ${describeAbsence(name)}`
       : `  ${pc.green("✓")} ${label}${name}  ${pc.dim(`in ${plural(runs, "run")}`)}`;
   return [
+    ...formatProperties(tally.properties),
     ...sortRows(tally.sometimes).map(([name, runs]) => format("sometimes ", name, runs)),
     ...sortRows(tally.probes).map(([name, runs]) => format("", name, runs)),
   ];

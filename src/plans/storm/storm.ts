@@ -12,13 +12,14 @@
 // each other, which most bugs of a protocol need.
 import * as fc from "fast-check";
 import { xorshift128plus } from "pure-rand/generator/xorshift128plus";
+import type { Plain } from "../../data/plain.ts";
 import { hashText } from "../../data/hash.ts";
 import { lasting, type Draft, type Drafted } from "../../lab/pack/incident.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Effect } from "../../sim/faults/drawing.ts";
 import type { GeneratedKind } from "../../sim/faults/fault.ts";
 import { Rng, type RngStream } from "../../sim/kernel/rng.ts";
-import type { Scale, Survey } from "../../survey/survey.ts";
+import type { Scale, Survey, MarkedPoint } from "../../survey/survey.ts";
 import { formatDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import { fitsBudget, type Budget, resolveBudget, countVoters } from "../budget.ts";
@@ -45,7 +46,16 @@ const CHANCES_PPM = {
   /** A calm follows a fault, in which the system can make progress. */
   calm: 100_000,
   lateStart: 150_000,
+  /** A storm aims at a fault point, or takes a rare path. Each point is chosen by itself. */
+  point: 500_000,
+  /** In such a storm, a kill, a power loss or a pause waits for one of those points. */
+  atPoint: 500_000,
 } as const;
+
+/** The kinds that take effect between two statements. */
+const POINT_KINDS = ["kill", "crash", "pause"];
+/** One call of `rarely` in so many is true. */
+const RARITIES = [1, 4, 20, 100];
 
 /** Shares of the pace. Clients time out after a few seconds whatever the pace, so they count from `CLIMATE_PACE_MAX` at most. */
 const CLIMATES = { jitter: [0, 0.03, 0.15, 0.5], sync: [0, 0.02, 0.08] };
@@ -96,6 +106,8 @@ class StormDraw {
   readonly #random: RngStream;
   readonly #effects: fc.Random;
   readonly #pace: Micros;
+  /** The fault points and the rare paths that are on. */
+  readonly #points: readonly MarkedPoint[];
   readonly #faults: Drafted[] = [];
   /** By the name or the role of a node: the end of the fault that has stopped its process. */
   readonly #busyUntil = new Map<string, Micros>();
@@ -110,6 +122,10 @@ class StormDraw {
     this.#random = this.#rng.open("storm/faults");
     this.#effects = openFastCheck(options.seed, "storm/effects");
     this.#pace = drawPace(this.#rng.open("storm/pace"), options.scale);
+    // A stream for each, so that a new point leaves the choice of the others as it is.
+    const isOn = ({ kind, name }: MarkedPoint): boolean =>
+      this.#rng.open(`storm/${kind}/${name}`).chance(CHANCES_PPM.point);
+    this.#points = options.survey?.points?.filter(isOn) ?? [];
   }
 
   draw(): Storm {
@@ -124,7 +140,11 @@ class StormDraw {
       const starts = Array.from({ length: this.#random.integer(count.min, count.max) }, drawStart);
       for (const at of starts.sort((a, b) => a - b)) this.#add(pick(this.#random, kinds), { at, window: [from, to] });
     }
-    const climate = [...(late === undefined ? [] : [late.fault]), ...this.#drawClimate(from, to)];
+    const climate = [
+      ...(late === undefined ? [] : [late.fault]),
+      ...this.#drawClimate(from, to),
+      ...this.#drawRarePaths(from, to),
+    ];
     return { climate, faults: this.#faults, pace: this.#pace, to };
   }
 
@@ -198,23 +218,51 @@ class StormDraw {
     };
     if (budget !== undefined && !fitsBudget([...this.#faults.map((fault) => fault.cost), cost], budget)) return;
     // A moment, not a length: a fault that has to wait for a leader must not reach into the part that heals.
-    const times = { at: formatDuration(at), ...(!kind.isMoment && { until: formatDuration(to) }) };
+    const start = this.#drawPoint(kind, { victims: aim.victims, at }) ?? formatDuration(at);
+    const times = { at: start, ...(!kind.isMoment && { until: formatDuration(to) }) };
     this.#faults.push({ drafts: [{ kind: kind.kind, ...aim.effect, ...times, optional: true }], cost });
     if (stopsProcess) for (const node of aim.victims) this.#busyUntil.set(node, to);
     if (isAlone) this.#quietUntil = to + scale.slowest;
+  }
+
+  /** Lets a fault wait until its first victim is at a fault point. The fault still ends at its time, and may so never begin. */
+  #drawPoint(
+    { kind }: GeneratedKind,
+    { victims: [node], at }: { victims: readonly string[]; at: Micros },
+  ): Plain | undefined {
+    if (node === undefined || !POINT_KINDS.includes(kind) || !this.#scenario.nodeList.memberIds.includes(node))
+      return undefined;
+    // The peer of a node that has reached a point may reach it after a failover.
+    const { cluster } = this.#options.survey ?? {};
+    const alike = cluster?.peers.includes(node) === true ? cluster.peers : [node];
+    const points = this.#points.filter(
+      (point) =>
+        point.kind === "faultPoint" && (point.nodes.length === 0 || point.nodes.some((id) => alike.includes(id))),
+    );
+    const random = this.#rng.stream("storm/points");
+    if (points.length === 0 || !random.chance(CHANCES_PPM.atPoint)) return undefined;
+    return { before: `${node} point ${pick(random, points).name}`, since: formatDuration(at) };
+  }
+
+  #drawRarePaths(from: Micros, to: Micros): Draft[] {
+    if (this.#scenario.plan?.kinds !== undefined) return [];
+    return this.#points.flatMap(({ kind, name }) => {
+      const oneIn = pick(this.#rng.open(`storm/rarity/${name}`), RARITIES);
+      return kind === "rarely" ? lasting("rare-path", { name, oneIn }, from, to) : [];
+    });
   }
 
   /** A wrong clock matters only if it is wrong by more than a lease or a session. */
   #scaleClock(effect: Effect, family: string | undefined): Effect {
     if (family !== "clocks" || effect["offset"] === undefined || this.#options.survey === undefined) return effect;
     const size = drawSpread(this.#random, this.#pace / 4, 8 * this.#pace);
-    return { ...effect, offset: formatDuration(pick(this.#random, [-size, size])) };
+    return { ...effect, offset: formatDuration(pick(this.#random, [-1, 1]) * size) };
   }
 
   /** A plan that limits the number, the kinds or the targets of its faults gets those and no others. */
   #mayAddClimate(kind: string): boolean {
     const { count, kinds, targets } = this.#scenario.plan ?? {};
-    return (count ?? targets) === undefined && (kinds?.includes(kind as never) ?? true) && this.#victims.permits(kind);
+    return (count ?? targets) === undefined && (kinds?.includes(kind) ?? true) && this.#victims.permits(kind);
   }
 
   #drawClimate(from: Micros, to: Micros): Draft[] {

@@ -2,12 +2,14 @@
 import { CRASH_RULES, findError, listOwnVerdicts } from "../findings.ts";
 import type { ErrorOutcome, RunResult } from "../result.ts";
 import { isViolated, type ViolatedVerdict, type Violation } from "../verdict.ts";
+import { ASSERTIONS_HOLD } from "../properties.ts";
 
 /** The rules that fail for a crash, or for a request that got no good answer. */
 export const FAILURE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit)$/;
 
 /**
- * The operations of an anomaly say most, above all those of the strongest rule. A rule with steps of its own names a cause, of which a
+ * An assertion that broke first is the author's own word for the cause. Otherwise the operations of an anomaly say most,
+ * above all those of the strongest rule. A rule with steps of its own names a cause, of which a
  * failed request or check is a symptom. Next comes a violation between two nodes, such as two primaries.
  */
 export function findMainVerdict(result: RunResult): ViolatedVerdict | undefined {
@@ -16,6 +18,8 @@ export function findMainVerdict(result: RunResult): ViolatedVerdict | undefined 
   const verdicts = listPrimaryVerdicts(result).sort(
     (a, b) => isCrash(a) - isCrash(b) || a.violation.time - b.violation.time,
   );
+  const [earliest] = verdicts.toSorted((a, b) => a.violation.time - b.violation.time);
+  if (earliest?.checker === ASSERTIONS_HOLD) return earliest;
   const ofComponents = verdicts.find(({ isAboutComponents }) => isAboutComponents);
   const hasCrashed = verdicts.some(({ checker }) => CRASH_RULES.includes(checker));
   return (

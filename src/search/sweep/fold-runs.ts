@@ -1,5 +1,6 @@
 // A seed such as `incidents-1` makes several runs, and counts as one. Each rule gets its worst verdict in any of them.
 import { sumOutcomes, type NotedRuns, type Outcomes, type RunStatistics } from "./statistics.ts";
+import { countAsOneRun } from "../../results/properties.ts";
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -26,6 +27,7 @@ export function foldRuns(runs: readonly Outcomes[], scenario: number): Outcomes 
     faults: mapValues(all.faults, ({ touches = 0, ...row }) => ({ ...countOnce(row), touches })),
     probes: countOnce(all.probes),
     sometimes: countOnce(all.sometimes),
+    ...(all.properties && { properties: countAsOneRun(all.properties) }),
     ...(all.known && { known: countOnce(all.known) }),
     ...(all.learned && { learned: mapValues(all.learned, countOnce) }),
     ...(all.warnings && { warned: 1, warnings: mapValues(all.warnings, once) }),

@@ -26,6 +26,7 @@ import { groupFailures, isInGroup, type FailureGroup } from "../findings/groups.
 import { isInconclusive } from "../../results/findings.ts";
 import { plural } from "../../text/words.ts";
 import { listRows, type SweepRow } from "./rows.ts";
+import { listUnreached } from "../../results/properties.ts";
 
 /** Version of `sweep.json`. */
 const SWEEP_VERSION = 1;
@@ -181,6 +182,7 @@ export function listUncovered(swept: SweptScenario, tally: RunStatistics): Uncov
   const inert = sortRows(faults).filter(([, { touched = 0 }]) => touched === 0);
   return [
     ...never.map(([name]) => ({ scenario, kind: "sometimes" as const, name })),
+    ...listUnreached(tally.properties).map(({ name }) => ({ scenario, kind: "sometimes" as const, name })),
     ...inert.map(([name]) => ({ scenario, kind: "fault" as const, name })),
     ...listCoverage(swept, tally).flatMap((row) =>
       isReached(row) ? [] : { scenario, kind: "fault" as const, name: `at ${row.site}` },

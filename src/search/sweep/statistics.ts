@@ -10,6 +10,7 @@ import { labelWarning, listWarnings } from "../../results/warnings.ts";
 import { compareVerdicts, type IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
 import type { ShownSetting } from "../../lab/scenario/model.ts";
 import { addDistributions, type Distributions } from "./distribution.ts";
+import { type Property, sumProperties, isOfScenario } from "../../results/properties.ts";
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;
@@ -33,6 +34,8 @@ export interface RunStatistics {
   readonly probes: Counts;
   /** The same of what the scenario says should happen sometimes. */
   readonly sometimes: Counts;
+  /** The assertions of its programs. Absent without any, and before version 0.14. */
+  readonly properties?: readonly Property[];
   /** In a search: the runs of each family with each outcome. */
   readonly families?: Rows;
   /** In a search: for each site, the faults that each action made there. */
@@ -142,6 +145,7 @@ interface CountedRun {
 }
 
 export function countRun({ place, result, probes, sometimes = {}, written }: CountedRun): RunStatistics {
+  const properties = result.properties?.filter((property) => !isOfScenario(property)) ?? [];
   // Several generated faults of one kind share a row, in which the run counts once.
   const faults: Record<string, Counts> = {};
   for (const { id, kind, startedAt, touched } of result.faults) {
@@ -180,6 +184,7 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
     ),
     probes: countsOf(probes),
     sometimes: countsOf(sometimes),
+    ...(properties.length > 0 && { properties }),
     ...(result.files && { files: result.files }),
     digest: hashPair(String(place), result.digest),
   };
@@ -220,6 +225,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     expects: addRows(a.expects, b.expects),
     probes: addCounts(a.probes, b.probes),
     sometimes: addCounts(a.sometimes, b.sometimes),
+    ...((a.properties ?? b.properties) && { properties: sumProperties([a.properties, b.properties]) }),
     ...((a.families ?? b.families) && {
       families: addRows(a.families ?? {}, b.families ?? {}),
       sites: addRows(a.sites ?? {}, b.sites ?? {}),

@@ -39,6 +39,7 @@ export { order } from "./service/order.ts";
 export { partition } from "./network/partition.ts";
 export { pause } from "./process/pause.ts";
 export { queueLimit } from "./network/queue-limit.ts";
+export { rarePath } from "./service/rare-path.ts";
 export { refuse } from "./network/refuse.ts";
 export { release } from "./network/release.ts";
 export { reorder } from "./network/reorder.ts";

@@ -10,6 +10,8 @@ import type { PointRecord, StateRecord } from "../../trace/record.ts";
 import type { SimWorld } from "../world.ts";
 import type { NodeId } from "./targets.ts";
 import { describeStep, type MatchStep } from "./trigger.ts";
+import type { Caller } from "../process/assertion-log.ts";
+import { outsideNodes } from "../node/patches/sandbox.ts";
 
 /** The random part in the temporary file of a component, `bound.HEX.new`. A pattern may call that file `bound.new`. */
 const DRAFT_SUFFIX = /\.[0-9a-f]{16}\.new$/;
@@ -57,6 +59,30 @@ export function tapOutput(cluster: SimWorld, match: MatchStep): void {
       startFaults(cluster, match, { type: "print", from: node, to: node, operation, kind });
     },
   });
+}
+
+export function tapFaultPoints(cluster: SimWorld, match: MatchStep): void {
+  cluster.assertions.onFaultPoint = (caller, name) => {
+    const { node } = caller;
+    const operation = `point ${name}`;
+    const step: Step = { type: "point", from: node, to: node, operation, kind: operation };
+    for (const { phase, start } of match(step))
+      interrupt(cluster, caller, () => start({ node, text: describeStep(phase, step) }));
+  };
+}
+
+/**
+ * Starts a fault between two statements of a running program. JavaScript cannot be stopped there, so the rest of the event still runs. If
+ * the process has ended, that has no effect. If it is paused, the effects wait until it goes on.
+ */
+export function interrupt(cluster: SimWorld, { node, busy }: Caller, start: () => void): void {
+  const { cause } = cluster.trace;
+  // What the program has done up to here has happened, also if the world has not yet caught up with it.
+  busy.commit();
+  outsideNodes(start);
+  cluster.trace.cause = cause;
+  if (cluster.node(node).state === "paused") busy.spend(1);
+  cluster.at(cluster.kernel.now, () => cluster.node(node).closeLeftovers());
 }
 
 function startFaults(cluster: SimWorld, match: MatchStep, step: Step): void {

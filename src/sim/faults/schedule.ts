@@ -219,7 +219,11 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     const { cluster, spec } = this;
     const since = typeof spec.since === "number" ? spec.since : 0;
     if (spec.at === undefined)
-      awaitState(cluster, spec.when as When, { start: this.#onTrigger, findOrigin: () => this.#origin + since });
+      awaitState(cluster, spec.when as When, {
+        start: this.#onTrigger,
+        findOrigin: () => this.#origin + since,
+        isAtOnce: spec.kind === "kill" || spec.kind === "crash",
+      });
     if (!countsFromReady(spec)) this.scheduleFrom(0, calls, isNext);
     else if (isAtCall(spec.at)) calls().prepare(spec.at);
   }

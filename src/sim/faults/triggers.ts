@@ -5,7 +5,7 @@ import type { Micros, StateRecord } from "../../trace/record.ts";
 import { parseDuration } from "../../text/units.ts";
 import type { SimWorld } from "../world.ts";
 import { ConnectionSteps } from "./connection-steps.ts";
-import { tapDisks, tapMessages, tapOutput, tapStates } from "./process-steps.ts";
+import { tapDisks, tapMessages, interrupt, tapFaultPoints, tapOutput, tapStates } from "./process-steps.ts";
 import {
   listWantedStates,
   readAtCall,
@@ -28,17 +28,22 @@ export type StepObserver = (step: Step, place: CallPlace | undefined) => void;
 
 type Start = (trigger: Trigger) => void;
 
-/** Starts a fault in the event after the first node has entered all states of `when`. `lock` also means each `lock>NAME`. */
+/**
+ * Starts a fault in the event after the first node has entered all states of `when`. `lock` also means each `lock>NAME`.
+ *
+ * @param options.isAtOnce  Starts it before the next statement instead, if one state that the program publishes itself is enough.
+ */
 export function awaitState(
   cluster: SimWorld,
   when: When,
-  { start, findOrigin }: { start: Start; findOrigin: () => Micros },
+  { start, findOrigin, isAtOnce }: { start: Start; findOrigin: () => Micros; isAtOnce: boolean },
 ): void {
   const wanted = Object.entries(listWantedStates(when));
   const isIn = (node: string, [family, values]: (typeof wanted)[number]): boolean =>
     [...cluster.board.of(node)].some(
       ([key, { value }]) => (key === family || key.startsWith(`${family}>`)) && values.includes(value),
     );
+  let hasStarted = false;
   const listener = {
     triggers: wanted.flatMap(([key]) => [`state:${key}`, `state:${key}>*`]),
     isDone: false,
@@ -46,12 +51,22 @@ export function awaitState(
       if (listener.isDone || cluster.kernel.now < findOrigin() || !wanted.every((state) => isIn(node, state))) return;
       listener.isDone = true;
       cluster.at(cluster.kernel.now, () => {
+        if (hasStarted) return;
+        hasStarted = true;
         cluster.trace.cause = id;
         start({ node: node, text: `when ${node} has ${key}=${value}` });
       });
     },
   };
   cluster.trace.listen(listener);
+  const [[family, values] = ["", []], other] = wanted;
+  if (!isAtOnce || other !== undefined) return;
+  cluster.assertions.stateWatchers.add((caller, key, value) => {
+    const isWanted = (key === family || key.startsWith(`${family}>`)) && values.includes(value);
+    if (hasStarted || cluster.kernel.now < findOrigin() || !isWanted) return;
+    hasStarted = listener.isDone = true;
+    interrupt(cluster, caller, () => start({ node: caller.node, text: `when ${caller.node} has ${key}=${value}` }));
+  });
 }
 
 interface Awaited extends DueFault {
@@ -81,7 +96,8 @@ export class StepTriggers {
   /** Shows every step to an observer, which may add a fault at that very step. Call it before the run starts. */
   observe(observer: StepObserver): void {
     this.#observer = observer;
-    for (const type of OTHER_STEPS) this.tap(type);
+    // Storms find the fault points by themselves, and those of a component are no work of its program.
+    for (const type of OTHER_STEPS) if (type !== "point") this.tap(type);
   }
 
   /** Follows the steps that {@link await} needs. A connection must be read from its start, also for a fault that waits only later. */
@@ -115,7 +131,10 @@ export class StepTriggers {
     this.#tapped.add(type);
     if (type === "call") new ConnectionSteps(this.#cluster, this.#options.decoders, this.#match);
     else
-      ({ message: tapMessages, disk: tapDisks, state: tapStates, print: tapOutput })[type](this.#cluster, this.#match);
+      ({ message: tapMessages, disk: tapDisks, state: tapStates, print: tapOutput, point: tapFaultPoints })[type](
+        this.#cluster,
+        this.#match,
+      );
   }
 
   readonly #match = (step: Step, place?: CallPlace): readonly DueFault[] => {

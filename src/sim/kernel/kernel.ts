@@ -17,6 +17,7 @@ import { createPlaceholder } from "../node/patches/placeholders.ts";
 import { realTurns } from "../node/patches/real-turns.ts";
 import { realTimeMs } from "../node/patches/thread-time.ts";
 import { limitedTurn, type TimedResult } from "../node/patches/time-limit.ts";
+import type { AuthorListener } from "../node/patches/assertion-patches.ts";
 
 export { KernelError } from "./kernel-error.ts";
 
@@ -28,6 +29,8 @@ export interface ExecutionContext {
   readonly name: string;
   /** Simulated versions of non-deterministic calls. Without them, each such call fails the run. */
   readonly shims?: Shims | undefined;
+  /** Receives what its code asserts. */
+  readonly author?: AuthorListener | undefined;
   /** Receives uncaught errors and unhandled rejections of its code. */
   onError(error: unknown, isRejection?: boolean): void;
   /** Shims for a diagnostic run, see {@link KernelOptions.onNonDeterministicCall}; absent without a process. */
@@ -242,6 +245,7 @@ export class Kernel {
     this.#latest = context;
     sandbox.node = context.name;
     sandbox.shims = context.shims;
+    sandbox.author = context.author;
     if (context.shims !== undefined) sandbox.builtins?.enter(context.shims);
     this.trace.cause = cause;
   }
@@ -255,7 +259,7 @@ export class Kernel {
 
   #leave(): void {
     this.#isInside = false;
-    sandbox.node = undefined;
+    sandbox.node = sandbox.author = undefined;
     const { shims } = sandbox;
     if (shims !== undefined) {
       shims.afterEvent?.();

@@ -12,6 +12,9 @@ import { SimObserver } from "./sim-observer.ts";
 import { SimTimers, type TimerHost } from "./sim-timers.ts";
 import { SimTransport, type NetworkInterface } from "./sim-transport.ts";
 import { SimWatchdog } from "./sim-watchdog.ts";
+import type { AuthorListener } from "../node/patches/assertion-patches.ts";
+import type { AssertionLog, Caller } from "./assertion-log.ts";
+import type { Assertion } from "./assertion-log.ts";
 
 export interface IncarnationOptions {
   readonly id: NodeId;
@@ -27,6 +30,7 @@ export interface IncarnationOptions {
   readonly disk: SimDisk;
   readonly machine: Machine;
   readonly workHandler: number;
+  readonly assertions: AssertionLog;
   /** Ends the process, because its watchdog expired. */
   readonly onWatchdog: () => void;
   /** Runs a disk completion as node code; `cause` is the record during which the operation was issued. */
@@ -36,7 +40,8 @@ export interface IncarnationOptions {
 /**
  * One incarnation of a process, from start to end. It owns the ports of a {@link NodeEnv} and closes them at its end.
  */
-export class Incarnation {
+export class Incarnation implements AuthorListener, Caller {
+  readonly node: NodeId;
   readonly env: NodeEnv;
   readonly transport: SimTransport;
   readonly timers: SimTimers;
@@ -45,10 +50,13 @@ export class Incarnation {
   isEnding = false;
   readonly #observer: SimObserver;
   readonly #watchdog: SimWatchdog;
+  readonly #assertions: AssertionLog;
   #isOpen = true;
 
   constructor(options: IncarnationOptions) {
     const { id, kernel, rng, network, host } = options;
+    this.node = id;
+    this.#assertions = options.assertions;
     this.transport = new SimTransport({ network, self: options.index });
     this.timers = new SimTimers({ kernel, host, handler: options.timerHandler });
     this.#observer = new SimObserver({ trace: kernel.trace, node: id });
@@ -82,6 +90,14 @@ export class Incarnation {
 
   get isOpen(): boolean {
     return this.#isOpen;
+  }
+
+  onAssertion(call: object): void {
+    if (!this.isEnding) this.#assertions.note(this, call as Assertion);
+  }
+
+  onOwnState(key: string, value: string): void {
+    if (this.#isOpen) for (const watch of this.#assertions.stateWatchers) watch(this, key, value);
   }
 
   /** Disables the timers, messages, files and observations of the ended process. */

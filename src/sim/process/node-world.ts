@@ -10,6 +10,7 @@ import type { NetworkInterface } from "./sim-transport.ts";
 import type { HostNames } from "../network/host-names.ts";
 import type { FaultActivity } from "../../trace/fault-activity.ts";
 import type { Aside } from "../../ports/machine.ts";
+import type { AssertionLog } from "./assertion-log.ts";
 
 /** Changes to a program that runs a file or a command. */
 export interface Version {
@@ -67,6 +68,7 @@ export interface NodeWorld {
   readonly errors: ProgramError[];
   readonly hostNames: HostNames;
   readonly faults: FaultActivity;
+  readonly assertions: AssertionLog;
   /** Called when a process listens on a port. */
   readonly onListen: (id: NodeId, port?: number) => void;
   readonly onAside: (id: NodeId, aside: Aside) => void;

@@ -174,9 +174,9 @@ export class RoundWatch {
       );
       return ends.filter(Number.isFinite);
     };
-    const limit =
-      Math.max(this.#now, begunAt + incident.length, faultsEnd(scenario)) +
-      AIM_MAX * Math.max(1, incident.nodes.length);
+    // A storm's fault whose point has not come by its end never begins.
+    const wait = incident.isStorm ? PROBE_TAIL : AIM_MAX * Math.max(1, incident.nodes.length);
+    const limit = Math.max(this.#now, begunAt + incident.length, faultsEnd(scenario)) + wait;
     yield* this.waitUntil(this.series?.until ?? 0, () => this.series?.left === 0);
     yield* this.waitUntil(limit, () => listEnds().length === faultIds.length);
     if (incident.reconnectResets !== undefined) yield* this.waitUntil(this.#now + incident.length);

@@ -2,11 +2,11 @@ import { maskIds, type CallRequest } from "./call.ts";
 import { describeMessage, formatName, type StreamMessage } from "./message.ts";
 
 /** The first word of the operation of a step that is not a call. */
-export const OTHER_STEPS = ["write", "message", "disk", "state", "print"] as const;
+export const OTHER_STEPS = ["write", "message", "disk", "state", "print", "point"] as const;
 
 /**
  * `call`: a decoded request. `write`: a decoded message, or other bytes on a connection. `message`: a datagram, of UDP or of a program on ports. `disk`: a
- * change of a file. `state`: a state that a program enters. `print`: a line of its output.
+ * change of a file. `state`: a state that a program enters. `print`: a line of its output. `point`: a call of `faultPoint`.
  */
 export type StepType = "call" | (typeof OTHER_STEPS)[number];
 

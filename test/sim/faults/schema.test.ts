@@ -67,6 +67,7 @@ const ALL: FaultText[] = [
   { kind: "cut-short", at: "1s", links: [["n1", "n2"]] },
   { kind: "no-answer", at: "1s", links: [["n1", "n2"]] },
   { kind: "surge", at: "1s", node: "n1", readyWithin: "2m" },
+  { kind: "rare-path", name: "flush early", oneIn: 3, at: "1s", for: "5s" },
   { kind: "lull", at: "1s", for: "5m" },
   { kind: "redis-old-primary", client: "n1", at: "1s", for: "1s" },
   { kind: "redis-down", at: "1s", for: "1s" },

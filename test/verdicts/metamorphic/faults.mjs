@@ -36,6 +36,7 @@ export const FAULTS = {
   "no-answer": { unused: "it leaves a call open for good, which only a client with a timeout survives" },
   surge: { unused: "it needs a group with an extra replica" },
   "reads-only": { unused: "it acts on the clients of the pair, whatever node is named" },
+  "rare-path": { unused: "it acts only on a program that calls rarely" },
   lull: { unused: "it acts on the clients of the pair, whatever node is named" },
 
   skew: { fields: { offset: "800ms" } },

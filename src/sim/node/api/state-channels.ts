@@ -1,6 +1,8 @@
 import type { NodeProcess } from "./node-process.ts";
 import { isOwnChannel, PublishedEvents } from "./published.ts";
 import type { Shims } from "./shim.ts";
+import { EVENT_CHANNEL } from "../../../ports/events.ts";
+import { sandbox } from "../patches/sandbox.ts";
 
 type Listener = (message: unknown, name: string) => void;
 
@@ -45,12 +47,20 @@ function createRecorder(process: NodeProcess): (channel: string, message: unknow
     });
     if (!event.isRecorded) event.follow = process.contexts.watcher?.followHeldEvent();
   };
+  /** False for the events of components. */
+  let isOwnState = false;
   const events = new PublishedEvents({
-    state: (key, value, fields) => inTurn(() => process.env.observer.state(key, value, fields)),
+    state(key, value, fields) {
+      inTurn(() => process.env.observer.state(key, value, fields));
+      if (isOwnState) sandbox.author?.onOwnState(key, value);
+    },
     point: (point, fields) => inTurn(() => process.env.observer.point(point, fields)),
     nextInstance: (subject) => process.env.observer.nextInstance?.(subject) ?? 1,
   });
-  return (channel, message) => events.record(channel, message);
+  return (channel, message) => {
+    isOwnState = channel !== EVENT_CHANNEL;
+    events.record(channel, message);
+  };
 }
 
 /** Channels that record states and events of the node. All others are Node's. */

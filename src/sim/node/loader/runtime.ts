@@ -14,6 +14,7 @@ import { ownGlobals } from "./own-globals.ts";
 import { OwnProcess, type OwnProcessOptions } from "./own-process.ts";
 import { StackFiles, useOwnStacks } from "./own-stacks.ts";
 import { raise } from "./powers.ts";
+import { watchOwnAssertions } from "./own-assertions.ts";
 
 export interface RuntimeOptions extends OwnProcessOptions, Pick<ModulesOptions, "adapt"> {
   readonly onFile: FileListener;
@@ -41,6 +42,7 @@ export class Runtime {
     this.own = new OwnProcess(options);
     const process = this.own.object;
     const console = Object.assign(new Console(process.stdout, process.stderr), { Console });
+    watchOwnAssertions(console);
     const scope = { process, console, globals: ownGlobals({ process, console }) };
     node.globals = scope.globals;
     // Hides the real global dispatcher, which exists once any process has used `fetch`.

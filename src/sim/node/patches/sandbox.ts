@@ -18,6 +18,8 @@ import {
 } from "./calls.ts";
 import { PatchTable } from "./patch-table.ts";
 import type { Patch } from "./patch.ts";
+import type { AssertionError } from "node:assert";
+import { patchAssertions, type AuthorListener } from "./assertion-patches.ts";
 import { OwnBuiltins } from "./own-builtins.ts";
 import { mainProcess } from "./main-realm.ts";
 
@@ -38,6 +40,10 @@ class Sandbox implements Interceptor {
   node: string | undefined;
   /** Shims of the running node; `undefined` if its program has none. */
   shims: Shims | undefined;
+  /** Of the running node. */
+  author: AuthorListener | undefined;
+  /** Judges a failed `node:assert`. Present once a Node.js file has started. */
+  onAssertionError: ((error: AssertionError, callee: (...args: never[]) => unknown) => void) | undefined;
   /** Decides about a call without a shim. @returns true to allow it, false to throw, or a replacement. */
   onNonDeterministicCall: ((call: NonDeterministicCall) => boolean | Shim) | undefined;
   onError: ErrorHandler | undefined;
@@ -77,6 +83,12 @@ class Sandbox implements Interceptor {
       return;
     }
     this.#table.createMissing();
+    this.#undos.push(
+      patchAssertions({
+        findAuthor: () => (this.node === undefined ? undefined : this.author),
+        onAssertionError: (error, callee) => this.onAssertionError?.(error, callee),
+      }),
+    );
     this.#apply(this.#table.patches);
     this.#undos.push(this.#captureRejections());
   }

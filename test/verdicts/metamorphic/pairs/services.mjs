@@ -114,6 +114,12 @@ export const servicePairs = [
     scenario: ending("throws"),
     except: { command: "a command shows only its exit code, which no-failed-exit judges" },
   },
+  {
+    rule: "assertions-hold",
+    fixed: "absent",
+    scenario: ending("asserts"),
+    except: { command: "a command does not report its assertions" },
+  },
   { rule: "no-failed-exit", fixed: "absent", scenario: ending("exits") },
   {
     rule: "clients-succeed",

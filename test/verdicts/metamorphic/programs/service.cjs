@@ -48,6 +48,7 @@ if (UPSTREAM !== undefined) {
 if (ENDS !== undefined)
   every(500, () => {
     if (has("throws")) routes.missing();
+    console.assert(!has("asserts"), "the books balance");
     if (isInStory()) process.exit(has("exits") ? 1 : 0);
   });
 

@@ -186,7 +186,8 @@ class KvClient {
     if (reply.id !== current.attempt) return;
     this.#attemptEnd.cancel();
     if (reply.outcome === "info" && current.operation === "write") current.mayHaveHappened = true;
-    const { leader = "" } = reply;
+    // A store that knows no leader may say so with null.
+    const leader = (reply.leader as string | null | undefined) ?? "";
     const { refusers } = current;
     refusers.push(from);
     this.#redirect(from, leader);

@@ -38,7 +38,12 @@ export class SourceLocator {
 
   locate(offset: number): SourcePlace {
     const row = this.#findRow(offset);
-    const column = offset - (this.#lineStarts[row] ?? 0);
+    return this.locateAt(row, offset - (this.#lineStarts[row] ?? 0));
+  }
+
+  /** Rows and columns count from 0. */
+  locateAt(row: number, column: number): SourcePlace {
+    const offset = (this.#lineStarts[row] ?? 0) + column;
     const entry = this.#map?.entries.findEntry(row, column) ?? {};
     if (!("originalSource" in entry)) return { file: this.#path, line: row + 1, name: undefined, isForeign: false };
     const { originalSource, originalLine, originalColumn, generatedLine, generatedColumn } = entry as SourceMapping;
