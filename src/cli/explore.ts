@@ -7,6 +7,7 @@ import { withoutWrittenFaults } from "../plans/generate-plan.ts";
 import { SURVEY_SEED } from "../survey/survey.ts";
 import { surveyScenario } from "../examine/discovery.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { consoleReport } from "../output/console/console-report.ts";
 import { Findings } from "../output/console/explore-findings.ts";
 import { EXPLORE_RUNS, type EXPLORE, type FlagsOf } from "./flags.ts";
@@ -116,7 +117,7 @@ function listSeeds(opening: readonly (string | number)[], count: number): string
 }
 
 function canTryPairs({ scenario }: LoadedScenario): boolean {
-  return findListWorkload(scenario) >= 0 && !hasComparedStep(scenario);
+  return findListWorkload(scenario) >= 0 && !hasComparedStep(scenario) && !scenario.workload.some(hasGenerator);
 }
 
 function hasOnlyListRules({ scenario }: LoadedScenario): boolean {

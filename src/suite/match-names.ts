@@ -35,7 +35,7 @@ export function matchNames<Test>(
   throw new ScenarioError({
     ...problem,
     message: "No scenario name matches.",
-    expected: `a pattern that matches one of ${names.slice(0, MATCHES_SHOWN).join(", ")}${names.length > MATCHES_SHOWN ? ", …" : ""}`,
+    expected: `a pattern that matches one of ${names.slice(0, MATCHES_SHOWN).join(", ")}${names.length > MATCHES_SHOWN ? ", … (faultline list prints them all)" : ""}`,
     got: JSON.stringify(pattern),
     ...(near === undefined ? {} : { nearest: near }),
   });

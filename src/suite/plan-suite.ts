@@ -11,7 +11,7 @@ import { hasPassed } from "../examine/without.ts";
 import { describeData, type BrokenPromise } from "./incidents/audited-table.ts";
 import { learnPromises } from "./incidents/incident-run.ts";
 import { listAcceptedPromises } from "./known-failures.ts";
-import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
+import { hasSeenFailover, SURVEY_SEED, type Survey } from "../survey/survey.ts";
 import { forgetRequests } from "../examine/runs/following.ts";
 import type { RunResult } from "../results/result.ts";
 import { readAccepted } from "./accepted-file.ts";
@@ -95,7 +95,7 @@ async function planIncidents(
   const { scenario } = loaded;
   const surveyed = await surveyScenario(loaded);
   const measured = await measureFailover(loaded, surveyed.survey);
-  const survey = await withStormScale(loaded, await withIncidentSurvey(loaded, measured));
+  const survey = await withScale(loaded, await withIncidentSurvey(loaded, measured));
   const base = findIncidentBase(loaded, survey);
   // Under the key `explore`, the first survey has kept the written faults.
   const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
@@ -141,11 +141,14 @@ async function planIncidents(
   };
 }
 
-/** Adds the scale to the survey on which the incidents build, if the table has storms of the project's programs. */
-async function withStormScale(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
+/** Adds the scale to the survey on which the incidents build, if the length of a row of the project's programs follows from it. */
+async function withScale(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
   const base = findIncidentBase(loaded, survey);
-  const hasStorms = chooseIncidents(base).some(({ isStorm, obstacle }) => isStorm && obstacle === undefined);
-  if (!hasStorms || !hasProjectNodes(loaded.scenario)) return survey;
+  const lacksFailover = !hasSeenFailover(base.survey);
+  const needsScale = chooseIncidents(base).some(
+    ({ isStorm, takesTurns, obstacle }) => (isStorm || (takesTurns && lacksFailover)) && obstacle === undefined,
+  );
+  if (!needsScale || !hasProjectNodes(loaded.scenario)) return survey;
   const scaled = await measureScale(base.template, base.survey);
   return base.survey === survey ? scaled : { ...survey, ofIncidents: { survey: scaled } };
 }

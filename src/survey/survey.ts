@@ -208,6 +208,11 @@ export function findLeaderEvidence({ cluster }: Survey): LeaderEvidence | undefi
   return isOfLoad ? undefined : cluster?.evidence;
 }
 
+/** True if the cluster has one leader, and has replaced it. Otherwise the node that was cut off may have led nothing. */
+export function hasSeenFailover(survey: Survey): boolean {
+  return survey.cluster?.failover !== undefined && findLeaderEvidence(survey) !== undefined;
+}
+
 /** True if every member of the cluster has taken writes, and nothing shows a leader. */
 export function isLeaderless(survey: Survey): boolean {
   const hasRoles = survey.nodes.some(({ hasLed, wasPrimary }) => hasLed || wasPrimary);

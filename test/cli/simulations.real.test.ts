@@ -152,7 +152,7 @@ describe("a service", () => {
           "shared control 88",
           "timing 42",
           "timing 42",
-          "timing 49",
+          "timing 48",
           "timing 47",
           "timing 48",
           "timing 47",

@@ -15,7 +15,8 @@ const REMEDIES = {
   unsynced: "Acknowledge a write only after `fsync`, of the file and of its folder if the file is new.",
   unreplicated:
     "Acknowledge a write only when a majority has stored it, and let only a node with all acknowledged writes take over.",
-  stale: "Answer a read only from a majority, or from a leader that has confirmed that it still leads.",
+  stale:
+    "Acknowledge a write only once it is replicated. Answer a read only from a majority, or from a leader that has confirmed that it still leads.",
   diverged:
     "Let the members compare their data regularly, so that a lost message is made up for. Merge by a rule that ignores order.",
   repeated: "Give each write an id, and let every member ignore an id that it has applied.",

@@ -1,5 +1,6 @@
 import type { Scenario } from "../scenario/model.ts";
 import { addNotes, addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
+import { Hosts } from "../../sim/tcp/hosts.ts";
 import { EarlyFaults } from "./early-faults.ts";
 import { endAtFailedScript } from "./failed-script.ts";
 import { MissingEvidence } from "./missing-evidence.ts";
@@ -57,7 +58,10 @@ function warnOfSharedBuiltins(findings: RunFindings, { kernel }: EndedRun): RunF
 }
 
 function warnOfDroppedTraffic(findings: RunFindings, { cluster }: EndedRun): RunFindings {
-  const warnings = [...cluster.network.unroutable].map(([address, { senders, count }]): Warning => {
+  const hosts = Hosts.of(cluster.network.ids);
+  // After `newAddress`, even a correct client tries the old address first.
+  const unknown = [...cluster.network.unroutable].filter(([address]) => !hosts.isRetired(address));
+  const warnings = unknown.map(([address, { senders, count }]): Warning => {
     const nodes = [...senders].sort();
     const text = `${plural(count, "message")} from ${listWords(nodes)} to "${address}" reached nobody, because no node has that name or address.`;
     return { kind: "dropped-traffic", text, nodes };

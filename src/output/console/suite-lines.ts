@@ -1,4 +1,6 @@
 // Formats a suite for the console: what has changed, or else its table and its failures.
+import { dirname } from "node:path";
+import { findRepositoryPlace } from "../../adopt/init/repository-place.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import {
   formatOtherRows,
@@ -178,7 +180,8 @@ function formatFoot({ result, table, page }: EndedSuite): string[] {
 
 function adviseOnBase({ path, causes: [worst] = [] }: SuiteResult): string[] {
   if (worst === undefined || worst.blame !== undefined) return [];
-  return [`To find the line that caused it: ${commandLine(`run ${shellWord(path)} --base main`)}`];
+  const { branch } = findRepositoryPlace(dirname(path));
+  return [`To find the line that caused it: ${commandLine(`run ${shellWord(path)} --base ${shellWord(branch)}`)}`];
 }
 
 export function adviseOnUpdate({

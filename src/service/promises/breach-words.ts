@@ -37,7 +37,7 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
   const ends = Map.groupBy(lastReads ?? listReadsOf(breach), (own) =>
     isAnswered(own) ? show(own) : describeFailure(own),
   );
-  const observed = [...ends]
+  const inTheEnd = [...ends]
     .map(([text, own]) => `${nameMembers(own)} ${own.length > 1 ? "show" : "shows"} ${text}`)
     .join("; ");
   const steps = [
@@ -65,9 +65,10 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
     ...(writes[0] && { since: writes[0].begunAt }),
     nodes: [...new Set([read.node, ...writes.map(({ node }) => node)])],
     ...(breach.type === "silence" && { headline: `${read.node} no longer serves` }),
-    message: `${wrong}. In the end, ${observed}.`,
+    message: `${wrong}. In the end, ${inTheEnd}.`,
     expected,
-    observed,
+    // The members may have caught up since a stale read.
+    observed: read.phase === "load" ? `${read.node} shows ${show(read)} at ${formatSeconds(read.time)}` : inTheEnd,
     related: writes.map(({ record }) => record),
     steps,
     facts: { check: "", key: read.key || (writes.at(-1)?.key ?? ""), shown: show(read) },

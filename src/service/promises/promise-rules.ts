@@ -98,7 +98,14 @@ function judgePromise(context: CheckerContext, name: PromiseName, { judge, state
   const violation = describeBreach(breach, audit);
   // Fresh reads may be an accident of the design, until somebody declares or accepts them.
   if (certain === undefined || (name === "fresh" && !isDeclared)) context.warn(withoutPeriod(violation.message));
-  else context.violated({ ...violation, hint: `If that is intended, add promises: { ${name}: false }` });
+  else context.violated({ ...violation, hint: adviseOnBreach(name) });
+}
+
+function adviseOnBreach(name: PromiseName): string {
+  const denial = `add promises: { ${name}: false }`;
+  return name === "fresh"
+    ? `The write may have been acknowledged before it was replicated. Only if stale reads are intended, ${denial}`
+    : `If that is intended, ${denial}`;
 }
 
 export function describeMissingEvidence(name: PromiseName): string {

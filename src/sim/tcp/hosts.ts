@@ -40,6 +40,11 @@ export class Hosts {
     return this.#addresses.get(name) ?? this.#addresses.get(name.toLowerCase());
   }
 
+  /** True for an address that a machine has had before it moved. */
+  isRetired(address: string): boolean {
+    return this.#retired.has(address);
+  }
+
   /** Gives a machine an address that it has not had. Nobody answers at the old one. @returns the old one. */
   move(name: NodeId): string {
     const old = this.#addresses.get(name) as string;

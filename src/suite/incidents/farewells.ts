@@ -28,11 +28,13 @@ export async function withFarewells(template: LoadedScenario, survey: Survey): P
     const loaded = recheck(quiet, { ...quiet.input, faults: [...(quiet.input.faults ?? []), stop] });
     const connect = ({ cluster, faults }: Steering): void => {
       const log = new StepLog(loaded.scenario);
-      const usual = new Set(survey.sites.map(({ name }) => name));
+      // A goodbye may be the same call as the greeting, such as a list of services that is now empty.
+      const usual = new Set(survey.sites.flatMap(({ name, isOfStartUp }) => (isOfStartUp === true ? [] : name)));
       faults.observe((step) => {
         if (step.type === "print") return;
         const site = log.count(step);
-        const isFarewell = cluster.kernel.now >= time && step.from === node && step.to !== node && !usual.has(site);
+        if (cluster.kernel.now < time) return;
+        const isFarewell = step.from === node && step.to !== node && !usual.has(site);
         usual.add(site);
         if (isFarewell && step.request?.isHandshake !== true) farewells.getOrInsertComputed(node, () => []).push(site);
       });

@@ -1,9 +1,10 @@
 // A wrong guess at the shape of a system, or at its timeouts, must not take rows away.
 import { describe, expect, it } from "vitest";
+import { listWarnings } from "../../../src/results/warnings.ts";
 import { project } from "../../lab/stack/project.ts";
 import { listRows } from "./play.ts";
 
-const { load } = project({
+const { load, run } = project({
   "lines.mjs": `
     import { createServer } from "node:net";
     createServer((socket) => socket.on("error", () => {}).on("data", () => socket.write("250\\n"))).listen(7000);`,
@@ -88,6 +89,16 @@ describe("a dependency that returns at a new address", () => {
     expect(bug.advice?.join()).toContain("look the name up again");
     const fix = await (await listAddressRows('args: [address], env: { FIXED: "1" }')).play(ROW);
     expect(fix.verdict).toBe("passed");
+  });
+
+  it("gives no warning of the messages to the old one", async () => {
+    const { result } = await run(`
+      nodes: [{ name: prices, run: ./prices.mjs }, { name: api, run: ./api.mjs, args: [address], after: prices }]
+      workload: [{ kind: http, target: "http://api", rate: 1/s, until: 8s, steps: [{ request: GET /tea }] }]
+      faults: [{ kind: restart, node: prices, how: stop, down: 1s, at: 3s, newAddress: true }]
+      checks: [no-uncaught-exception]`);
+    expect(result.counts.fail + result.counts.info).toBeGreaterThan(2);
+    expect(listWarnings(result).map(({ kind }) => kind)).not.toContain("dropped-traffic");
   });
 
   it("is no row for a service that connects by name", async () => {

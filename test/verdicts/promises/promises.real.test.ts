@@ -126,7 +126,9 @@ describe("a promise", () => {
   it("of fresh reads is broken by a copy that lags for 20 ms, and kept by a store that waits for it", () => {
     const faults = [{ kind: "delay", links: [["n1", "n2"]], by: "20ms", at: "0s", for: "8s" }];
     const options = { steps: KEYS.slice(0, 2), more: { incidents: undefined, faults, promises: { fresh: true } } };
-    expect(open().run(options, 1)).toContain("reads-are-fresh failed");
+    const text = open().run(options, 1);
+    expect(text).toContain("reads-are-fresh failed");
+    expect(text).toMatch(/observed n\d shows .* at [\d.]+ s\n/);
     open().run({ ...options, env: { MODE: "sync" } }, 0);
   });
 

@@ -22,6 +22,40 @@ incidents: { timings: 1, only: [worker is killed while it shuts down] }`,
   expect(folder.run("run s.yaml --no-report")).toMatchObject({ code: 0, text: expect.stringContaining("1 survived") });
 });
 
+it("has that row if a shutdown begins with the same call as the start", () => {
+  const folder = createFolder({
+    "registry.cjs": `require("node:http").createServer((_, response) => response.end()).listen(80);`,
+    "worker.cjs": `const tell = (word) => fetch("http://registry/" + word, { method: "POST" });
+tell("services");
+setInterval(() => tell("work"), 1000);
+process.on("SIGTERM", () => tell("services").then(() => tell("gone")).then(() => process.exit()));`,
+    "s.yaml": `nodes: [{ name: registry, run: ./registry.cjs }, { name: worker, run: ./worker.cjs, after: registry }]
+duration: 10s
+incidents: { only: [worker] }`,
+  });
+  expect(folder.run("list s.yaml").text).toContain("worker is killed while it shuts down");
+});
+
+it("lets the fault of a member outlast a session that is only a timestamp", () => {
+  const folder = createFolder({
+    "member.cjs": `const peers = process.env.PEERS.split(",");
+const seenAt = new Map(peers.map((peer) => [peer, performance.now()]));
+require("node:http").createServer(({ url }, response) => response.end(void seenAt.set(url.slice(1), performance.now()))).listen(80);
+setInterval(() => {
+  for (const peer of peers) {
+    if (performance.now() - seenAt.get(peer) > 9000) console.log("a session has ended");
+    fetch("http://" + peer + "/" + process.env.ID, { method: "POST", signal: AbortSignal.timeout(500) }).catch(() => {});
+  }
+}, 1000);`,
+    "s.yaml": `nodes: [{ name: n, count: 3, run: ./member.cjs, env: { ID: "{id}", PEERS: "{peers}" } }]
+duration: 10s
+incidents: { timings: 1, only: [a member of n is isolated] }`,
+  });
+  const [, seconds] = /a member of n is isolated +1 timing, fault of ([\d.]+) s/.exec(folder.run("list s.yaml").text)!;
+  // The session and one more turn of its check.
+  expect(Number(seconds)).toBeGreaterThan(10);
+});
+
 it("takes all nodes of a dependency down, and restarts them in turn", () => {
   const folder = createFolder({
     "server.cjs": `require("node:http").createServer((_, response) => response.end()).listen(80);`,

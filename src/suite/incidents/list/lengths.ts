@@ -1,6 +1,6 @@
 // The lengths of incidents, from the timers and locks that a survey has seen.
 import type { IncidentLength } from "../../../lab/pack/incident-kind.ts";
-import type { Site, Survey } from "../../../survey/survey.ts";
+import { hasSeenFailover, type Site, type Survey } from "../../../survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
@@ -96,14 +96,20 @@ export function findBriefPause({ survey }: SearchedScenario, nodes: readonly str
   return offBeat(outlast(lock || (survey.durations.findLast((duration) => duration < longest) ?? longest)));
 }
 
-/** A time in which the other members certainly react. If no failover was seen, any of their timeouts may be the one that ends a session. */
-export function outlastFailover({ cluster, nodes }: Survey): Micros {
+/**
+ * A time in which the other members certainly react. If no failover was seen, their first reaction to a cut stands in for one. A session
+ * may also end in silence, at any of their timeouts.
+ */
+export function outlastFailover(survey: Survey): Micros {
+  const { cluster, nodes, scale } = survey;
   const timeouts = nodes.flatMap(({ id, timeouts = [] }) => (cluster?.peers.includes(id) === true ? timeouts : []));
-  const reactions =
-    cluster?.failover === undefined
-      ? timeouts.filter((timeout) => timeout <= LIMITS.timerMax)
-      : [FAILOVERS * cluster.failover];
-  return offBeat(outlast(Math.max(LIMITS.failoverMin, ...reactions)));
+  const reactions = hasSeenFailover(survey)
+    ? []
+    : [
+        Math.min(LIMITS.timerMax, FAILOVERS * (scale?.quickest ?? 0)),
+        ...timeouts.filter((timeout) => timeout <= LIMITS.timerMax),
+      ];
+  return offBeat(outlast(Math.max(LIMITS.failoverMin, FAILOVERS * (cluster?.failover ?? 0), ...reactions)));
 }
 
 function findLongestTimer({ durations }: Survey): Micros {
