@@ -97,11 +97,12 @@ describe("finally", () => {
     ]);
   });
 
-  it("limits the window of a plan to the workloads", async () => {
-    const { result } = await run(
+  it("begins after the storm of a plan, which chooses its own length", async () => {
+    const { result, starts } = await run(
       `${API}\nplan: { kinds: [delay], count: 5, targets: [api] }\nfinally: [{ run: ./check.mjs }]`,
     );
-    expect(result.faults.map(({ stoppedAt }) => stoppedAt > 0 && stoppedAt <= 20e6)).toEqual(Array(5).fill(true));
+    const checkAt = 1_000 * Math.max(...Object.values(starts).flat());
+    expect(result.faults.map(({ stoppedAt }) => stoppedAt > 0 && stoppedAt < checkAt)).toEqual(Array(5).fill(true));
   });
 
   it.each([

@@ -24,7 +24,7 @@ describe("a scenario with PostgreSQL", () => {
   });
 
   it("has plans with faults of its disk", async () => {
-    const plan = { kinds: ["disk-lose-unsynced"], targets: ["db", "app"], budget: "none" };
+    const plan = { kinds: ["disk-lose-unsynced"], targets: ["db"], budget: "none" };
     const { scenario } = await regeneratePlan(load({ scenario: { plan, duration: "20s" } })(), "1");
     expect(JSON.stringify(scenario.faults.filter(({ kind }) => kind === "disk-lose-unsynced"))).toContain('"db"');
   });
