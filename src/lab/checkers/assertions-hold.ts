@@ -52,7 +52,8 @@ function describe({ id: record, time, node, fields }: PointRecord): Violation {
   const common = { record, time, facts };
   const step = { record, time, node, hasCode: true, isBad: true } as const;
   if (kind === "agree") {
-    const [other, first] = [textOf(fields["firstNode"]), textOf(fields["firstValue"])];
+    const other = textOf(fields["firstNode"]);
+    const first = textOf(fields["firstValue"]);
     const since = Number(fields["firstTime"]);
     const steps: ViolationStep[] = [
       {
