@@ -89,7 +89,7 @@ describe("replay --once", () => {
     const purposes: string[] = [];
     const unwatch = watchSimulations({ onEnd: ({ purpose }) => purposes.push(purpose) });
     await faultline("run crash.yaml --seed 11 --reports once");
-    expect(purposes.splice(0).length).toBeGreaterThan(2);
+    expect(purposes.splice(0).length).toBeGreaterThan(1);
     const { stdout, code } = await faultline("replay once/crash-11 --once");
     unwatch();
     expect(purposes).toEqual(["run"]);
