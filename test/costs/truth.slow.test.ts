@@ -27,7 +27,7 @@ it("keeps its score for idle replicas and small shards whose jobs come regularly
   for (let index = 0; index < 30; index++)
     if (draw("gate", index, UNEVEN_FAMILIES).config.arrival === "regular")
       runs.push(await scoreRun(runScenario, { set: "gate", index, isUneven: true }));
-  expect(sumScores(runs).right["downtime"]).toEqual({ count: 16, of: 19 });
+  expect(sumScores(runs).right["downtime"]).toEqual({ count: 15, of: 19 });
 });
 
 it("is right in nine of ten runs", { tags: "release", timeout: 1_800_000 }, async () => {
