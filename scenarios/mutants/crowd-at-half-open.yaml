@@ -20,7 +20,7 @@ network: { latency: { logNormal: { median: 2ms, p99: 12ms } } }
 faults:
   - { id: failing, kind: ofd-fails, at: [4s, 5s], until: 10s }
   - { id: slow, kind: ofd-slow, by: 3s, at: 11s, until: 24s }
-  - { id: amnesia, kind: redis-down, at: [16s, 21s], for: 200ms }
+  - { id: amnesia, kind: redis-flush, at: [16s, 21s] }
 checks: all
 expect:
   - { node: pos1, state: { "breaker>ofd": closed, buffer: drained }, within: 60s, after: slow.stop }

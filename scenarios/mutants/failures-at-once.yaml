@@ -26,9 +26,9 @@ workload:
 network: { latency: { logNormal: { median: 2ms, p99: 12ms } } }
 faults:
   - { id: cut, kind: partition, shape: split, groups: [[pos1], [ofd1]], at: 5s, until: 12.5s }
-  - { id: first, kind: redis-down, at: [6s, 8s], for: 100ms }
-  - { id: second, kind: redis-down, at: [8.2s, 10s], for: 100ms }
-  - { id: third, kind: redis-down, at: [10.2s, 12s], for: 100ms }
+  - { id: first, kind: redis-flush, at: [6s, 8s] }
+  - { id: second, kind: redis-flush, at: [8.2s, 10s] }
+  - { id: third, kind: redis-flush, at: [10.2s, 12s] }
 checks: all
 expect:
   - { node: pos1, state: { "breaker>ofd": open }, within: 7.5s, after: cut.start }

@@ -17,7 +17,7 @@ workload:
 network: { latency: { logNormal: { median: 2ms, p99: 12ms } } }
 faults:
   - { id: slow, kind: ofd-slow, by: 4s, at: 4s, until: 6s }
-  - { id: amnesia, kind: redis-down, at: [5.1s, 7s], for: 100ms }
+  - { id: amnesia, kind: redis-flush, at: [5.1s, 7s] }
   - { id: failing, kind: ofd-fails, at: 6s, for: 8s }
 checks: all
 expect:
