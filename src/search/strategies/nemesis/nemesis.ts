@@ -322,7 +322,10 @@ export class Nemesis {
     const phases: Phase[] = step.type === "call" ? ["before", "after", "answered"] : ["before", "after"];
     const drawn = trigger === "acknowledgement" ? phases.at(-1) : pick(this.#options.random, phases);
     const call = this.#watch.log.findPattern(step);
-    if (call === undefined) return undefined;
+    // The auditor and the probers are no nodes of the scenario, so a written fault cannot name their calls.
+    const { memberIds, clientIds } = this.#options.scenario.nodeList;
+    const isNamed = (node: string): boolean => memberIds.includes(node) || clientIds.includes(node);
+    if (call === undefined || !isNamed(step.from) || !isNamed(step.to)) return undefined;
     const phase = trigger === "broadcast" || trigger === "sync-across-pages" ? "before" : (drawn as Phase);
     return { time: this.#now, at: { [phase]: call.pattern, ...(call.nth > 1 && { nth: call.nth }) } };
   }
