@@ -84,3 +84,23 @@ describe("two workers that each ask their own server", () => {
     expect(findMutex(await run(worker, { faults: [fault] }))?.verdict).toBe("violated");
   });
 });
+
+describe("a waiter for a lock that a restart of its server has lost", () => {
+  it.each([
+    [8_000, "holds"],
+    [20_000, "violated"],
+  ])("waits for a TTL of %d ms, where the lost grant had 8 s: %s", async (ttlMs, verdict) => {
+    const worker = defineProgram(`waiting-${ttlMs}`, (env) => {
+      const { id, clock, timers, random, observer } = env;
+      const lock = new RedisLock({ redis: redisOf(env, "r1"), clock, timers, random, observer });
+      const options = id === "w1" ? { ttlMs: 8_000 } : { ttlMs, waitMs: 30_000 };
+      timers.create("job", () => void lock.acquire("job", options)).arm(id === "w1" ? 0 : 400);
+    });
+    const faults = [
+      { kind: "kill", node: "w1", at: "100ms" } as const,
+      { kind: "redis-down", node: "r1", at: "200ms", for: "50ms" } as const,
+    ];
+    const { verdicts } = await run(worker, { faults });
+    expect(verdicts.find(({ checker }) => checker === "lock-progress")?.verdict).toBe(verdict);
+  });
+});

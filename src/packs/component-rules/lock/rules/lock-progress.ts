@@ -11,6 +11,8 @@ import { NODES } from "../../../../lab/checkers/views/node-world.ts";
 
 /** Maximum time for which an expired grant may block others, and for which a free lock may keep a waiter. */
 const DELTA: Micros = 5_000_000;
+/** Redis gives its uptime in whole seconds. */
+const UPTIME_STEP: Micros = 1_000_000;
 
 /** Service of a client that waits for a key. */
 interface Service {
@@ -40,7 +42,9 @@ export const lockProgress = defineChecker("lock-progress", {
   title: "A dead holder's lock comes free",
   headline: "A lock stayed out of reach for too long",
   rule: "A lock that is not extended becomes free at most 5 s after its TTL.",
-  details: ["A running node that waits for a free lock gets it within 5 s."],
+  details: [
+    "A running node that waits for a free lock gets it within 5 s. A server that has restarted may first wait for one TTL.",
+  ],
   takesBound: true,
   needs: LOCK_RECORDS,
   triggers: [
@@ -82,6 +86,8 @@ class LockProgress implements CheckerFold {
   readonly #unrecorded = new Map<string, { ttl: Micros; end: Micros }>();
   /** Nodes that keep a buffer together, and in it the epochs of lock servers: a server that is new to them grants nothing without them. */
   readonly #group: readonly string[];
+  /** The latest start of each node whose process has been down; `Infinity` while it is. */
+  readonly #restarts = new Map<string, Micros>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -100,6 +106,7 @@ class LockProgress implements CheckerFold {
     // A member that starts may wait 3 s for its clock before it joins its group, so the waiters' time begins again.
     if (record.kind === "state" && record.key === "process" && this.#group.includes(record.node))
       for (const service of this.#services.values()) service.isDue = false;
+    if (record.kind === "state" && record.origin === "world" && record.key === "process") this.#onProcess(record);
     if (record.kind === "state" && record.value === "held") this.#onClaim(record);
     for (const key of new Set([...this.#locks.keys(), ...this.#locks.waitedFor()])) {
       for (const grant of this.#locks.grants(key)) this.#watchEnd(grant, record.time);
@@ -117,6 +124,11 @@ class LockProgress implements CheckerFold {
         `${server} still keeps the lock "${key}" at the end of the run, granted at ${formatSeconds(grant.time)} and over at ${formatSeconds(end)}, for its clock was set anew`,
       );
     }
+  }
+
+  #onProcess({ node, value, time }: StateRecord): void {
+    if (value === "down") this.#restarts.set(node, Infinity);
+    else if (this.#restarts.get(node) === Infinity) this.#restarts.set(node, time);
   }
 
   #onClaim(record: StateRecord): void {
@@ -191,18 +203,32 @@ class LockProgress implements CheckerFold {
         this.#nodes.runningSince(server) !== Infinity && this.#nodes.isLinked(node, server);
       // A server with a prefix before its keys records them under other names.
       const from = isDeclared ? 0 : Math.max(quiet, this.#findUnrecordedEnd(key, quiet));
-      return { node, servers, from: isFree && servers.every(isServed) ? from : Infinity };
+      const waits = servers.map((server) => this.#findEndOfWait(key, server));
+      return { node, servers, from: isFree && servers.every(isServed) ? Math.max(from, ...waits) : Infinity };
     }
     const isKnown = this.#unrecorded.has(key) && this.#clients.has(node);
     return { node, servers, from: isKnown ? this.#findUnrecordedEnd(key, quiet) : Infinity };
+  }
+
+  /** A server that has restarted may have lost a grant, and so grants nothing for one TTL of its clock. Only a grant shows that TTL. */
+  #findEndOfWait(key: string, server: string): Micros {
+    const start = this.#restarts.get(server);
+    if (start === undefined) return 0;
+    const last = this.#locks.grants(key).find((grant) => grant.server === server);
+    if (last === undefined) return Infinity;
+    if (last.time >= start) return 0;
+    return this.#hasWrongClock ? Infinity : start + (last.end - last.renewedAt) + UPTIME_STEP;
+  }
+
+  get #hasWrongClock(): boolean {
+    return this.#context.run.faults.some(({ family }) => family === "clocks");
   }
 
   /** When a lock is free for certain, by the word of its holders. A grant whose answer was lost may last for one more TTL. */
   #findUnrecordedEnd(key: string, quiet: Micros): Micros {
     const known = this.#isByWord(key) ? this.#unrecorded.get(key) : undefined;
     if (known === undefined) return 0;
-    const hasWrongClock = this.#context.run.faults.some(({ family }) => family === "clocks");
-    return hasWrongClock ? Infinity : Math.max(known.end, quiet + known.ttl);
+    return this.#hasWrongClock ? Infinity : Math.max(known.end, quiet + known.ttl);
   }
 
   /** Servers that keep the lock: every server that ever granted it, or else those that the client names. */
