@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schema/scenario.json
 name: pos-till
 about: >-
-  One till that keeps its receipts itself, with cashiers who ask for a sync again and again. Each seed draws when somebody restarts the Redis, so
+  One till that keeps its receipts itself, with cashiers who ask for a sync again and again. Each seed draws when somebody flushes or restarts the Redis, so
   that calls of several syncs meet at the breaker, and how the OFD fails: it refuses, hangs, or answers late.
 source: our own chaos
 nodes:

@@ -29,6 +29,7 @@ import { KeyLocks } from "./leases/key-locks.ts";
 import { REDIS_NOTES } from "./notes.ts";
 import { redis as server } from "./program.ts";
 import { redisSentinel, redisServer } from "./server/programs.ts";
+import { formatDuration } from "../../../text/units.ts";
 
 /** A Redis server, its protocol and its failures. */
 export const redis: Pack = {
@@ -77,12 +78,16 @@ export const redis: Pack = {
   draws: { incidents: lockIncidents },
 };
 
-/** An operator restarts the server of locks: work under a lock continues while other clients are granted it. */
+/** An operator restarts or flushes the server of locks. After a flush, work under a lock continues while other clients are granted it. */
 function lockIncidents({ nodes }: Scenario, { fc, moment, lengths, stores }: IncidentDrawing): Arbitrary<Drafted>[] {
   if (stores.length > 0 || !nodes.some(({ program }) => program === server.name)) return [];
-  const forgottenLocks = fc.tuple(moment(1_000_000), lengths(20, 300)).map(([at, length]): Drafted => ({
+  const restart = fc.tuple(moment(1_000_000), lengths(20, 300)).map(([at, length]): Drafted => ({
     drafts: [lasting("redis-down", {}, at, at + length)],
     cost: { from: at, to: at + length, takesDown: 0, endangersQuorum: false },
   }));
-  return [forgottenLocks, forgottenLocks, forgottenLocks];
+  const flush = moment(1_000_000).map((at): Drafted => ({
+    drafts: [{ kind: "redis-flush", at: formatDuration(at), optional: true }],
+    cost: { from: at, to: at, takesDown: 0, endangersQuorum: false },
+  }));
+  return [restart, flush, flush];
 }
