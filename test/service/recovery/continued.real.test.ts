@@ -63,6 +63,7 @@ it("makes one simulation for each seed of a sweep, and of the search of a cluste
       "code": 0,
       "discovery": 1,
       "failover probe": 2,
+      "reaction probe": 1,
       "run": 6,
     }
   `);
