@@ -20,6 +20,7 @@ const CHOOSER = "results/account";
 
 /** A component may know those to its left, so that each can be read, tested and used without those to its right. */
 const COMPONENTS_LEFT_TO_RIGHT = [
+  "assertions",
   "hlc",
   "circuit-breaker",
   "failure-detector",

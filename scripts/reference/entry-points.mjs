@@ -11,6 +11,7 @@ export const PURPOSES = {
   "faultline/components/split-brain": "The split-brain detector and the write fence.",
   "faultline/components/lock": "Distributed locks, elections on a lock, and guards for fencing tokens.",
   "faultline/components/circuit-breaker": "The circuit breaker.",
+  "faultline/components/assertions": "Assertions, fault points and rare paths for production code.",
   "faultline/components/hlc": "The hybrid logical clock.",
   "faultline/components/failure-detector": "Detectors for peers that have stopped answering.",
   "faultline/components/raft": "Leader election and a replicated log with Raft.",

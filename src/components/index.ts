@@ -1,13 +1,5 @@
 // `faultline/components`: all of them, for use without any simulator: each takes only the ports it needs.
-export {
-  agree,
-  always,
-  faultPoint,
-  rarely,
-  sometimes,
-  unreachable,
-  type AssertionDetails,
-} from "../ports/assertions.ts";
+export * from "./assertions/index.ts";
 export * from "./hlc/index.ts";
 export * from "./circuit-breaker/index.ts";
 export * from "./failure-detector/index.ts";

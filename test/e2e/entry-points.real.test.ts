@@ -9,6 +9,7 @@ import { testFolder } from "./run-cli.ts";
 /** A name by which each entry is known; the rest of its names are in its own file. */
 const ENTRIES: Readonly<Record<string, string>> = {
   hlc: "HlcClock",
+  assertions: "always",
   "circuit-breaker": "CircuitBreaker",
   "failure-detector": "PingFailureDetector",
   lock: "RedisLock",
@@ -122,7 +123,11 @@ describe("the entry points of the components", () => {
     });
     // Each class is known for what it is, and so is no number.
     expect(problems).toEqual(
-      Object.values(ENTRIES).map((name) => `2322 Type 'typeof ${name}' is not assignable to type 'number'.`),
+      Object.values(ENTRIES).map((name) =>
+        name === "always"
+          ? expect.stringMatching(/^2322 Type '\(condition: unknown, message: string/)
+          : `2322 Type 'typeof ${name}' is not assignable to type 'number'.`,
+      ),
     );
   });
 });

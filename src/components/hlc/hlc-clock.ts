@@ -21,7 +21,7 @@ import {
 } from "./stamp.ts";
 import { PhysicalTime } from "./physical-time.ts";
 import { StoredBound, type Bound } from "./stored-bound.ts";
-import { always, faultPoint } from "../../ports/assertions.ts";
+import { always, faultPoint } from "../assertions/assertions.ts";
 
 /** Distance of the durable bound from physical time, ms. */
 const AHEAD_MS = 3_000;

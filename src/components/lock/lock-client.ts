@@ -29,7 +29,7 @@ import {
 import { runLocked } from "./run-locked.ts";
 import { followSignal } from "./signals.ts";
 import { WaiterPace } from "./waiter-pace.ts";
-import { always, faultPoint } from "../../ports/assertions.ts";
+import { always, faultPoint } from "../assertions/assertions.ts";
 
 export interface LockClientPorts extends Partial<Ports> {
   /**

@@ -12,7 +12,7 @@ import { readFrames, type StoredFrame } from "./frame-reader.ts";
 import type { LogBase, LogEntry } from "./raft-log.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { foldFrames, NOTHING_STORED, type Frame, type StoredState } from "./stored-state.ts";
-import { faultPoint } from "../../ports/assertions.ts";
+import { faultPoint } from "../assertions/assertions.ts";
 
 /** Content of a rewritten file beside term and vote. */
 export interface LogImage {

@@ -13,7 +13,7 @@ import { RaftStorage, type LogImage } from "./raft-storage.ts";
 import { snapshotOf, type Snapshot } from "./snapshot.ts";
 import type { StateMachinePort } from "./state-machine-port.ts";
 import type { StoredState } from "./stored-state.ts";
-import { always, sometimes } from "../../ports/assertions.ts";
+import { always, sometimes } from "../assertions/assertions.ts";
 
 export type { Applied } from "./state-machine-port.ts";
 

@@ -12,7 +12,7 @@ import { requireOwner } from "../raft/disk-owner.ts";
 import { epochOf, MarkerFolder, ownerOf, type Found } from "./marker-folder.ts";
 import { requireMarkerMount } from "./marker-mount.ts";
 import { isCertain } from "../../ports/port-answer.ts";
-import { always, faultPoint } from "../../ports/assertions.ts";
+import { always, faultPoint } from "../assertions/assertions.ts";
 
 const PRIMARY = ".primary";
 const BLOCKED = ".primary.blocked";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { Property, PropertyKind } from "../../results/properties.ts";
 
-const IMPORTS_COMPONENTS = /["']faultline[/-]components["']/;
+const IMPORTS_COMPONENTS = /["']faultline[/-]components(?:\/assertions)?["']/;
 const CALL = /(?<![\w$])(?<!function )(always|sometimes|unreachable|agree|faultPoint|rarely)\(/g;
 /** Comments and texts, in which a bracket or a comma means nothing. */
 const TOKEN = /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`(?:[^`\\]|\\.)*`/g;

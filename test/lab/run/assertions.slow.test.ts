@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { simulate } from "../../../src/integrations/tests/simulate.ts";
-import { agree } from "../../../src/ports/assertions.ts";
+import { agree } from "../../../src/components/assertions/assertions.ts";
 import { readAccount } from "../../../src/results/account.ts";
 import type { SuiteResult } from "../../../src/suite/suite.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";

@@ -1,6 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { agree, always, faultPoint, rarely, sometimes, unreachable } from "../../src/ports/assertions.ts";
-import { subscribeToEvents } from "../../src/ports/defaults/channel-observer.ts";
+import {
+  agree,
+  always,
+  faultPoint,
+  rarely,
+  sometimes,
+  unreachable,
+} from "../../../src/components/assertions/assertions.ts";
+import { subscribeToEvents } from "../../../src/ports/defaults/channel-observer.ts";
 
 describe("assertions in production", () => {
   it("never throw, and publish only the broken ones", () => {

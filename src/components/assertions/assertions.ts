@@ -3,7 +3,7 @@
 // The six functions belong in production code. There each costs a few nanoseconds, and none throws. A simulation listens to them: it fails
 // a run for a broken assertion, counts what was reached, and aims faults at the marked moments. The first three have the names of the
 // Antithesis SDK, and `rarely` is FoundationDB's BUGGIFY.
-import { ASSERTION_CHANNEL, EVENT_CHANNEL, type AssertionCall } from "./events.ts";
+import { ASSERTION_CHANNEL, EVENT_CHANNEL, type AssertionCall } from "../../ports/events.ts";
 
 const channels = /* @__PURE__ */ process.getBuiltinModule("node:diagnostics_channel");
 const simulation = /* @__PURE__ */ channels.channel(ASSERTION_CHANNEL);
