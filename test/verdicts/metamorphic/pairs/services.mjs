@@ -162,6 +162,7 @@ export const servicePairs = [
   { rule: "never-decreases", scenario: printing("forgets-term", () => ({ "never-decreases": "term" })) },
   {
     rule: "survives-restart",
+    except: { "earlierFault:damage": "the vote is on the disk by then, so damage is a reason to have lost it" },
     scenario: (s) => ({
       nodes: [{ name: s.node("app"), ...service(s, "forgets-vote", { PRINTS: 1 }), observe: { vote: "^vote (\\w+)" } }],
       faults: [{ kind: "kill", node: s.node("app"), at: s.at(1_000), for: s.ms(500) }],
