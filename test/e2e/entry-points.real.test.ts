@@ -125,7 +125,7 @@ describe("the entry points of the components", () => {
     expect(problems).toEqual(
       Object.values(ENTRIES).map((name) =>
         name === "always"
-          ? expect.stringMatching(/^2322 Type '\(condition: unknown, message: string/)
+          ? (expect.stringMatching(/^2322 Type '\(condition: unknown, message: string/) as string)
           : `2322 Type 'typeof ${name}' is not assignable to type 'number'.`,
       ),
     );
