@@ -30,6 +30,11 @@ export function load(url, context, next) {
   return { format: "module", source, shortCircuit: true };
 }
 
+/** Makes a mutant known that is not in the catalogue. */
+export function addMutant(mutant) {
+  mutants.set(mutant.id, { sources: mutateSources(mutant) });
+}
+
 function findMutantId(url) {
   return /\?mutant=(\w+)$/.exec(url ?? "")?.[1];
 }

@@ -77,6 +77,18 @@ describe("a storm", () => {
     expect(storms.flat().map(({ kind }) => kind)).toContain("jitter");
   });
 
+  it("starts a late member together with a wiped one, only if disks may be lost and the members keep files", async () => {
+    const countPairs = (storms: (readonly Fault[])[]): number =>
+      storms.filter((faults) => {
+        const late = faults.find(({ kind, at }) => kind === "crash" && at === 1_000);
+        return faults.some(({ kind, until }) => kind === "wipe" && until === late?.until);
+      }).length;
+    const losingDisks = "{}\nexplore: { allow: [data-loss] }";
+    expect(countPairs(await drawStorms(losingDisks))).toBeGreaterThan(0);
+    expect(countPairs(await drawStorms(losingDisks, { files: "" }))).toBe(0);
+    expect(countPairs(await drawStorms("{}"))).toBe(0);
+  });
+
   it("keeps to `kinds`", async () => {
     const faults = (await drawStorms("{ kinds: [pause, delay] }")).flat();
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["pause", "delay"]));

@@ -46,6 +46,8 @@ const CHANCES_PPM = {
   /** A calm follows a fault, in which the system can make progress. */
   calm: 100_000,
   lateStart: 150_000,
+  /** Only if disks may be lost. */
+  emptyMajority: 250_000,
   /** A storm aims at a fault point, or takes a rare path. Each point is chosen by itself. */
   point: 500_000,
   /** In such a storm, a kill, a power loss or a pause waits for one of those points. */
@@ -73,11 +75,17 @@ export interface StormOptions {
 }
 
 export interface Storm {
-  /** Faults that last for all of it, and a late start. No budget limits them. */
+  /** Faults that last for all of it, and its opening. The budget of the other faults does not count them. */
   readonly climate: readonly Draft[];
   readonly faults: readonly Drafted[];
   readonly pace: Micros;
   readonly to: Micros;
+}
+
+/** Faults at the first start of a cluster. The rest of the storm begins `length` later. */
+interface Opening {
+  readonly faults: readonly Draft[];
+  readonly length: Micros;
 }
 
 /** @throws {ScenarioError} `SCENARIO_PLAN` if the plan names a kind that cannot be drawn. */
@@ -129,8 +137,9 @@ class StormDraw {
   }
 
   draw(): Storm {
-    const late = this.#drawLateStart();
-    const from = Math.ceil(this.#options.from / MS) * MS + (late?.length ?? 0);
+    const first = Math.ceil(this.#options.from / MS) * MS;
+    const opening = this.#drawEmptyMajority(first) ?? this.#drawLateStart();
+    const from = first + (opening?.length ?? 0);
     const to = Math.max(from + MS, Math.floor((this.#options.to ?? from + findStormLength(this.#pace)) / MS) * MS);
     const kinds = this.#drawKinds();
     const { count } = this.#scenario.plan ?? {};
@@ -140,11 +149,7 @@ class StormDraw {
       const starts = Array.from({ length: this.#random.integer(count.min, count.max) }, drawStart);
       for (const at of starts.sort((a, b) => a - b)) this.#add(pick(this.#random, kinds), { at, window: [from, to] });
     }
-    const climate = [
-      ...(late === undefined ? [] : [late.fault]),
-      ...this.#drawClimate(from, to),
-      ...this.#drawRarePaths(from, to),
-    ];
+    const climate = [...(opening?.faults ?? []), ...this.#drawClimate(from, to), ...this.#drawRarePaths(from, to)];
     return { climate, faults: this.#faults, pace: this.#pace, to };
   }
 
@@ -164,13 +169,17 @@ class StormDraw {
     const [from, to] = window;
     const pace = this.#pace;
     const gap = Math.min(drawSpread(random, pace / 4, 1.5 * pace), (to - from) / 4);
-    const atOnceMax = this.#scenario.explore?.without.includes("mixed") === true ? 1 : random.integer(2, 4);
+    const atOnceMax = this.#mayOverlap ? random.integer(2, 4) : 1;
     for (let at = from; at < to; at += random.integer(1, Math.ceil((2 * gap) / MS)) * MS) {
       if (this.#faults.filter(({ cost }) => cost.to > at).length >= atOnceMax) continue;
       this.#add(pick(random, kinds), { at, window });
       if (random.chance(CHANCES_PPM.calm))
         at = Math.max(at, this.#findHealing()) + drawSpread(random, pace / 2, 2 * pace);
     }
+  }
+
+  get #mayOverlap(): boolean {
+    return this.#scenario.explore?.without.includes("mixed") !== true;
   }
 
   /** The time at which the faults so far have all ended. */
@@ -286,17 +295,55 @@ class StormDraw {
     return climate;
   }
 
-  /** One member of a cluster is absent while the others first meet. The storm then begins that much later. */
-  #drawLateStart(): { readonly fault: Draft; readonly length: Micros } | undefined {
-    const { survey, to } = this.#options;
+  /** One member of a cluster is absent while the others first meet. */
+  #drawLateStart(): Opening | undefined {
     const random = this.#rng.open("storm/late-start");
-    const peers = survey?.cluster?.standing === "subject" ? survey.cluster.peers : [];
-    const nodes = this.#listNodes("crash").filter((node) => peers.includes(node));
-    const hasRoom = to === undefined && nodes.length > 2 && this.#mayAddClimate("crash");
+    const nodes = this.#listPeers("crash");
+    const hasRoom = this.#options.to === undefined && nodes.length > 2 && this.#mayAddClimate("crash");
     if (!hasRoom || !random.chance(CHANCES_PPM.lateStart)) return undefined;
     const length = drawSpread(random, this.#pace, 4 * this.#pace);
     // A fault at 0 s would be a part of the scenario, which its baseline and its shrunk file keep.
-    return { fault: lasting("crash", { node: pick(random, nodes) }, MS, MS + length), length };
+    return { faults: [lasting("crash", { node: pick(random, nodes) }, MS, MS + length)], length };
+  }
+
+  /**
+   * A late start that overlaps a lost disk. n1 and n2 write without n3, and n2 loses its disk. Then n2 and n3 start, and cannot reach n1.
+   * They are a majority that knows nothing, and must not take the cluster for new. Independent faults almost never line up like that.
+   */
+  #drawEmptyMajority(from: Micros): Opening | undefined {
+    const { to = Infinity, scale, budget } = this.#options;
+    const { slowest } = scale;
+    const { kinds, forgetful } = this.#victims;
+    const random = this.#rng.open("storm/empty-majority");
+    const peers = this.#listPeers("wipe");
+    const losesDisks = kinds.some(({ kind }) => kind === "wipe") && forgetful.length === 0;
+    const isPermitted = this.#mayOverlap && ["crash", "wipe", "partition"].every((kind) => this.#mayAddClimate(kind));
+    if (!losesDisks || !isPermitted || peers.length < 3 || !random.chance(CHANCES_PPM.emptyMajority)) return undefined;
+
+    // From any member on, around the ring: the one that loses its disk, and the largest minority.
+    const minority = Math.floor((peers.length - 1) / 2);
+    const first = random.integer(0, peers.length - 1);
+    const empty = [...peers, ...peers].slice(first, first + 1 + minority);
+    const [wiped = "", ...late] = empty;
+    const wipeAt = from + drawSpread(random, slowest / 2, slowest);
+    const startAt = wipeAt + drawSpread(random, this.#pace / 4, this.#pace);
+    const healAt = startAt + drawSpread(random, slowest / 2, 2 * slowest);
+    // The next fault may take the only copy, so the empty members first get the time to fetch it.
+    const end = healAt + slowest;
+    if (end >= to || empty.length > (budget?.downMax ?? Infinity)) return undefined;
+    const groups = [empty, peers.filter((node) => !empty.includes(node))];
+    const faults = [
+      lasting("crash", { nodes: late }, MS, startAt),
+      lasting("wipe", { node: wiped }, wipeAt, startAt),
+      lasting("partition", { shape: "split", groups }, wipeAt, healAt),
+    ];
+    return { faults, length: end - from };
+  }
+
+  /** The members of the cluster under test that a kind may hit. */
+  #listPeers(kind: string): string[] {
+    const { cluster } = this.#options.survey ?? {};
+    return cluster?.standing === "subject" ? this.#listNodes(kind).filter((node) => cluster.peers.includes(node)) : [];
   }
 
   #listNodes(name: string): string[] {
