@@ -12,7 +12,7 @@ export const breakers = [
     id: "failures-in-a-row",
     promise: "Only failures in a row open a breaker.",
     rule: "breaker-exact",
-    scenario: "pos-till",
+    scenario: "pos-flaky",
     change: [
       "components/circuit-breaker/failure-rules.ts",
       "this.#failures + 1 : 0;",

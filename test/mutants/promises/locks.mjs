@@ -59,7 +59,7 @@ export const locks = [
     id: "lock-deadline",
     promise: "At its deadline a lock ends, even without a connection to the server.",
     rule: "lock-ownership",
-    scenario: "pos-redis",
+    scenario: "pos-jitter",
     change: [
       "components/lock/granted-lock.ts",
       "if (this.isHeld()) this.#deadline.arm(this.leftMs());",
@@ -152,7 +152,7 @@ export const locks = [
     id: "token-fresh",
     promise: "A token that was given up is never used again.",
     rule: "lock-ownership",
-    scenario: "pos-redis",
+    scenario: "pos-jitter",
     change: [
       "components/lock/lock-client.ts",
       "        token = this.#token(wanted);",

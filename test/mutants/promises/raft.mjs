@@ -218,7 +218,7 @@ export const raft = [
     id: "vote-of-term",
     promise: "A vote counts only in the term for which it was given.",
     rule: "quorum-legality",
-    scenario: "ha-quorum",
+    scenario: "ha-jitter",
     change: [
       "components/raft/election.ts",
       "(isPreVote ? reply.asked : reply.term) !== campaign.term)",
@@ -318,7 +318,7 @@ export const raft = [
     id: "lease-over",
     promise: "A lease that has ended is never renewed in its term.",
     rule: "lease-disjointness",
-    scenario: "ha-quorum",
+    scenario: "ha-jitter",
     change: [
       "components/raft/leader-lease.ts",
       "if (this.#isOver || this.#isSuspended",

@@ -85,7 +85,7 @@ export const receipts = [
     id: "stale-token",
     promise: "The OFD never takes a fencing token below the largest so far.",
     rule: "no-stale-epoch",
-    scenario: "pos-redis",
+    scenario: "pos-jitter",
     change: [
       "components/receipts/ofd-register.ts",
       "if (this.#checksTokens && fencing < this.#largest)",

@@ -91,7 +91,7 @@ export const replication = [
     id: "lock-delay",
     promise: "A lease from a store ends before its lock, by the lock delay.",
     rule: "cut-off-leader-stops",
-    scenario: "ha-lease",
+    scenario: "ha-lease-cuts",
     change: [
       "components/replication/lock-lease.ts",
       "held.leftMs() - lockDelayMs);",
