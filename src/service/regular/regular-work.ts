@@ -193,7 +193,7 @@ function collectAddresses(log: SuccessLog): Set<string> {
 }
 
 function listRecurringIds(
-  { fields }: WorkKind,
+  { fields, byNode }: WorkKind,
   whole: RegularWork,
   { span, addresses }: { readonly span: Span; readonly addresses: ReadonlySet<string> },
 ): RegularWork[] {
@@ -207,8 +207,10 @@ function listRecurringIds(
     const areCertain = values.every((value) => addresses.has(value));
     const isOwned = tallies.every(({ isShared }) => !isShared);
     const owners = isOwned ? new Set(tallies.map(({ latest }) => latest?.node)).size : 0;
-    // One id for each node is the node's name, and a number that selects nothing is a measurement.
-    if (values.length < 2 || values.length === owners || (!areCertain && values.every(isNumber))) return [];
+    // One id for each node is the node's name, and so is the author of an entry that its peers pass on. It ends when the clients move
+    // to another node. A number that selects nothing is a measurement.
+    const areNames = values.length === owners || (!areCertain && values.every((value) => byNode.has(value)));
+    if (values.length < 2 || areNames || (!areCertain && values.every(isNumber))) return [];
     const gapMax = Math.max(...tallies.map((tally) => tally.gapMax));
     return { ...whole, id: `${whole.id}\n${field}`, gapMax, isSolo: false, ids: { field, values, areCertain, owners } };
   });

@@ -73,6 +73,19 @@ describe("work that stops for good", () => {
   });
 });
 
+describe("values that stop recurring in calls", () => {
+  async function listWarnings(authors: string): Promise<string> {
+    const replicas = service("gossip", { AUTHORS: authors, PERIOD_MS: 1_000 }, { count: 3 });
+    const { result } = await runScenario(createScenario(replicas), { seed: 1 });
+    return JSON.stringify(result.warnings ?? []);
+  }
+
+  it("give a warning, unless they are the names of the callers", async () => {
+    expect(await listWarnings("ann,bob,eve")).toContain("POST /rows");
+    expect(await listWarnings("w1,w2,w3")).not.toContain("POST /rows");
+  });
+});
+
 describe("work that stops in part", () => {
   const RESET_ONE = { kind: "reset", at: { before: "w2 -> store POST /rows", nth: 3 } };
   const broken: Record<string, [create: (env: object) => ReturnType<typeof createScenario>, message: RegExp]> = {

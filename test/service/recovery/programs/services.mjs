@@ -42,6 +42,12 @@ const shapes = {
         await redis.del(`tenant:${tenant}`);
       });
   },
+  // Passes on the entries of all AUTHORS. The last one has no more after the first error.
+  gossip(authors = process.env.AUTHORS.split(",")) {
+    repeat(async () => {
+      for (const by of authors) await post("/rows", { by }).catch(() => (authors = authors.slice(0, 2)));
+    });
+  },
   // An error drops the rest of the backlog, which would have run out anyway.
   backlog(left = Number(process.env.JOBS ?? 9)) {
     repeat(async () => left-- > 0 && post("/rows").catch(() => (left = 0)));
