@@ -15,7 +15,13 @@ const SWAP = `if (redis.call("get", KEYS[1]) or "") ~= ARGV[1] then return 0 end
 redis.call("set", KEYS[1], ARGV[2])
 return 1`;
 
-const redis = new Redis({ host: "redis", commandTimeout: 5_000, socketTimeout: 10_000 });
+const redis = new Redis({
+  host: "redis",
+  commandTimeout: 5_000,
+  socketTimeout: 10_000,
+  // After a failover of Redis, an open connection leads to a replica.
+  reconnectOnError: (error) => error.message.includes("READONLY"),
+});
 redis.on("error", (error) => console.log(`redis: ${error.message}`));
 
 const journal = openJournal("queue.log");
