@@ -54,6 +54,12 @@ export const INCIDENT_COUNTS = {
     usual: 150,
     margin: 50,
   },
+  "skipped-runs": {
+    label: "skipped runs",
+    title: "Runs of a scheduled job that never took place",
+    usual: 0,
+    margin: 1 / 2,
+  },
 } as const;
 
 export function findIncidentCount(metric: string): (typeof INCIDENT_COUNTS)[keyof typeof INCIDENT_COUNTS] | undefined {

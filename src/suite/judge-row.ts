@@ -21,6 +21,10 @@ export const CHANGE_EXIT_CODES: Partial<Record<Change, number>> = {
 
 /** A row whose costs vary gets this multiple of its timings, when it is accepted or close to its limit. */
 const FURTHER_FACTOR = 3;
+/** Fewer timings ask for a quick answer, and get no further ones. */
+export const TIMINGS_FOR_A_RANGE = 3;
+/** A row whose timings have all failed before their fault gets up to so many more, so that its fault is tried. */
+const SPARE_TIMINGS = 3;
 
 export interface RowContext {
   readonly accepted: Accepted | undefined;
@@ -52,16 +56,49 @@ interface SortedFailures {
 
 /** @param played  The timings so far, in their order. */
 export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], context: RowContext): RowResult {
+  const timings = countWithSpares(row, played);
+  const result = judgeTimings(row, { played, timings }, context);
+  const outcomes = played.slice(0, timings);
+  const tried = outcomes.filter(({ isEarlyFailure }) => !isEarlyFailure);
+  if (result.exitCode === 0 || tried.length === outcomes.length) return result;
+
+  const rest = { played: tried, timings: timings - (outcomes.length - tried.length) };
+  const others =
+    rest.timings === 0
+      ? judgeTimings({ ...row, obstacle: "every timing failed before its fault" }, rest, {
+          ...context,
+          accepted: undefined,
+        })
+      : judgeTimings(row, rest, context);
+  if (others.verdict === "failed" && others.exitCode !== 0) return result;
+  const { worst } = others;
+  const timing = outcomes.findIndex(({ seed }) => seed === worst?.seed) + 1;
+  return { ...result, withoutEarlyFailures: { ...others, worst: worst && { ...worst, timing } } };
+}
+
+function countWithSpares({ timings }: PlannedRow, played: readonly TimingOutcome[]): number {
+  const firstTried = played.findIndex(({ isEarlyFailure }) => !isEarlyFailure);
+  const needed = (firstTried < 0 ? played.length : firstTried) + 1;
+  return timings === 0 ? 0 : Math.max(timings, Math.min(needed, timings + SPARE_TIMINGS));
+}
+
+interface Timings {
+  readonly played: readonly TimingOutcome[];
+  /** The number of those that decide the verdict. */
+  readonly timings: number;
+}
+
+function judgeTimings(row: PlannedRow, { played, timings }: Timings, context: RowContext): RowResult {
   const all = played.map((outcome) => excuseNewPromises(outcome, context));
   const { accepted, margins, isStrict, isUpdate, requiresAccepted = false } = context;
   const old = accepted?.get(row.name);
   // Further timings only refine the costs.
-  const further = all.slice(row.timings);
-  const outcomes = all.slice(0, row.timings);
+  const further = all.slice(timings);
+  const outcomes = all.slice(0, timings);
   const judged = decideVerdict(row, outcomes);
   const failures = row.isStorm ? sortStormFailures(outcomes) : sortFailures(outcomes, old);
   const refusals = outcomes.flatMap(({ exitCode }) => exitCode ?? []);
-  const isMeasured = outcomes.length === row.timings && isDecided(judged) && refusals.length === 0;
+  const isMeasured = outcomes.length === timings && isDecided(judged) && refusals.length === 0;
   const cost = isMeasured ? measureCost(row, outcomes.filter(isDecided), further.filter(isDecided)) : undefined;
 
   const comparison = compareRow({ row, outcomes, judged, failures, cost }, context);
@@ -87,8 +124,9 @@ export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], cont
   ];
 
   // The build is red whatever further timings show. A failure that any row has accepted is judged by its number of timings.
-  const hasNewFailure = refusals.length > 0 || failures.fresh.some(({ known }) => known.length === 0);
-  const mayEnd = hasNewFailure && outcomes.length < row.timings && !isUpdate && !isExcused;
+  const ofFault = outcomes.flatMap((outcome) => (outcome.isEarlyFailure ? [] : outcome.failures));
+  const hasNewFailure = refusals.length > 0 || ofFault.some(({ known }) => known.length === 0);
+  const mayEnd = hasNewFailure && outcomes.length < timings && !isUpdate && !isExcused;
   const endsEarly = mayEnd && !hasGrownCost(row, outcomes, context);
   // What the further timings cost counts, so a row that only costs more may be shown by one of them.
   const shown = judged.verdict === "failed" ? outcomes : [...outcomes, ...further];
@@ -100,6 +138,7 @@ export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], cont
   });
   return {
     ...row,
+    timings,
     verdict: judged.verdict,
     reason: judged.verdict === worst?.verdict ? (worst.reason ?? judged.reason) : judged.reason,
     ran: all.length,
@@ -108,6 +147,7 @@ export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], cont
     worst,
     highest: worst?.metrics && findHighest(all.filter(isDecided), worst.metrics),
     ...(uncompared.length > 0 && { uncompared }),
+    ...(isUnnoticed(outcomes) && { isUnnoticed: true }),
     ...(row.isStorm && { storms: outcomes.flatMap(({ storm }) => storm ?? []) }),
     workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
     cost: endsEarly && refusals.length === 0 ? measureCost(row, outcomes.filter(isDecided)) : cost,
@@ -125,12 +165,12 @@ export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], cont
 
 /**
  * The number of timings that a row needs. A new failure may end the row. Only a row whose costs vary gets further timings: to find its
- * highest cost before that is stored, or to tell luck from harm and from a gain. Fewer than three timings ask for a quick answer.
+ * highest cost before that is stored, or to tell luck from harm and from a gain.
  */
 export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): number {
-  const { timings } = row;
+  const timings = countWithSpares(row, outcomes);
   if (outcomes.length < timings) return judgeRow(row, outcomes, context).failedAt ?? timings;
-  if (timings < 3) return timings;
+  if (row.timings < TIMINGS_FOR_A_RANGE) return timings;
   const {
     cost,
     change,
@@ -150,6 +190,11 @@ export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOut
   // A few timings may all meet the expensive case of a row that is known to vary.
   const varies = hasVaryingCost(cost, margins) || (!isUpdate && old !== undefined && hasVaryingCost(old, margins));
   return isOpen && varies ? FURTHER_FACTOR * timings : timings;
+}
+
+function isUnnoticed(outcomes: readonly TimingOutcome[]): boolean {
+  const reactions = outcomes.flatMap(({ hasReaction }) => hasReaction ?? []);
+  return reactions.length > 0 && !reactions.includes(true);
 }
 
 /** An upgrade alone must not fail a build. Until the next update, a promise that Faultline has only learned warns. */

@@ -5,10 +5,12 @@ import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import type { Blame } from "../results/regression.ts";
 import { plural, shortSeconds } from "../text/words.ts";
+import { TIMINGS_FOR_A_RANGE } from "./judge-row.ts";
 import { groupByCause } from "./causes.ts";
 import type { BrokenPromise } from "./incidents/audited-table.ts";
 import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
-import { linkTimelines } from "./timelines.ts";
+import { describeUnhit, joinHits, type SystemParts } from "./hits.ts";
+import { linkTimelines, listExplainedRows } from "./timelines.ts";
 import { type Property, sumProperties, listUnreached } from "../results/properties.ts";
 
 /** What is known of a suite apart from its rows. Plain data. */
@@ -18,6 +20,8 @@ export interface SuiteFacts extends Pick<
 > {
   /** The number of all its rows, whether or not the command has chosen them. */
   readonly rowCount: number;
+  /** See {@link SuitePlan.system}. */
+  readonly system?: SystemParts | undefined;
   readonly brokenPromises?: readonly BrokenPromise[] | undefined;
   /** Absent without the key `incidents`. */
   readonly incidents?: {
@@ -45,6 +49,8 @@ export interface JudgedRow {
   /** The rules that have judged something. */
   readonly checked: readonly string[];
   readonly properties?: readonly Property[] | undefined;
+  /** Absent in the shards of earlier versions. */
+  readonly hits?: SystemParts;
   /** What has changed, if it got worse. */
   readonly details: readonly string[];
   readonly blame?: Blame | undefined;
@@ -60,7 +66,8 @@ export interface Coverage {
   readonly isShard: boolean;
 }
 
-export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
+export function judgeSuite(judged: SuiteParts, coverage: Coverage): SuiteResult {
+  const parts = { ...judged, rows: reportEarlyFailuresOnce(judged.rows) };
   const { scenario, path, flags, accepted, update, margins, notes, isDataUnjudged } = parts.facts;
   const rows = linkTimelines(parts.rows.map(({ result }) => result));
   const checked = [...new Set(parts.rows.flatMap((row) => row.checked))];
@@ -76,6 +83,9 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     ...(mayPass && broken.length === 0 ? listDoubts(parts, coverage) : []),
     ...required.map((name) => `No run has reached "${name}", which --require-coverage demands.`),
   ];
+  const { system } = parts.facts;
+  const hits = joinHits(parts.rows.flatMap((row) => row.hits ?? []));
+  const unhit = isWhole && system !== undefined ? describeUnhit(system, hits) : [];
   const notices = [
     ...listBrokenPromises(parts.facts, ["update"]),
     ...listUnaccepted(parts),
@@ -96,7 +106,7 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
     doubts,
     ...(broken.length > 0 && { brokenPromises: broken }),
     // A fault that is too short weakens only a pass.
-    notes: [...notes, ...(mayPass ? describeOutgrown(rows) : [])],
+    notes: [...notes, ...describeFewTimings(rows, update), ...(mayPass ? [...describeOutgrown(rows), ...unhit] : [])],
     notices: update === undefined ? [...new Set(notices)] : [],
     checked,
     ...(properties.length > 0 && { properties }),
@@ -107,6 +117,26 @@ export function judgeSuite(parts: SuiteParts, coverage: Coverage): SuiteResult {
       broken.length > 0 ? exitCodeOf("violated") : 0,
     ]),
   };
+}
+
+/** A failure that needs no fault may strike any row. The row that has its timeline keeps it, and the others show what their faults did. */
+function reportEarlyFailuresOnce(rows: readonly JudgedRow[]): JudgedRow[] {
+  const explained = listExplainedRows(rows.map(({ result }) => result));
+  return rows.map((row) => {
+    const { withoutEarlyFailures, ...result } = row.result;
+    const isRepeat = withoutEarlyFailures !== undefined && !explained.includes(row.result);
+    return { ...row, result: isRepeat ? withoutEarlyFailures : result };
+  });
+}
+
+/** One or two timings say little about the range of a cost, so a harmless change can leave it. */
+function describeFewTimings(rows: readonly RowResult[], update: SuiteResult["update"]): string[] {
+  const timings = Math.max(0, ...rows.map(({ cost }) => cost?.timings ?? 0));
+  const isDue = update === "written" || rows.some(({ regressions }) => regressions !== undefined);
+  if (!isDue || timings === 0 || timings >= TIMINGS_FOR_A_RANGE) return [];
+  return [
+    `With ${plural(timings, "timing")} for each row, a harmless change can make a row worse. For a gate, set incidents.timings to ${TIMINGS_FOR_A_RANGE} or more.`,
+  ];
 }
 
 function listBrokenPromises({ brokenPromises = [] }: SuiteFacts, kinds: readonly BrokenPromise["failsOn"][]): string[] {

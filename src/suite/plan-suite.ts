@@ -10,6 +10,7 @@ import { surveyScenario, type Surveyed } from "../examine/discovery.ts";
 import { hasPassed } from "../examine/without.ts";
 import { describeData, type BrokenPromise } from "./incidents/audited-table.ts";
 import { learnPromises } from "./incidents/incident-run.ts";
+import { listSystemParts, type SystemParts } from "./hits.ts";
 import { listAcceptedPromises } from "./known-failures.ts";
 import { hasSeenFailover, SURVEY_SEED, type Survey } from "../survey/survey.ts";
 import { forgetRequests } from "../examine/runs/following.ts";
@@ -45,6 +46,8 @@ export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly acceptedPromises?: PlannedRow["promises"];
   readonly isDataUnjudged?: true | undefined;
   readonly brokenPromises?: readonly BrokenPromise[] | undefined;
+  /** What the rows should hit. Absent if the scenario has chosen some with `only`. */
+  readonly system?: SystemParts | undefined;
   /** With incidents: the run without faults, and what it has shown. */
   readonly faultless?: RunResult;
   readonly survey?: Survey;
@@ -102,7 +105,8 @@ async function planIncidents(
   forgetRequests(scenario);
 
   const incidents = chooseIncidents(base);
-  const hasOnlyStorms = readIncidentChoice(scenario).only?.includes(STORM_ROW) === true;
+  const { only } = readIncidentChoice(scenario);
+  const hasOnlyStorms = only?.includes(STORM_ROW) === true;
   const stored: Accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map();
   const labels = scenario.nodeList.groups.map(({ label }) => label);
   const renames = findRenames(stored, incidents, labels);
@@ -132,6 +136,7 @@ async function planIncidents(
       ...(data?.notes ?? []),
       ...listScenarioNotes(faultless, { judgesData: data?.promises !== undefined && !data.isUnjudged }),
     ],
+    system: only === undefined && base.obstacle === undefined ? listSystemParts(scenario, base.survey) : undefined,
     acceptedPromises,
     brokenPromises: data?.broken,
     ...(data?.isUnjudged === true && { isDataUnjudged: true }),

@@ -60,7 +60,18 @@ export const REVISIONS: readonly Revision[] = [
     addsPromises: true,
   },
   // The keepalive of fetch, its choice of a connection and the errors of ARP are those of Node.js 26 on Linux, in every row.
-  { metrics: [], rows: ["*"], incidents: ["storms", "* restarts at a new address"] },
+  {
+    metrics: ["skipped-runs"],
+    rows: ["*"],
+    incidents: [
+      "storms",
+      "* restarts at a new address",
+      "* reboots twice",
+      "* gets another replica",
+      "*the controller *",
+      "* is cut from *",
+    ],
+  },
 ];
 
 export const REVISION = REVISIONS.length;

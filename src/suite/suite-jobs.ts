@@ -25,6 +25,7 @@ import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
 import type { Incident } from "./incidents/incident.ts";
 import { findShownPart, joinParts, playParts } from "./sweep-parts.ts";
+import { listHits } from "./hits.ts";
 import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming, type ShrinkStorm } from "./timeline-jobs.ts";
@@ -188,6 +189,7 @@ async function runPart(
     ...judgeTiming(run, advised),
     failures: [],
     judged,
+    hits: listHits(loaded.scenario, result.faults),
     ...(result.properties && { properties: result.properties }),
   };
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({

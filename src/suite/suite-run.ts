@@ -9,6 +9,7 @@ import { writeWhole } from "../report/write-whole.ts";
 import { formatWarning, listWarnings } from "../results/warnings.ts";
 import { hasPassed } from "../examine/without.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
+import { joinHits } from "./hits.ts";
 import { listNeverSeen } from "./ranges.ts";
 import { updateCost } from "./row-cost.ts";
 import { applyRenames } from "./renames.ts";
@@ -216,6 +217,7 @@ export class SuiteRun {
         ...(run.outcomes.some(({ properties }) => properties) && {
           properties: sumProperties(run.outcomes.map(({ properties }) => properties)),
         }),
+        hits: joinHits(run.outcomes.flatMap(({ hits }) => hits ?? [])),
         details: result.change === "worse" ? describeCause(result, this.#causeContext) : [],
         blame: run.blame,
       };
@@ -246,6 +248,7 @@ export class SuiteRun {
       isDataUnjudged: this.plan.isDataUnjudged,
       brokenPromises: this.plan.brokenPromises,
       rowCount: this.all.length,
+      system: this.plan.system,
       reached: listAcceptedReached(this.accepted),
       requiresCoverage: this.#requiresCoverage,
       ...(input.incidents !== undefined && { incidents }),

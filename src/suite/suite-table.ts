@@ -27,7 +27,7 @@ import { findIncidentCount, labelMetric, omitUsualDelay, type Measurement } from
 import { findShownValues, weighMove } from "./compare.ts";
 import { createRange } from "./ranges.ts";
 import { nameSite } from "./incidents/call-sweep.ts";
-import { plural } from "../text/words.ts";
+import { listWords, plural } from "../text/words.ts";
 
 type Origin = Pick<SuiteResult, "scenario" | "path" | "flags" | "causes"> & Partial<Pick<SuiteResult, "rows">>;
 
@@ -77,6 +77,7 @@ export function buildSuiteTable(
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
       ...describeStorms(suite.rows),
+      ...describeUnnoticed(suite.rows),
       ...notes,
       ...describeUnmeasured(counted),
       ...measured,
@@ -97,6 +98,14 @@ function describeStorms(rows: readonly RowResult[]): string[] {
   const range = [...new Set([Math.min(...shares), Math.max(...shares)])].join(" to ");
   const served = shares.length === 0 ? "" : `, and clients were served for ${range}% of a storm's time`;
   return [`${plural(storms.length, "storm")} had ${plural(faults, "fault")}${served}.`];
+}
+
+/** Members without a failure detector never react. The others may only need a longer fault. */
+function describeUnnoticed(rows: readonly RowResult[]): string[] {
+  const unnoticed = rows.filter(({ isUnnoticed, verdict }) => isUnnoticed && verdict !== "failed");
+  if (unnoticed.length === 0) return [];
+  const titles = listWords(unnoticed.map(({ title }) => `"${title}"`));
+  return [`No other node reacted in ${titles}. If your nodes wait longer for a member, add a longer incident.`];
 }
 
 function describeBreaks(rows: readonly RowResult[]): string[] {
@@ -188,7 +197,8 @@ function describeVerdict(row: RowResult): string {
   const { verdict, change, exitCode, failed, failedAt, ran, timings } = row;
   const { verdictText } = describeOutcome(row);
   if (verdict === "failed") {
-    const words = exitCode === 0 ? KNOWN_WORDS.verdictText : verdictText;
+    const failure = row.worst?.isEarlyFailure ? `${verdictText} before its fault` : verdictText;
+    const words = exitCode === 0 ? KNOWN_WORDS.verdictText : failure;
     const tried = Math.min(ran, timings);
     // A row that has ended early does not know its share.
     return failedAt !== undefined || tried === 1 ? words : `${words} at ${failed} of ${tried} timings`;

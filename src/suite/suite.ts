@@ -22,6 +22,7 @@ import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import type { IncidentOutcome, IncidentVerdict, StormFacts } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";
+import type { SystemParts } from "./hits.ts";
 import type { Property } from "../results/properties.ts";
 
 /** Version of `suite.json`. */
@@ -139,6 +140,8 @@ export interface TimingOutcome extends IncidentOutcome {
   /** The rules that have judged something. */
   readonly judged: readonly string[];
   readonly properties?: readonly Property[];
+  /** What its faults have acted on. */
+  readonly hits?: SystemParts;
   /** Of a failure that cannot be accepted, such as an error of the run: its exit code. */
   readonly exitCode?: number;
 }
@@ -168,6 +171,10 @@ export interface RowResult extends PlannedRow {
   readonly culprit?: string | undefined;
   /** Of a failed storm under `--base`: a sentence about what that storm does on the base. */
   readonly stormOnBase?: string | undefined;
+  /** Set if no other node has reacted to its fault at any timing. */
+  readonly isUnnoticed?: true;
+  /** If its new failures all came before its fault: the row by its other timings. The result of a suite does not have it. */
+  readonly withoutEarlyFailures?: RowResult;
   /** Of storms: those that have run. */
   readonly storms?: readonly StormFacts[];
   /** The work that any timing has lost or repeated. */

@@ -23,7 +23,7 @@ export function findWorst(outcomes: readonly TimingOutcome[], focus: Focus): Row
   const most = Math.max(...weights);
   const worst = most - (weights[0] ?? 0) < slack ? candidates[0] : candidates[weights.indexOf(most)];
   if (worst === undefined) return undefined;
-  const { failures, judged: _, exitCode: __, metrics, ...outcome } = worst;
+  const { failures, judged: _, exitCode: __, hits: ___, metrics, ...outcome } = worst;
   // A table has no room for the metrics of all components.
   const shown = [...Object.keys(margins.own), ...regressions.map(({ metric }) => metric)];
   return {
@@ -48,9 +48,11 @@ function selectCandidates(
   { verdict, fresh, regressions }: Focus,
 ): readonly TimingOutcome[] {
   const alike = regressions.length > 0 ? [] : outcomes.filter((outcome) => outcome.verdict === verdict);
+  const withFresh = outcomes.filter(({ failures }) => failures.some((failure) => fresh.includes(failure)));
   const choices = [
     outcomes.filter(({ exitCode }) => exitCode !== undefined),
-    outcomes.filter(({ failures }) => failures.some((failure) => fresh.includes(failure))),
+    withFresh.filter(({ isEarlyFailure }) => !isEarlyFailure),
+    withFresh,
     // One lost order says more than many failed requests.
     alike.filter(({ workCounts = [] }) => workCounts.length > 0),
     alike,

@@ -4,7 +4,8 @@ import { surveyScenario } from "../../src/examine/discovery.ts";
 import { measureScale } from "../../src/examine/reactions.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import { drawPlan } from "../../src/plans/random-plan.ts";
-import { RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
+import type { RunResult } from "../../src/results/result.ts";
+import { isUnguessedStorm, RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
 import { createStrategy } from "../../src/search/strategies/strategies.ts";
 import { project } from "../lab/stack/project.ts";
 
@@ -27,6 +28,9 @@ const { load } = project({
         if (performance.now() - time > Number(process.env.TIMEOUT_MS)) console.log("a peer is dead");
       }
     }, 500);`,
+  "api.mjs": `
+    import { createServer } from "node:http";
+    createServer((_, response) => response.end()).listen(80);`,
   // Its first new call connects only when the cut has healed.
   "caller.mjs": `
     import { createServer, get } from "node:http";
@@ -133,6 +137,27 @@ it("the scale takes neither the healing nor the housekeeping of an HTTP server f
   );
   const { scale } = await measureScale(loaded, (await surveyScenario(loaded)).survey);
   expect(scale?.slowest).toBeLessThan(10 * SECOND);
+});
+
+it("gives some later runs of a search to storms, if several own nodes were not taken for a cluster", async () => {
+  const search = async (nodes: string) => {
+    const loaded = await load(
+      `nodes: [${nodes}, { name: app, run: ./caller.mjs, env: { PEERS: api } }]\nduration: 20s`,
+    );
+    const { survey } = await surveyScenario(loaded);
+    expect(survey.cluster).toBeUndefined();
+    const strategy = await createStrategy(loaded, { plans: "search", survey });
+    return (await strategy.run({ seed: "34" })).result;
+  };
+  const isAimedAtCalls = ({ faults }: RunResult): boolean =>
+    faults.some(({ spec }) => /"(before|after|answered)":/.test(JSON.stringify(spec)));
+  expect(isUnguessedStorm(34)).toBe(true);
+  const storm = await search("{ name: api, run: ./api.mjs }");
+  expect(storm.faults.filter(({ touched }) => touched > 0).length).toBeGreaterThan(5);
+  expect(isAimedAtCalls(storm)).toBe(false);
+  expect(storm.exitCode).toBe(0);
+  const alone = await search('{ name: api, program: http-stub, config: { routes: { "GET /*": { status: 200 } } } }');
+  expect(isAimedAtCalls(alone)).toBe(true);
 });
 
 describe("a search of a cluster", () => {

@@ -36,6 +36,8 @@ export interface StormFacts {
 export interface IncidentCost {
   /** Of a storm, which has no other cost. */
   readonly storm?: StormFacts;
+  /** Of a member's fault: whether another node has reacted to it. */
+  readonly hasReaction?: boolean;
   /** Of a row that breaks single calls. */
   readonly breaks?: CallBreaks;
   /** The attempts of `http` clients until the service was back to normal, and those that failed. Absent without such clients. */
@@ -64,6 +66,8 @@ export interface IncidentOutcome extends IncidentCost {
   readonly seed: string;
   /** In a search, whose `seed` stands for several runs: the number of the timing. Absent before version 0.10. */
   readonly timing?: number;
+  /** True if the run had failed before its fault began. It then says nothing about the incident. */
+  readonly isEarlyFailure?: true;
   /** In a search: true if all its failures are known. */
   readonly isKnown?: true;
   readonly chart?: OutageChart;

@@ -1,7 +1,7 @@
 // The strategies of a search. A seed goes to the first row that takes it.
 import { hashText } from "../../data/hash.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { SURVEY_SEED, type Survey, type SurveyWithCluster } from "../../survey/survey.ts";
+import { SURVEY_SEED, type Survey } from "../../survey/survey.ts";
 import type { Strategy } from "../../runner/failures/trial.ts";
 import { searchFirstStart, skipsSnapshot } from "./first-start.ts";
 import { ClusterSearch } from "./nemesis/cluster-search.ts";
@@ -9,7 +9,16 @@ import type { ListSurvey } from "../../races/pair-model.ts";
 import { takesSeed } from "./pairs/pair-seeds.ts";
 import type { Budget } from "../../plans/budget.ts";
 import { trySeed, type SearchStrategy } from "./seed.ts";
-import { assignRun, NEMESIS_SHARES, RANDOM_INCIDENTS_FROM, skipStorms, RUNS_BEFORE_STORMS } from "./shares.ts";
+import { measureScale } from "../../examine/reactions.ts";
+import { hasProjectNodes, isProjectProgram } from "../../survey/fault-permissions.ts";
+import {
+  assignRun,
+  isUnguessedStorm,
+  NEMESIS_SHARES,
+  RANDOM_INCIDENTS_FROM,
+  skipStorms,
+  RUNS_BEFORE_STORMS,
+} from "./shares.ts";
 import { parseSeed } from "./sites/families.ts";
 import { SiteSearch } from "./sites/site-search.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
@@ -65,12 +74,16 @@ export function createSearch(given: Search): Strategy {
   const search = { ...given, incidents };
   const { cluster } = search.survey;
   const hasTactics = (searchCluster(search)?.tactics.length ?? 0) > 0;
+  const hasSeveralOwnNodes = countOwnNodes(search) > 1;
   const numberSeed = (seed: string): NumberedSeed => {
     const isNamed = seed === SURVEY_SEED || (parseIncidentSeed(seed) ?? parseTimingSeed(seed)) !== undefined;
-    if (cluster === undefined || !hasTactics || isNamed) return { seed, isNemesis: false };
+    if (isNamed) return { seed, isNemesis: false };
     const number = parseSeed(seed).number ?? hashText(seed)[0] >>> 0;
-    const other = cluster.standing === "subject" ? skipStorms(number) : number;
-    if (other === undefined) return { seed, isNemesis: false, isStorm: true };
+    const isSubject = hasTactics && cluster?.standing === "subject";
+    const other = isSubject ? skipStorms(number) : number;
+    const isStorm = !isSubject && hasSeveralOwnNodes && isUnguessedStorm(parseSeed(seed).number ?? 0);
+    if (other === undefined || isStorm) return { seed, isNemesis: false, isStorm: true };
+    if (cluster === undefined || !hasTactics) return { seed, isNemesis: false };
     return { seed, ...assignRun(other, NEMESIS_SHARES[cluster.standing]) };
   };
   const created = new Map<string, ReturnType<StrategyRow["create"]>>();
@@ -110,13 +123,23 @@ export function countOpeningRuns(search: Search): number {
   return Math.max(ofIncidents.length, named + numbered);
 }
 
+function countOwnNodes({ loaded: { scenario }, survey }: Search): number {
+  const isRunning = (id: string): boolean => survey.nodes.some((node) => node.id === id && !node.isOneOff);
+  return scenario.nodeList.members.filter(({ id, group }) => isProjectProgram(scenario, group) && isRunning(id)).length;
+}
+
 function searchCluster({ loaded, survey, budget }: Search): ClusterSearch | undefined {
   const { cluster } = survey;
   return cluster && new ClusterSearch(loaded, { ...survey, cluster }, budget);
 }
 
-function searchStorms({ loaded, survey, budget }: Search): SearchStrategy {
-  return new StormSearch(loaded, survey as SurveyWithCluster, budget);
+/** A short search never gets to a storm, so the scale is measured only here, unless the survey has it. */
+async function searchStorms({ loaded, survey, budget }: Search): Promise<SearchStrategy> {
+  return new StormSearch(
+    loaded,
+    hasProjectNodes(loaded.scenario) ? await measureScale(loaded, survey) : survey,
+    budget,
+  );
 }
 
 async function searchPairs({ loaded, list }: Search): Promise<SearchStrategy> {

@@ -1,4 +1,5 @@
 // The division of a search: every share of its runs, and every probability within a run. Stored seeds depend on these values.
+import { hashText } from "../../data/hash.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { Standing } from "../../survey/survey.ts";
 
@@ -110,6 +111,14 @@ export function skipStorms(run: number): number | undefined {
   const later = run - RUNS_BEFORE_STORMS;
   if (later <= 0) return run;
   return later % 2 === 1 ? undefined : RUNS_BEFORE_STORMS + later / 2;
+}
+
+/** Own nodes that were not taken for a cluster get storms too: after a whole cycle of families, about one run in `of`. */
+export const UNGUESSED_STORMS = { opening: FAMILY_CYCLE_WITH_COLLISIONS.length, of: 5 } as const;
+
+/** A hash spreads those storms, since a fixed period would take the same families out of each cycle. */
+export function isUnguessedStorm(run: number): boolean {
+  return run > UNGUESSED_STORMS.opening && (hashText(`storm/${run}`)[0] >>> 0) % UNGUESSED_STORMS.of === 0;
 }
 
 /** The runs of the nemesis: the first `opening` seeds, and then `runs` of every `of`. The search at sites has the others. */

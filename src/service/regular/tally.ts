@@ -23,7 +23,8 @@ export class Tally {
   gapMax: Micros = 0;
   /** True if more than one node has succeeded. */
   isShared = false;
-  /** The first and the last success of the whole run, which outlast a reset. */
+  /** The number of the successes of the whole run, the first and the last. They outlast a reset. */
+  total = 0;
   earliest: Sighting | undefined;
   latest: Sighting | undefined;
 
@@ -34,6 +35,7 @@ export class Tally {
       this.isShared ||= sighting.node !== this.latest?.node;
     }
     this.last = time;
+    this.total++;
     this.earliest ??= sighting;
     this.latest = sighting;
   }

@@ -7,7 +7,10 @@ import { requestLog } from "../../service/outages/requests.ts";
 import type { Follower } from "../../examine/runs/following.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
+import type { RegularWork } from "../../service/regular/regular-work.ts";
+import { successLog } from "../../service/regular/success-log.ts";
 import type { Incident } from "./incident.ts";
+import { SkippedRuns } from "./skipped-runs.ts";
 
 /** A shorter fault, or one in which fewer calls are due, shows no rate. */
 const OUTAGE_MIN: Micros = 20_000_000;
@@ -29,7 +32,14 @@ export class HiddenCounts {
   /** The times of the calls to the incident's dependency, and of the attempts to connect to it. */
   readonly #times = { calls: [] as Micros[], connects: [] as Micros[] };
 
-  constructor(run: Steering, incident: Incident, survey: Survey) {
+  readonly #skipped: SkippedRuns;
+
+  constructor(
+    run: Steering,
+    incident: Incident,
+    { survey, work }: { readonly survey: Survey; readonly work: readonly RegularWork[] },
+  ) {
+    this.#skipped = new SkippedRuns(work);
     this.#run = run;
     this.#incident = incident;
     this.#survey = survey;
@@ -40,6 +50,10 @@ export class HiddenCounts {
     run.cluster.trace.listen({ triggers: ["sent:tcp.connect"], on });
   }
 
+  begin(): void {
+    this.#skipped.begin(this.#run.readView(successLog));
+  }
+
   onStep(step: Step): void {
     if (step.type === "call" && this.#isToDependency(step)) this.#times.calls.push(this.#run.cluster.kernel.now);
   }
@@ -48,7 +62,11 @@ export class HiddenCounts {
   measure(round: CountedRound, follower: Follower | undefined): Metrics {
     const counts: Counts =
       this.#incident.ways === undefined
-        ? { "failed-attempts": this.#countRetried(round), "outage-calls": this.#findCallRate(round) }
+        ? {
+            "failed-attempts": this.#countRetried(round),
+            "outage-calls": this.#findCallRate(round),
+            "skipped-runs": this.#skipped.count(this.#run.readView(successLog)),
+          }
         : { "later-failures": this.#countLater(round), "held-connections": this.#countHeld(round, follower) };
     const entries = Object.entries(counts).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, { value, unit: "count", measuredBy: "incident" }] as const],

@@ -70,6 +70,8 @@ export interface Incident {
   readonly sparesLeader?: boolean | undefined;
   /** True if its timings take its nodes in turn as their victims. Each begins just before a call of its victim, if it has sites. */
   readonly takesTurns?: boolean | undefined;
+  /** True if its fault should last until the other nodes have reacted to it. */
+  readonly awaitsReaction?: boolean | undefined;
   /** True if it tells most before a write, and not after one. */
   readonly strikesBefore?: boolean;
   /** That of its first timing. */

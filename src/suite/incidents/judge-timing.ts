@@ -71,7 +71,8 @@ export function judgeTiming(
   const ofRules = judged.verdict === "passed" && isLate ? describeNotBack(cost) : judged;
   const ofLeaders = withTwoLeaders(ofRules, result);
   const verdict = run.doubt === undefined ? ofLeaders : withDoubt(ofLeaders, run.doubt);
-  const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
+  const isEarlyFailure = verdict.verdict === "failed" && run.isEarlyFailure === true;
+  const needsAdvice = (verdict.verdict === "failed" || verdict.verdict === "warned") && !isEarlyFailure;
   const listing =
     subject && verdict.verdict === "inconclusive" ? adviseOnListing(subject.base.loaded, result) : undefined;
   const advice = subject && needsAdvice ? adviseOnIncident(subject.incident, result) : [listing ?? []].flat();
@@ -79,8 +80,9 @@ export function judgeTiming(
     ...(workCounts && { workCounts }),
     ...(chart && { chart }),
   };
-  if (cost.storm !== undefined) return { ...verdict, ...(advice.length > 0 && { advice }), storm: cost.storm, seed };
-  return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
+  const advised = { ...verdict, ...(advice.length > 0 && { advice }), ...(isEarlyFailure && { isEarlyFailure }) };
+  if (cost.storm !== undefined) return { ...advised, storm: cost.storm, seed };
+  return { ...advised, ...cost, metrics, ...details, seed };
 }
 
 /** Where every member takes writes, two that do so at once are no finding. */

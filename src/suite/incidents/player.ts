@@ -56,6 +56,8 @@ export class IncidentPlayer {
   readonly played: Round[] = [];
   /** The time at which it stopped waiting. */
   endedAt: Micros | undefined;
+  /** The rules that were broken at the last poll before the first fault. */
+  #brokenBefore: readonly string[] = [];
   readonly #run: Steering;
   readonly #options: PlayerOptions;
   readonly #writer: FaultWriter;
@@ -90,7 +92,7 @@ export class IncidentPlayer {
     }
     const [{ incident }, other] = options.aims;
     this.#sweep = options.follower && new CallSweep(incident, options.follower);
-    this.#hidden = other === undefined ? new HiddenCounts(run, incident, survey) : undefined;
+    this.#hidden = other === undefined ? new HiddenCounts(run, incident, options) : undefined;
     this.#watch = new RoundWatch(run, {
       ...options,
       sweep: this.#sweep,
@@ -102,6 +104,7 @@ export class IncidentPlayer {
     const course = this.#playAll();
     const poll = (): void => {
       this.#watchLeader();
+      if (!this.#hasBegun) this.#brokenBefore = run.listViolated();
       if (course.next().done !== true) return run.cluster.at(this.#now + POLL, poll);
       this.endedAt = this.#now;
       options.probes.endAt(this.#now);
@@ -113,6 +116,17 @@ export class IncidentPlayer {
 
   get faults(): readonly NamedFault[] {
     return this.#writer.faults;
+  }
+
+  /** True if a rule that the run has broken needed no incident for that. A rule reports only its first violation. */
+  wasBrokenBefore(rule: string): boolean {
+    return !this.#hasBegun || this.#brokenBefore.includes(rule);
+  }
+
+  /** The scenario's own faults only order the start. */
+  get #hasBegun(): boolean {
+    const ids = [...this.#options.listedIds, ...this.faults.map(({ id }) => id)];
+    return this.#run.readView(faultLog).started.some(({ id }) => ids.includes(id));
   }
 
   get #now(): Micros {

@@ -82,6 +82,7 @@ export class RoundWatch {
   }
 
   beginRound(): void {
+    this.#options.hidden?.begin();
     this.#countsBefore = { ...this.#run.readView(requestLog).counts };
     this.#usualWork ??= this.#options.work.map((kind) => withOwnRate(kind, this.#run.readView(successLog), this.#now));
   }

@@ -25,6 +25,11 @@ const { load, run } = project({
   "prices.mjs": `
     import { createServer } from "node:http";
     createServer((_, response) => response.end("250")).listen(80);`,
+  "peer.mjs": `
+    import { createServer } from "node:http";
+    createServer((_, response) => response.end()).listen(80);
+    const greet = (peer) => fetch("http://" + peer, { method: "POST" }).then((answer) => answer.text(), () => {});
+    setInterval(() => process.env.PEERS.split(",").forEach(greet), 1000);`,
   "api.mjs": `
     import { lookup } from "node:dns/promises";
     import { createServer } from "node:http";
@@ -65,6 +70,31 @@ async function listBrokerRows(env = "") {
 it("keeps the rows of a service that speaks a protocol of its own to its backends", async () => {
   const { names } = await listShopRows("count: 2, run: ./lines.mjs", "run: ./asks-lines.mjs");
   expect(names).toEqual(expect.arrayContaining(["prices restarts", "api is killed"]));
+});
+
+it("gives a different program that members call the rows of a dependency, and keeps those of the members", async () => {
+  const { names } = await listRows(
+    await load(`
+      nodes: [{ name: prices, run: ./prices.mjs }, { name: n, count: 3, run: ./peer.mjs, env: { PEERS: "{peers},prices" } }]
+      duration: 10s
+      incidents: all`),
+  );
+  expect(names).toEqual(
+    expect.arrayContaining([
+      "the controller prices restarts",
+      "the controller prices is down",
+      "a member of n is paused",
+    ]),
+  );
+});
+
+it("cuts one of two consumers from a store, although they have divided their calls", async () => {
+  const consumer = (id: string) => `{ name: w${id}, run: ./peer.mjs, env: { PEERS: "jobs,shard${id}" } }`;
+  const stores = ["jobs", "shard1", "shard2"].map((name) => `{ name: ${name}, run: ./prices.mjs, args: [${name}] }`);
+  const { names } = await listRows(
+    await load(`nodes: [${stores.join()}, ${consumer("1")}, ${consumer("2")}]\nduration: 10s\nincidents: all`),
+  );
+  expect(names).toEqual(expect.arrayContaining(["w1 is killed", "w1 is cut from jobs", "w2 is cut from jobs"]));
 });
 
 describe("the rows of members", () => {

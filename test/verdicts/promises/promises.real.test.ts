@@ -45,7 +45,7 @@ function open() {
 describe("the table of a cluster without a leader", () => {
   it("has the rows of its members, passes a correct store, and prints its promises", () => {
     const text = open().run({ only: ["*"], steps: [...KEYS, ...COUNTERS] }, 0);
-    expect(text).toContain("s: 13 survived");
+    expect(text).toContain("s: 14 survived");
     expect(text).toContain(
       "Promises: members agree in the end; acknowledged writes stay; additions count once; data survives a restart. Not promised: reads are fresh",
     );

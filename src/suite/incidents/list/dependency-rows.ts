@@ -2,7 +2,7 @@
 import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
 import type { Draft } from "../../../lab/pack/incident.ts";
 import { offBeat } from "./lengths.ts";
-import { ROLLING_RESTART } from "./member-rows.ts";
+import { DOUBLE_REBOOT, ROLLING_RESTART } from "./member-rows.ts";
 import { REPEATED, type Row } from "./row.ts";
 import type { Dependency } from "./subjects.ts";
 
@@ -88,6 +88,15 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
     fits: ({ mayBeKilled }) => mayBeKilled,
     isEarly: true,
+    remedies: LOST_CONNECTION,
+  },
+  {
+    // The second outage meets a client that has only just connected again, or that is still restoring its state.
+    ...DOUBLE_REBOOT,
+    name: "{target} reboots twice",
+    title: "{victim} reboots twice",
+    variesLength: false,
+    fits: ({ mayBeKilled }) => mayBeKilled,
     remedies: LOST_CONNECTION,
   },
   {

@@ -54,6 +54,39 @@ function findReasonToStopFirst(
 
 export const DEPLOYMENT_NAME = "{target} is deployed";
 
+type Scaled = Subject & { readonly pastTakeover: Micros };
+
+export const SCALING_NAME = "{target} gets another replica";
+
+/** An autoscaler adds a replica beside those at work, and removes it later. Only a service with replicas expects that. */
+export function listScalingRows(deployment: Deployment, { nodes }: Subject): Row<Scaled>[] {
+  if (deployment.order !== "start-first" || nodes.length < 2) return [];
+  const { extra, group } = deployment;
+  const row: Row<Scaled> = {
+    kind: "scaling",
+    name: SCALING_NAME,
+    title: `${SCALING_NAME} for {length}`,
+    families: ["deployments"],
+    length: ({ pastTakeover }) => pastTakeover,
+    surgingGroup: group,
+    faults: ({ length }) => [
+      { kind: "surge", node: extra },
+      {
+        kind: "rolling-restart",
+        nodes: [extra],
+        how: "stop",
+        down: formatDuration(DOWN),
+        gap: "0s",
+        startsAfter: length,
+      },
+    ],
+    timingsMax: 4,
+    remedies: { repeated: "At its start, a replica must leave alone the locks and the jobs that others still hold." },
+    unless: "the number of the replicas of {target} never changes",
+  };
+  return [row];
+}
+
 export function createDeploymentRow(deployment: Deployment): Row<Subject> {
   const extras = deployment.order === "start-first" ? [deployment.extra] : [];
   const order = deployment.order === "start-first" ? "starts first" : `stops first: ${deployment.reason}`;

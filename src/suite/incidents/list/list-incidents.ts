@@ -52,7 +52,7 @@ export function listIncidents(searched: SearchedScenario): Incident[] {
       list.create(CLUSTER_ROWS, cluster).map((incident) => ({ ...incident, leader: cluster })),
     ),
     ...groups.flatMap((group) => list.create(listMemberRows(group), group)),
-    ...controllers.flatMap((controller) => list.create([CONTROLLER_ROW], controller)),
+    ...controllers.flatMap((controller) => list.ofController(controller)),
     ...dependencies.flatMap((dependency) => list.ofDependency(dependency)),
     ...unconnected.flatMap((dependency) =>
       list
@@ -85,7 +85,14 @@ export function listIncidentNames(packs: readonly Pack[]): string[] {
     ...SPLIT_NAMES,
     ...Object.values(NAMES),
     ...Object.values(CALL_NAMES),
+    ...[...DEPENDENCY_ROWS.map(({ name }) => name), ...Object.values(CALL_NAMES)].map((name) =>
+      name.replace("{target}", nameController),
+    ),
   ];
+}
+
+function nameController(target: string): string {
+  return `the controller ${target}`;
 }
 
 class IncidentList {
@@ -113,6 +120,13 @@ class IncidentList {
     const possible = rows.filter(({ needsConnections }) => hasConnections || needsConnections !== true);
     const aimed = possible.map((row) => ({ aim: "connection" as const, variesLength: true, ...row }));
     return this.create(aimed, dependency, users).map((incident) => ({ ...incident, isUnused: sites.length === 0 }));
+  }
+
+  /** That it is part of a cluster is a guess. So if members call it, it also gets the rows of any dependency. */
+  ofController(controller: Dependency): Incident[] {
+    const { target, users } = controller;
+    const plain = users.length === 0 ? [] : this.ofDependency({ ...controller, target: nameController(target) });
+    return [...this.create([CONTROLLER_ROW], controller), ...plain.map((incident) => ({ ...incident, target }))];
   }
 
   ofService(rows: readonly Row<Service>[], service: Service): Incident[] {
@@ -237,6 +251,7 @@ class IncidentList {
       surgingGroup,
       sparesLeader: row.sparesLeader,
       takesTurns: row.takesTurns,
+      awaitsReaction: row.awaitsReaction,
       position,
       reconnectResets,
       isEarly,

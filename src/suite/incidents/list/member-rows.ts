@@ -6,7 +6,7 @@ import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
 import type { Draft } from "../../../lab/pack/incident.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { offBeat } from "./lengths.ts";
-import type { Row } from "./row.ts";
+import type { Row, Subject } from "./row.ts";
 import type { MemberGroup } from "./subjects.ts";
 
 type MemberRow = Omit<Row<MemberGroup>, "length"> & Partial<Pick<Row<MemberGroup>, "length">>;
@@ -47,10 +47,28 @@ export const ROLLING_RESTART: Omit<Row<{ readonly nodes: readonly string[] }>, "
   ],
 };
 
+/** From the first start to the second kill, by timing. The node is then still starting, or its peers are taking it back. */
+const UPTIMES_MS = [2_000, 400, 5_000, 1_000];
+const REBOOT_MS = 1_300;
+
+export const DOUBLE_REBOOT: Omit<Row<Subject>, "name"> = {
+  kind: "double-reboot",
+  families: ["kills"],
+  length: () => 1_000 * (2 * REBOOT_MS + Math.max(...UPTIMES_MS)),
+  faults: ({ victim }, _, timing) => {
+    const kill = { kind: "kill", node: victim, for: `${REBOOT_MS}ms` };
+    const uptimeMs = UPTIMES_MS[(timing - 1) % UPTIMES_MS.length] ?? 0;
+    return [kill, { ...kill, startsAfter: `${REBOOT_MS + uptimeMs}ms` }];
+  },
+  namesVictim: true,
+  timingsMax: UPTIMES_MS.length,
+};
+
 const PLAIN_ROWS: readonly MemberRow[] = [
   {
     kind: "member-isolated",
     name: "a member of {target} is isolated",
+    awaitsReaction: true,
     families: ["partitions"],
     faults: (parts) => [isolate(parts)],
     fits: ({ hasLeader }) => !hasLeader,
@@ -88,6 +106,7 @@ const PLAIN_ROWS: readonly MemberRow[] = [
   {
     kind: "member-paused",
     name: "a member of {target} is paused",
+    awaitsReaction: true,
     families: ["pauses"],
     faults: ({ victim, length }) => [{ kind: "pause", node: victim, for: length }],
     fits: lacksPlainRows,
@@ -99,10 +118,12 @@ const DATA_ROWS: readonly MemberRow[] = [
   {
     kind: "member-killed",
     name: "a member of {target} is killed",
+    awaitsReaction: true,
     families: ["kills"],
     length: ({ pastFailover }) => Math.max(pastFailover, offBeat(PAST_DETECTION)),
     faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
   },
+  { ...DOUBLE_REBOOT, name: "a member of {target} reboots twice", title: "a member of {target} reboots twice" },
   {
     // A failed write tells a member that it is alone. Without one, it may go on answering reads.
     kind: "member-only-read",
@@ -204,6 +225,7 @@ export function listMemberRows({ controllers }: MemberGroup): Row<MemberGroup>[]
     // The member still reaches its peers, and acts on what the controller last told it.
     kind: `member-cut-from-${name}`,
     name: `a member of {target} is cut from ${name}`,
+    awaitsReaction: true,
     families: ["partitions"],
     faults: ({ victim, length }) => [{ kind: "partition", shape: "split", groups: [[victim], nodes], for: length }],
   }));

@@ -23,6 +23,7 @@ export interface Row<Subject>
       | "surgingGroup"
       | "sparesLeader"
       | "takesTurns"
+      | "awaitsReaction"
     > {
   readonly length: IncidentLength | ((subject: Subject) => Micros);
   /** True if callers retry until its faults end. Its timings then differ in length, so that they end at different points of a wait. */

@@ -3,14 +3,19 @@ import { formatDuration } from "../../../text/units.ts";
 import { offBeat } from "./lengths.ts";
 import { REPEATED, type Row } from "./row.ts";
 import type { Service } from "./subjects.ts";
-import { createDeploymentRow, DEPLOYMENT_NAME } from "./deployment.ts";
+import { createDeploymentRow, DEPLOYMENT_NAME, listScalingRows, SCALING_NAME } from "./deployment.ts";
 
 const SECOND = 1_000_000;
 /** The load balancers and NAT gateways of clouds forget an idle connection after about 4 to 10 minutes. */
 const IDLE_LIMIT = 240 * SECOND;
 
 export function listServiceRows(service: Service): Row<Service>[] {
-  return [...PROCESS_ROWS, createDeploymentRow(service.deployment), ...SURROUNDING_ROWS];
+  return [
+    ...PROCESS_ROWS,
+    createDeploymentRow(service.deployment),
+    ...listScalingRows(service.deployment, service),
+    ...SURROUNDING_ROWS,
+  ];
 }
 
 /** One row for all workloads. Pools have 10 to 50 places, and the requests spread over a few replicas and routes. */
@@ -171,4 +176,5 @@ const SURROUNDING_ROWS: readonly Row<Service>[] = [
 export const SERVICE_NAMES: readonly string[] = [
   ...[...PROCESS_ROWS, ...SURROUNDING_ROWS].map(({ name }) => name),
   DEPLOYMENT_NAME,
+  SCALING_NAME,
 ];

@@ -13,6 +13,7 @@ import {
   type Survey,
 } from "../../../survey/survey.ts";
 import { GRACE } from "../../../sim/faults/process/outage.ts";
+import { runSameProgram } from "../../../topology/clusters.ts";
 import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
@@ -94,7 +95,7 @@ export class Subjects {
   /** Those with a leader. */
   readonly clusters: readonly Cluster[];
   readonly groups: readonly MemberGroup[];
-  /** Those of the groups' controllers that are no dependency of a service. */
+  /** Those of the groups' controllers that are no dependency of a service. Their users are the members that call them. */
   readonly controllers: readonly Dependency[];
   /** Those with a leader or a lock come first. */
   readonly services: readonly Service[];
@@ -122,10 +123,8 @@ export class Subjects {
     const isAskedFor = this.#scenario.incidents !== undefined;
     const talking = isAskedFor ? this.#listTalking() : [];
     this.clusters = this.#listClusters(talking);
-    const callers = [
-      ...this.#listNodeServices(isAskedFor, talking.flat()),
-      ...(isAskedFor ? this.#listCallersOnPorts() : []),
-    ];
+    const { others, members } = this.#listNodeCallers(isAskedFor, talking.flat());
+    const callers = [...others, ...(isAskedFor ? this.#listCallersOnPorts() : [])];
     const services = callers.map((caller) => ({ caller, service: this.#describeService(caller) }));
     services.sort((a, b) => Number(b.service.hasRole) - Number(a.service.hasRole));
     this.#callers = services.map(({ caller }) => caller);
@@ -134,14 +133,16 @@ export class Subjects {
     this.contenders = services.map(({ service }) => service).filter((service) => this.#hasRival(service));
     this.abandoned = this.#canLoadAbandon() ? this.services[0] : undefined;
 
-    const all = this.#replicas.map((replicas) => this.#describeDependency(replicas));
+    const all = this.#replicas.map((replicas) => this.#describeDependency(replicas, this.#callers));
     this.dependencies = all.filter(({ users }) => users.length > 0);
     this.unconnected = callers.length === 0 ? [] : all.filter((dependency) => this.#isUnconnected(dependency));
 
     this.groups = talking.map((nodes) => this.#describeGroup(nodes));
     const isOnlyController = ({ target, users }: Dependency): boolean =>
       users.length === 0 && this.groups.some(({ controllers }) => controllers.some(({ name }) => name === target));
-    this.controllers = all.filter(isOnlyController);
+    this.controllers = all
+      .filter(isOnlyController)
+      .map(({ target, nodes }) => this.#describeDependency({ name: target, nodes }, members));
   }
 
   /** The members of each cluster that has messages between them. */
@@ -195,22 +196,32 @@ export class Subjects {
   }
 
   /**
-   * Without those that only talk within their cluster.
-   *
    * @param talking  The nodes that have the rows of members.
+   * @returns as `members` those that only talk within their cluster, with the other programs that they call there.
    */
-  #listNodeServices(isAskedFor: boolean, talking: readonly string[]): Caller[] {
+  #listNodeCallers(isAskedFor: boolean, talking: readonly string[]): Record<"others" | "members", Caller[]> {
     const { service, cluster } = this.#survey;
     const members = cluster?.standing === "subject" ? [...cluster.peers, ...cluster.gateways] : [];
-    if (members.length > 0 && cluster?.operations === "history" && !isAskedFor) return [];
+    if (members.length > 0 && cluster?.operations === "history" && !isAskedFor) return { others: [], members: [] };
     // One file may be a server and its client, in two entries of `nodes`. Without a leader, they are a service and its dependency.
     const isPeer = (caller: string, id: string): boolean =>
-      members.includes(id) && (!isAskedFor || this.clusters.length > 0 || this.#areReplicas(caller, id));
+      members.includes(id) && (!isAskedFor || this.clusters.length > 0 || this.#haveSameArguments(caller, id));
     // A gateway, or an API with a protocol of its own to its backends, has no rows as a member. So it keeps those of a service.
     const isMember = (node: string): boolean => (isAskedFor ? talking : members).includes(node);
     const isOnlyMember = ({ node, dependencies }: ServiceGroup): boolean =>
       members.includes(node) && isMember(node) && dependencies.every((dependency) => isPeer(node, dependency.node));
-    const groups = service?.groups.filter((group) => !isOnlyMember(group)) ?? [];
+    const groups = service?.groups ?? [];
+    const withOtherPrograms = (group: ServiceGroup): ServiceGroup => ({
+      ...group,
+      dependencies: group.dependencies.filter(({ node }) => !this.#runSameProgram(group.node, node)),
+    });
+    return {
+      others: this.#listCallers(groups.filter((group) => !isOnlyMember(group))),
+      members: isAskedFor ? this.#listCallers(groups.filter(isOnlyMember).map(withOtherPrograms)) : [],
+    };
+  }
+
+  #listCallers(groups: readonly ServiceGroup[]): Caller[] {
     const own = new Set(groups.flatMap(({ node }) => this.#replicas.filter(({ nodes }) => nodes.includes(node))));
     return [...own].map((replicas) => {
       const starts = groups.filter(({ node }) => replicas.nodes.includes(node));
@@ -263,10 +274,10 @@ export class Subjects {
     };
   }
 
-  #describeDependency(replicas: Replicas): Dependency {
+  #describeDependency(replicas: Replicas, candidates: readonly Caller[]): Dependency {
     const { nodes } = replicas;
     const [first = ""] = nodes;
-    const callers = this.#callers.filter(({ dependencies }) => dependencies.includes(first));
+    const callers = candidates.filter(({ dependencies }) => dependencies.includes(first));
     const users = callers.flatMap((caller) => caller.nodes);
     const isBetween = ({ from, to }: Site): boolean =>
       (users.includes(from) && nodes.includes(to)) || (users.includes(to) && nodes.includes(from));
@@ -295,11 +306,17 @@ export class Subjects {
     return { target: name, victim, nodes, sites, lengths: findLengths(this.#searched, sites) };
   }
 
-  /** A single replica with a lock may have a standby that runs another file. */
+  /**
+   * A single replica with a lock may have a standby that runs another file. And two consumers that run one file may have
+   * different calls only because they have divided the work.
+   */
   #hasRival({ target, nodes, dependencies, isAtHolder }: Service): boolean {
-    const sharesDependency = (other: Caller): boolean =>
-      other.name !== target && other.dependencies.some((node) => dependencies.includes(node));
-    return dependencies.length > 0 && (nodes.length > 1 || (isAtHolder && this.#callers.some(sharesDependency)));
+    const [first = ""] = nodes;
+    const isRival = ({ name, nodes: [other = ""], dependencies: used }: Caller): boolean =>
+      name !== target &&
+      used.some((node) => dependencies.includes(node)) &&
+      (isAtHolder || (this.#runSameProgram(first, other) && this.#haveSameArguments(first, other)));
+    return dependencies.length > 0 && (nodes.length > 1 || this.#callers.some(isRival));
   }
 
   /** A lease may be a row, or a key in a protocol that no pack decodes. Only a stub certainly holds no lease. */
@@ -312,7 +329,12 @@ export class Subjects {
     return used.length < 2 ? [] : stores.filter(({ nodes }) => claims.some(({ to }) => nodes.includes(to)));
   }
 
-  #areReplicas(one: string, other: string): boolean {
+  #runSameProgram(one: string, other: string): boolean {
+    const [first, second] = [one, other].map((node) => ({ spec: this.#findGroup(node) as NodeGroup }));
+    return first !== undefined && second !== undefined && runSameProgram(first, second);
+  }
+
+  #haveSameArguments(one: string, other: string): boolean {
     const [first, second] = [one, other].map((node) => JSON.stringify(this.#findGroup(node)?.args));
     return first === second;
   }
