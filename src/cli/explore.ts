@@ -153,7 +153,9 @@ async function surveyAll(scenarios: readonly LoadedScenario[], surveys: SurveyWo
     }
     if (surveyed.slowness !== undefined) stderr.write(pc.dim(`${surveyed.slowness}\n`));
     for (const advice of adviseOnSnapshot(loaded, surveyed)) stderr.write(pc.dim(`${advice}\n`));
-    if (canTryPairs(loaded) && findListRules(loaded.scenario).serializable === undefined)
+    // A history is judged under any order of its requests already.
+    const hasHistory = surveyed.survey.cluster?.operations === "history";
+    if (!hasHistory && canTryPairs(loaded) && findListRules(loaded.scenario).serializable === undefined)
       stderr.write(pc.dim(`To find races in ${name} without writing a rule, add serializable to its checks.\n`));
     if (withoutWrittenFaults(loaded) !== loaded)
       stderr.write(

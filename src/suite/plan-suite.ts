@@ -33,7 +33,7 @@ import { describeWrittenFaults } from "./written-title.ts";
 import { describeLease } from "./incidents/list/lengths.ts";
 import { measureScale } from "../examine/reactions.ts";
 import { hasProjectNodes } from "../survey/fault-permissions.ts";
-import { shortSeconds } from "../text/words.ts";
+import { listWords, shortSeconds } from "../text/words.ts";
 
 const NO_INCIDENTS =
   "No built-in incident fits: no node is a service that makes or gets calls, and no members of a group talk to each other. For a command that serves clients, set service: true. Or list your own incidents under incidents.add.";
@@ -134,6 +134,7 @@ async function planIncidents(
         ? [NO_INCIDENTS]
         : describeCommandServices(base.template.scenario)),
       ...(data?.notes ?? []),
+      ...(only === undefined ? describeUnreadFiles(base) : []),
       ...listScenarioNotes(faultless, { judgesData: data?.promises !== undefined && !data.isUnjudged }),
     ],
     system: only === undefined && base.obstacle === undefined ? listSystemParts(scenario, base.survey) : undefined,
@@ -144,6 +145,22 @@ async function planIncidents(
     survey,
     startUpShare: surveyed.startUpShare,
   };
+}
+
+/** No client asks a consumer, so if its only effect is a file, no rule sees work that it loses or repeats. */
+function describeUnreadFiles({ template: { scenario }, survey }: IncidentBase): string[] {
+  const isCalled = (id: string): boolean =>
+    survey.cluster?.peers.includes(id) === true ||
+    survey.sites.some(({ type, from, to }) => type === "call" && to === id && from !== id);
+  const consumers = scenario.nodeList.groups.filter(
+    ({ ids }) =>
+      !ids.some(isCalled) &&
+      survey.service?.groups.some(({ node, dependencies }) => ids.includes(node) && dependencies.length > 0) &&
+      survey.nodes.some(({ id, gaps }) => ids.includes(id) && "disk" in gaps),
+  );
+  if (consumers.length === 0 || scenario.finally.length > 0) return [];
+  const names = listWords(consumers.map(({ label }) => label));
+  return [`No rule reads the files of ${names}, so work that ends there was not judged. Check them under "finally".`];
 }
 
 /** Adds the scale to the survey on which the incidents build, if the length of a row of the project's programs follows from it. */

@@ -134,3 +134,9 @@ describe("a history of Jepsen's Kafka workload", () => {
     );
   });
 });
+
+it("names the topic of several lost records, since other topics may have lost more", () => {
+  const key = { key: "2" };
+  const history = inTurn(send(0, 1, key), send(1, 2, key), send(2, 3, key), poll(0, "2:3", key));
+  expect(checkHistory(history).anomalies[0]?.headline).toMatch(/^2 acknowledged writes.* in topic 2$/);
+});

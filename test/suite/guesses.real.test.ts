@@ -1,7 +1,7 @@
 // What a table says about the limits of its rows.
 import { expect, it } from "vitest";
 import type { SuiteResult } from "../../src/suite/suite.ts";
-import { createFolder } from "./folder.ts";
+import { createFolder, SHOP } from "./folder.ts";
 
 /** It pings its peers. With DETECTS, it reports one that has been silent for 2 s. */
 const MEMBER = `import { createServer } from "node:http";
@@ -27,6 +27,13 @@ incidents: { only: ["* is isolated"], timings: 1 }`;
   const { text } = run("run alert.yaml --no-report");
   expect(text).toContain("1 survived");
   expect(text).not.toContain("reacted");
+});
+
+it("says that one timing is too few for a gate", () => {
+  const { run, edit } = createFolder(SHOP);
+  edit("shop.yaml", '"* is unreachable", "* is killed"], timings: 3', '"* is killed"], timings: 1');
+  expect(run("run shop.yaml --update --no-report").text).toContain("With 1 timing for each row, a harmless change");
+  expect(run("run shop.yaml --no-report").text).not.toContain("harmless");
 });
 
 it("names the nodes and the links that no row has hit, also in the merge of shards", () => {

@@ -23,8 +23,8 @@ export function showBriefly(value: Datum): string {
 }
 
 /** A key that is a number needs a noun, or it reads as a value. */
-function nameKey(key: string): string {
-  return /^\d+$/.test(key) ? `key ${key}` : shorten(key, VALUE_MAX);
+function nameKey(key: string, f: string): string {
+  return /^\d+$/.test(key) ? `${f === "send" || f === "poll" ? "topic" : "key"} ${key}` : shorten(key, VALUE_MAX);
 }
 
 /** `write 20`, `read 17`, `read: lacks 153`. */
@@ -47,7 +47,7 @@ export function labelOperation(operation: CitedOperation): string {
 
 /** `the write of 20 to k3`. */
 export function nameChange({ f, key, value, note, process: client }: CitedOperation): string {
-  const onKey = (preposition: string): string => (key === undefined ? "" : ` ${preposition} ${nameKey(key)}`);
+  const onKey = (preposition: string): string => (key === undefined ? "" : ` ${preposition} ${nameKey(key, f)}`);
   if (f === "txn") return /^T\d+$/.test(note) ? `${client}'s transaction ${note}` : `a transaction of ${client}`;
   if (f === "cas" && isList(value))
     return `the compare-and-set${onKey("of")} from ${value.map(showBriefly).join(" to ")}`;
@@ -77,7 +77,7 @@ export function describeService(operation: CitedOperation, { hasArrived }: { rea
   if (f === "drain") return "delivers the rest of the queue";
   if (note.startsWith("adds up to ")) return `returns balances that ${note.replace("adds", "add")}`;
   if (isList(value) && /^(has|lacks) /.test(note)) return `returns ${f === "read" ? "a set" : `a ${f}`} that ${note}`;
-  return `returns ${shorten(show(value), 3 * VALUE_MAX)}${key === undefined ? "" : ` for ${nameKey(key)}`}`;
+  return `returns ${shorten(show(value), 3 * VALUE_MAX)}${key === undefined ? "" : ` for ${nameKey(key, f)}`}`;
 }
 
 /** The part of a line of code that answers an operation: `serves the read`. */

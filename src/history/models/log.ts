@@ -448,7 +448,7 @@ function reportLosses(losses: readonly Loss[], findings: Findings): void {
           ? describeLostWrites(
               lost.length,
               lost.map(({ node }) => node),
-            )
+            ) + (send.key === undefined ? "" : ` in topic ${send.key}`)
           : `The record ${show(send.value)}${nameTopic(send)} was acknowledged${atNode(send)}, and is lost`,
       expected: "every acknowledged record in the log",
       observed: `no ${showSome(lost.map(({ value }) => value))}`,

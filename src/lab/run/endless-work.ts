@@ -47,6 +47,7 @@ class EndlessWork implements RunHooks {
   ];
   readonly listeners = [this];
   readonly #members: ReadonlySet<string>;
+  readonly #clusters: readonly (readonly string[])[];
   readonly #working: Set<string>;
   readonly #shapes = new Map<string, Repeats>();
   #loadFrom: Micros = 0;
@@ -59,6 +60,7 @@ class EndlessWork implements RunHooks {
 
   constructor({ nodeList }: Scenario) {
     this.#members = new Set(nodeList.memberIds);
+    this.#clusters = [...nodeList.clusters.values()].filter(({ length }) => length > 1);
     this.#working = new Set(nodeList.workloads.flatMap(({ spec, ids }) => (spec.run === undefined ? ids : [])));
   }
 
@@ -132,8 +134,10 @@ class EndlessWork implements RunHooks {
     const gap = (late.to - late.from) / (late.count - 1);
     const isNew = (early[EARLY_MAX] ?? Infinity) > healthyUntil && GAPS * gap <= healthyUntil - this.#loadFrom;
     const goesOn = end - late.to <= GAPS * gap && 2 * (late.to - late.from) >= end - this.#idleFrom;
-    // A message that involves every member may be a heartbeat, which only an idle cluster needs.
-    const involvesAll = !isLine && new Set([...late.senders, ...late.receivers]).size === this.#members.size;
-    return isNew && goesOn && !involvesAll;
+    // A message that involves every member may be a heartbeat or an empty poll, which only an idle cluster has. Other programs, such
+    // as a controller or a gateway, need not take part.
+    const involved = new Set([...late.senders, ...late.receivers]);
+    const involvesAll = [[...this.#members], ...this.#clusters].some((ids) => ids.every((id) => involved.has(id)));
+    return isNew && goesOn && (isLine || !involvesAll);
   }
 }

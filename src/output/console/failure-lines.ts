@@ -1,5 +1,5 @@
 import { findReason } from "../../examine/failure/failure.ts";
-import { fitLine } from "../../trace/log-lines.ts";
+import { fitLine, summarizeLine } from "../../trace/log-lines.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Violation } from "../../results/verdict.ts";
@@ -15,7 +15,7 @@ const PRINTED_MAX = 160;
 /** The last output of a violation's nodes. `>` marks a line that broke the rule. */
 export function formatPrinted({ lines = [] }: Pick<Violation, "lines">): string[] {
   return lines.map(({ node, time, text, isCause }, i) => {
-    const shown = shorten(fitLine(text, PRINTED_MAX), PRINTED_MAX);
+    const shown = shorten(text.startsWith("{") ? summarizeLine(text) : fitLine(text, PRINTED_MAX), PRINTED_MAX);
     return `${i === 0 ? "printed" : "       "}${isCause === true ? " >" : "  "} ${formatSeconds(time)}  ${node}  ${shown}`;
   });
 }

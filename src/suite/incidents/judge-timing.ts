@@ -35,6 +35,13 @@ function describeNotBack({ abnormal: [first] = [] }: IncidentCost): Judged {
   return { verdict: "warned", reason: first === undefined ? reason : `${reason}: ${maskSecrets(first)}` };
 }
 
+/** Each kind of work has succeeded again, but one may still lack a share, such as the calls of one replica. */
+function judgeRecovery({ recovery }: Metrics): Judged {
+  const [work] = Object.entries(recovery?.byWork ?? {}).find(([, { isOpen }]) => isOpen) ?? [];
+  if (work === undefined) return { verdict: "passed" };
+  return { verdict: "warned", reason: `no rule failed, but ${work} had not fully come back when the run ended` };
+}
+
 /** @param subject  Absent for the faults that a scenario lists itself. */
 export function judgeTiming(
   run: IncidentRun,
@@ -68,7 +75,7 @@ export function judgeTiming(
   const { workCounts } = result;
   // Breaks of single calls follow each other, so their backlog may take any time to drain.
   const isLate = cost.abnormalFor !== undefined && subject?.incident.ways === undefined;
-  const ofRules = judged.verdict === "passed" && isLate ? describeNotBack(cost) : judged;
+  const ofRules = judged.verdict === "passed" ? (isLate ? describeNotBack(cost) : judgeRecovery(metrics)) : judged;
   const ofLeaders = withTwoLeaders(ofRules, result);
   const verdict = run.doubt === undefined ? ofLeaders : withDoubt(ofLeaders, run.doubt);
   const isEarlyFailure = verdict.verdict === "failed" && run.isEarlyFailure === true;

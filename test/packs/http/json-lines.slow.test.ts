@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { buildPageContent } from "../../../src/report/model/page-content.ts";
+import { formatPrinted } from "../../../src/output/console/failure-lines.ts";
 import { summarizeLine } from "../../../src/trace/log-lines.ts";
 import { attempt } from "../../runner/script/helpers.ts";
 import { runStack } from "./stack.ts";
@@ -50,4 +51,9 @@ it.each(["line", "datagram"] as const)("gives a script each %s of JSON as a mess
 
 it("keeps the fields of a printed line of JSON, without those of its logger", () => {
   expect(summarizeLine('{"level":30,"time":1,"msg":"role","shard":2,"to":["s1"]}')).toBe('role shard=2 to=["s1"]');
+});
+
+it("shortens a printed line of JSON in a failure, however short it is", () => {
+  const lines = [{ node: "api", time: 0, text: '{"level":30,"msg":"ready"}' }];
+  expect(formatPrinted({ lines }).join()).toMatch(/api {2}ready$/);
 });

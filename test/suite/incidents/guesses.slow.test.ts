@@ -1,6 +1,7 @@
 // A wrong guess at the shape of a system, or at its timeouts, must not take rows away.
 import { describe, expect, it } from "vitest";
 import { listWarnings } from "../../../src/results/warnings.ts";
+import { planSuite } from "../../../src/suite/plan-suite.ts";
 import { project } from "../../lab/stack/project.ts";
 import { listRows } from "./play.ts";
 
@@ -30,6 +31,19 @@ const { load, run } = project({
     createServer((_, response) => response.end()).listen(80);
     const greet = (peer) => fetch("http://" + peer, { method: "POST" }).then((answer) => answer.text(), () => {});
     setInterval(() => process.env.PEERS.split(",").forEach(greet), 1000);`,
+  "archiver.mjs": `
+    import { appendFileSync } from "node:fs";
+    setInterval(async () => appendFileSync("prices", await (await fetch("http://prices")).text()), 1000);`,
+  "hub.mjs": `
+    import { connect, createServer } from "node:net";
+    const redis = connect(6379, "redis").resume();
+    const send = (...words) => redis.write(["*" + words.length, ...words.flatMap((word) => ["$" + word.length, word]), ""].join("\\r\\n"));
+    setInterval(() => send("SET", "lock", String(Math.random()), "NX", "PX", "1000"), 1100);
+    createServer((socket) => setInterval(() => socket.write("news\\n"), 1000)).listen(7000);`,
+  "listener.mjs": `
+    import { connect } from "node:net";
+    const silence = setTimeout(() => process.exit(1), 30_000);
+    connect(7000, "hub").on("data", () => silence.refresh());`,
   "api.mjs": `
     import { lookup } from "node:dns/promises";
     import { createServer } from "node:http";
@@ -95,6 +109,39 @@ it("cuts one of two consumers from a store, although they have divided their cal
     await load(`nodes: [${stores.join()}, ${consumer("1")}, ${consumer("2")}]\nduration: 10s\nincidents: all`),
   );
   expect(names).toEqual(expect.arrayContaining(["w1 is killed", "w1 is cut from jobs", "w2 is cut from jobs"]));
+});
+
+it("names both groups of a cluster in the titles of its rows", async () => {
+  const group = (name: string) =>
+    `{ name: ${name}, count: 2, run: ./peer.mjs, env: { PEERS: "east1,west1,east2,west2" } }`;
+  const { incidents } = await listRows(
+    await load(`nodes: [${group("east")}, ${group("west")}]\nduration: 10s\nincidents: all`),
+  );
+  expect(incidents.find(({ name }) => name === "east1 is split")?.describe("5 s")).toBe(
+    "the cluster of east and west is split for 5 s",
+  );
+});
+
+it("says that no rule reads the files of a consumer", async () => {
+  const loaded = await load(`
+    nodes: [{ name: prices, run: ./prices.mjs }, { name: archiver, run: ./archiver.mjs, after: prices }]
+    duration: 10s
+    incidents: { skip: [storms] }`);
+  const { notes } = await planSuite(loaded, { hasIncidents: true });
+  expect(notes.join()).toContain("No rule reads the files of archiver,");
+});
+
+it("cuts a hub off for longer than the timers of its clients, however short its lock is", async () => {
+  const { incidents } = await listRows(
+    await load(`
+      nodes:
+        - { name: redis, program: redis }
+        - { name: hub, run: ./hub.mjs, after: redis }
+        - { name: listener, count: 2, run: ./listener.mjs, after: hub }
+      duration: 10s
+      incidents: all`),
+  );
+  expect(incidents.find(({ name }) => name === "hub is cut off")?.length).toBeGreaterThan(30_000_000);
 });
 
 describe("the rows of members", () => {

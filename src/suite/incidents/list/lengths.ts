@@ -63,9 +63,11 @@ export function describeLease(searched: SearchedScenario): string {
 }
 
 /** @param sites  The calls of the subject. */
-export function findLengths(searched: SearchedScenario, sites: readonly Site[]): Lengths {
+export function findLengths(searched: SearchedScenario, nodes: readonly string[], sites: readonly Site[]): Lengths {
   const { survey } = searched;
-  const lease = outlast(findLease(searched));
+  // Long-lived clients give up on their server by a timer of their own, however short its locks are.
+  const hasSessions = nodes.some((node) => survey.sessions?.servers.includes(node));
+  const lease = outlast(Math.max(findLease(searched), hasSessions ? findLongestTimer(survey) : 0));
   const outage = Math.max(LIMITS.outageMin, lease, outlast(findRarestInterval(searched)));
   const calls = sites.reduce((sum, { count }) => sum + count, 0);
   const gap = (survey.window[1] - survey.window[0]) / Math.max(1, calls);

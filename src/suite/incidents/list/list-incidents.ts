@@ -234,7 +234,7 @@ class IncidentList {
       name: fill(name),
       replaces: row.replaces?.map(fill),
       target,
-      describe: (text) => fill(title).replaceAll("{length}", text),
+      describe: (text) => fill(title.replaceAll("{target}", subject.label ?? target)).replaceAll("{length}", text),
       ...(nodes.length === 0 && { obstacle }),
       nodes,
       sites: aim === "any-time" ? [] : rankSites(row.sites?.(subject) ?? subject.sites, aim),

@@ -3,6 +3,7 @@ import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { listFirstIds } from "../../../lab/scenario/nodes.ts";
 import type { Survey } from "../../../survey/survey.ts";
+import { listWords } from "../../../text/words.ts";
 import { isService } from "../../../lab/scenario/services.ts";
 
 /** Nodes that replace each other. */
@@ -37,4 +38,11 @@ export function nameNodes(scenario: Scenario, nodes: readonly string[]): string 
   const stem = first.replace(/[-_.]?\d+$|[-_.][a-z]$/, "");
   const isTaken = groups.some((group) => !own.includes(group) && group.label === stem);
   return !isTaken && nodes.every((node) => node.startsWith(stem)) ? stem : first;
+}
+
+/** For several groups whose names share nothing. Their rows keep the name of the first node, which accepted results store. */
+export function labelNodes({ nodeList }: Scenario, { name, nodes }: Replicas): string | undefined {
+  const own = nodeList.groups.filter(({ ids }) => ids.some((id) => nodes.includes(id)));
+  const isMisnamed = own.length > 1 && own.some(({ ids }) => ids.length > 1) && nodes.includes(name);
+  return isMisnamed ? `the cluster of ${listWords(own.map(({ label }) => label))}` : undefined;
 }

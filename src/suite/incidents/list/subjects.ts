@@ -19,11 +19,13 @@ import type { Micros } from "../../../trace/record.ts";
 import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
 import { findBriefPause, findLengths, outlastFailover, outlastTakeover, type Lengths } from "./lengths.ts";
-import { listReplicas, nameNodes, type Replicas } from "./replicas.ts";
+import { labelNodes, listReplicas, nameNodes, type Replicas } from "./replicas.ts";
 import type { Subject } from "./row.ts";
 import { planDeployment, type Deployment } from "./deployment.ts";
 
 export interface SurveyedSubject extends Subject {
+  /** Its name in a title, if that differs from its target. */
+  readonly label?: string | undefined;
   /** Its recurring calls. */
   readonly sites: readonly Site[];
   readonly lengths: Lengths;
@@ -303,7 +305,8 @@ export class Subjects {
 
   #describe({ name, nodes }: Replicas, sites: readonly Site[]): SurveyedSubject {
     const victim = nodes.length > 1 ? `one node of ${name}` : name;
-    return { target: name, victim, nodes, sites, lengths: findLengths(this.#searched, sites) };
+    const label = labelNodes(this.#scenario, { name, nodes });
+    return { target: name, label, victim, nodes, sites, lengths: findLengths(this.#searched, nodes, sites) };
   }
 
   /**

@@ -23,6 +23,11 @@ const { load, run } = project({
     export const read = (key) => call(node, "read", [key]);
     export const write = (key, value) => call(node, "write", [key, value]);
     export const generate = () => call(node, "generate", []);`,
+  "poller.js": `
+    import { call, self, serve } from "./kit.js";
+    let count = 0;
+    serve({ generate: () => self + "-" + ++count, poll: () => null });
+    setTimeout(() => setInterval(() => process.env.PEERS.split(",").forEach((peer) => call(peer, "poll", [])), 50), 2800);`,
   // Its leader changes at 2 s, and the former one then refuses everything.
   "handover.js": `
     import { Refusal, self, serve } from "./kit.js";
@@ -124,6 +129,15 @@ describe("a note", () => {
     const dying = async (rest: string) => (await run(store("", MODULE, rest).replace("replica.js", "dying.js"))).result;
     expect(String((await dying("allowErrors: true")).notes)).toContain("never became idle");
     expect(String((await dying("")).notes)).not.toContain("never became idle");
+  });
+
+  it("does not take the empty polls of all members for endless work, if another program takes no part", async () => {
+    const { result } = await run(`
+      nodes: [{ name: n, count: 3, run: ./poller.js, env: { PEERS: "{peers}" } }, { name: controller, run: ./member.js }]
+      workload: [{ kind: unique-ids, client: ./client.js, target: n, rate: 5/s, until: 3s }]
+      duration: 6s`);
+    expect(result.counts.ok).toBeGreaterThan(10);
+    expect(String(result.notes)).not.toContain("never became idle");
   });
 
   it("does not take a heartbeat for endless work", async () => {
