@@ -1,6 +1,9 @@
 // A wrong guess at the shape of a system, or at its timeouts, must not take rows away.
 import { describe, expect, it } from "vitest";
 import { listWarnings } from "../../../src/results/warnings.ts";
+import { measureByWork } from "../../../src/results/metrics.ts";
+import { playWritten } from "../../../src/suite/incidents/incident-run.ts";
+import { judgeTiming } from "../../../src/suite/incidents/judge-timing.ts";
 import { planSuite } from "../../../src/suite/plan-suite.ts";
 import { project } from "../../lab/stack/project.ts";
 import { listRows } from "./play.ts";
@@ -194,4 +197,19 @@ it("warns of a replica that is back and gets no work, and passes once it gets so
   expect(bug.verdict).toBe("warned");
   expect(bug.reason).toMatch(/api sent prices\d no work after the faults/);
   expect((await play('FIXED: "1"')).verdict).toBe("passed");
+});
+
+it("does not say that a row has survived while its recovery is only a lower bound", async () => {
+  const loaded = await load(`
+    nodes: [{ name: api, run: ./prices.mjs }]
+    workload: [{ kind: http, target: "http://api", rate: 1/s, until: 8s, steps: [{ request: GET /tea }] }]
+    faults: [{ kind: pause, node: api, at: 2s, for: 1s }]`);
+  const played = await playWritten(loaded, { seed: "1" });
+  expect(judgeTiming(played).verdict).toBe("passed");
+  const recovery = measureByWork("us", [["GET /tea", { value: 8_300_000, isOpen: true }]]);
+  const result = { ...played.trial.result, metrics: { recovery } };
+  expect(judgeTiming({ ...played, trial: { ...played.trial, result } })).toMatchObject({
+    verdict: "warned",
+    reason: expect.stringContaining("GET /tea had not fully come back") as string,
+  });
 });
