@@ -9,6 +9,7 @@ const SPANNING: Readonly<Record<string, string>> = {
   clusters: "Small clusters with planted bugs, which the search must find and the explanation must tell.",
   contract: "One suite for each port, which runs against its simulated and its real adapter.",
   costs: "Scores the metrics and their comparison against generated programs with known costs.",
+  "database-storms": "Storms on the replicated database, with and without the fix of its founding.",
   differential: "Runs the same program in the simulator and on the real system.",
   docs: "Runs the commands and programs of the manual.",
   e2e: "Uses the built package from outside: its command line, its entry points and its pages.",

@@ -1,5 +1,5 @@
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { parseControlSeed } from "../service/runs/control-seeds.ts";
+import { parseControlSeed } from "../history/promises/control-seeds.ts";
 import type { ResolvedTiming } from "../suite/suite-jobs.ts";
 
 /** True for a seed such as `incident.redis-is-down.3` or `control.restart`, which stands for one run of a table. */

@@ -2,6 +2,7 @@
 // equal data is an equal text whatever the order of its insertions. A *shape* beside it restores the Maps and Sets.
 //
 //   new Map([[2, ["n1"]]])   has the text {"2":["n1"]} and the shape "na".
+import { hash } from "node:crypto";
 import { types } from "node:util";
 import { findKind, forEachEntry, isObject, type EntryListener, type ObjectKind } from "./read-safely.ts";
 
@@ -9,7 +10,12 @@ import { findKind, forEachEntry, isObject, type EntryListener, type ObjectKind }
 export const SHAPE_FIELD = "$shape";
 /** The state of a variable that is `undefined` or `null`, and of an entry that is gone. */
 export const NO_VALUE = "none";
+/** Larger data is recorded by its hash. */
 export const DATA_ENTRIES_MAX = 10_000;
+/** Still larger data would take seconds to read after each event. */
+export const HASHED_ENTRIES_MAX = 1_000_000;
+/** The states of a variable that has some value, such as a socket, and of one with more entries than that. */
+export const UNREAD = { closed: "set", large: "too large" } as const;
 const DEPTH_MAX = 16;
 
 export interface EncodedData {
@@ -27,9 +33,15 @@ const readOwnFields: InstanceReader = (object, listener) => {
 };
 
 const CLOSED: EncodedData = { text: '"{…}"', shape: "" };
+const readElements = Reflect.get(Uint8Array.prototype, "values");
 const readTime = Reflect.get(Date.prototype, "getTime");
 
-/** @returns `undefined` if the data has more than {@link DATA_ENTRIES_MAX} entries. */
+/** True if a state has a part that could not be read, such as a Proxy. */
+export function hasUnreadPart(text: string, shape: unknown): boolean {
+  return shape === undefined ? text === UNREAD.closed || text === UNREAD.large : text.includes(CLOSED.text);
+}
+
+/** @returns `undefined` if the data has more than {@link HASHED_ENTRIES_MAX} entries. */
 export function encodeData(data: object, readInstance = readOwnFields): EncodedData | undefined {
   const open: object[] = [];
   let count = 0;
@@ -38,11 +50,13 @@ export function encodeData(data: object, readInstance = readOwnFields): EncodedD
     if (!isObject(value)) return { text: formatPrimitive(value), shape: "" };
     if (types.isDate(value)) return encode(Reflect.apply(readTime, value, []));
     if (types.isUint8Array(value)) return encode(Buffer.copyBytesFrom(value).toString("hex"));
+    if (types.isTypedArray(value))
+      return encode(Array.from(Reflect.apply(readElements, value, []) as Iterable<unknown>));
     const kind = findKind(value);
     if (kind === "closed" || open.length >= DEPTH_MAX || open.includes(value)) return CLOSED;
     const entries: [key: unknown, value: EncodedData][] = [];
     const add: EntryListener = (key, part) => {
-      if (++count <= DATA_ENTRIES_MAX) entries.push([key, encode(kind === "set" ? key : part)]);
+      if (++count <= HASHED_ENTRIES_MAX) entries.push([key, encode(kind === "set" ? key : part)]);
     };
     open.push(value);
     if (kind !== "instance") forEachEntry(value, kind, add);
@@ -54,7 +68,10 @@ export function encodeData(data: object, readInstance = readOwnFields): EncodedD
   };
 
   const encoded = encode(data);
-  return count > DATA_ENTRIES_MAX ? undefined : encoded;
+  if (count <= DATA_ENTRIES_MAX) return encoded;
+  if (count > HASHED_ENTRIES_MAX) return undefined;
+  const text = JSON.stringify(`${count} entries, hash ${hash("sha256", encoded.text).slice(0, 16)}`);
+  return encoded.text.includes(CLOSED.text) ? { text: `[${text},${CLOSED.text}]`, shape: "a" } : { text, shape: "" };
 }
 
 function formatPrimitive(value: unknown): string {

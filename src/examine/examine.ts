@@ -9,6 +9,7 @@
 // 4. `explain-run.ts` repeats the run for its lines of code, and asks `without.ts` which faults the failure needs.
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import { assumePromises } from "../plans/assumed-promises.ts";
 import { generatePlan } from "./draw-faults.ts";
 import { toLoadedScenario, type RunOptions, type RunSpec } from "./run-spec.ts";
 import { startRun } from "./runs/runs.ts";
@@ -41,9 +42,14 @@ export async function examine({ scenario, ...options }: RunSpec, depth: Depth = 
  * @throws {ScenarioError} for an invalid scenario that was not loaded before; or a pattern that never ends on a printed
  * line. Other errors during the run are in the result.
  */
-export function runScenario(
+export async function runScenario(
   scenario: LoadedScenario | ScenarioInput,
   options: Omit<RunOptions, "seed"> & { readonly seed: string | number },
 ): Promise<FinishedRun> {
-  return examine({ ...options, scenario, seed: String(options.seed) });
+  const loaded = toLoadedScenario(scenario);
+  return examine({
+    ...options,
+    scenario: loaded === scenario ? loaded : assumePromises(loaded),
+    seed: String(options.seed),
+  });
 }

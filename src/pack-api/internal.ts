@@ -49,7 +49,6 @@ export type { ReactionEvidence, ReactionStep } from "../results/why/reaction-evi
 export { isProber } from "../lab/checkers/facts.ts";
 export { needsWritableSystem } from "../lab/checkers/history/writes.ts";
 export {
-  type Audit,
   type AuditedStep,
   type Exchange,
   type Leaves,
@@ -58,6 +57,7 @@ export {
 } from "../history/promises/audit.ts";
 export { type Breach, listBreaches, listReadsOf } from "../history/promises/breaches.ts";
 export { readNumber } from "../history/promises/counters.ts";
+export { prepareAudit } from "../history/promises/pages.ts";
 export { guessReading } from "../history/promises/learn.ts";
 export {
   AUDIT_END_POINT,

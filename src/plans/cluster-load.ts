@@ -4,9 +4,10 @@ import type { Micros } from "../trace/record.ts";
 import { formatDuration } from "../text/units.ts";
 import { findWorkload } from "../lab/pack/lookups.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
-import { chooseAuditedLoad } from "../lab/run/audited-load.ts";
+import { chooseAuditedLoads } from "../lab/run/audited-load.ts";
 import type { WorkloadSpec } from "../lab/scenario/nodes.ts";
 import { endsWithWorkloads, hasGenerator, judgesLateEffects, workloadUntil } from "../lab/scenario/timeline.ts";
+import { withAuditor } from "./assumed-promises.ts";
 import { recheck, withoutPlan } from "./generate-plan.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
 import type { Survey, ClusterSurvey } from "../survey/survey.ts";
@@ -120,14 +121,8 @@ export function withPromises(
 ): ScenarioInput {
   const hasOwnTimes = !scenario.isOpenEnded && scenario.faults.length + scenario.expect.length > 0;
   const isCluster = cluster.standing === "subject" && cluster.peers.length > 1;
-  if (!isCluster || hasOwnTimes || chooseAuditedLoad(scenario).type !== "audited") return world;
-  // The run must wait for the final reads, and its load keeps its length.
-  const { duration: _, promises = {}, workload = [], ...input } = world;
-  const withEnd = workload.map((entry, i) => {
-    const spec = scenario.workload[i] as WorkloadSpec;
-    return spec.run === undefined ? { until: formatDuration(workloadUntil(scenario, spec)), ...entry } : entry;
-  });
-  return { ...input, promises, workload: withEnd };
+  if (!isCluster || hasOwnTimes || chooseAuditedLoads(scenario).type !== "audited") return world;
+  return withAuditor(scenario, world);
 }
 
 /** The keys that give the steps of a scenario's only workload the clients of a generator, if they fit one. */

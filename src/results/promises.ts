@@ -6,8 +6,6 @@ interface PromiseWords {
   /** A clause. */
   readonly claim: string;
   readonly headline: string;
-  /** Why a control run has not taught it, as a clause. */
-  readonly refutation: string;
 }
 
 export const PROMISE_WORDS: Readonly<Record<PromiseName, PromiseWords>> = {
@@ -15,31 +13,26 @@ export const PROMISE_WORDS: Readonly<Record<PromiseName, PromiseWords>> = {
     rule: "members-agree",
     claim: "members agree in the end",
     headline: "The members did not agree in the end",
-    refutation: "members differ without a fault",
   },
   kept: {
     rule: "writes-stay",
     claim: "acknowledged writes stay",
     headline: "An acknowledged write was lost",
-    refutation: "writes are lost without a fault",
   },
   counted: {
     rule: "additions-count-once",
     claim: "additions count once",
     headline: "An addition was counted more than once",
-    refutation: "a counter is wrong without a fault",
   },
   durable: {
     rule: "data-survives-restart",
     claim: "data survives a restart",
     headline: "An acknowledged write did not survive a restart",
-    refutation: "a clean restart of all members loses data",
   },
   fresh: {
     rule: "reads-are-fresh",
     claim: "reads are fresh",
     headline: "A read missed an acknowledged write",
-    refutation: "a member behind a slow link shows old data",
   },
 };
 

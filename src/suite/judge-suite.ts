@@ -7,7 +7,6 @@ import type { Blame } from "../results/regression.ts";
 import { plural, shortSeconds } from "../text/words.ts";
 import { TIMINGS_FOR_A_RANGE } from "./judge-row.ts";
 import { groupByCause } from "./causes.ts";
-import type { BrokenPromise } from "./incidents/audited-table.ts";
 import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
 import { describeUnhit, joinHits, type SystemParts } from "./hits.ts";
 import { linkTimelines, listExplainedRows } from "./timelines.ts";
@@ -22,7 +21,6 @@ export interface SuiteFacts extends Pick<
   readonly rowCount: number;
   /** See {@link SuitePlan.system}. */
   readonly system?: SystemParts | undefined;
-  readonly brokenPromises?: readonly BrokenPromise[] | undefined;
   /** Absent without the key `incidents`. */
   readonly incidents?: {
     /** True if any row is expected to meet work. */
@@ -72,22 +70,19 @@ export function judgeSuite(judged: SuiteParts, coverage: Coverage): SuiteResult 
   const rows = linkTimelines(parts.rows.map(({ result }) => result));
   const checked = [...new Set(parts.rows.flatMap((row) => row.checked))];
   const mayPass = rows.every((row) => row.exitCode === 0 && !isUnfinished(row));
-  // A row that fails has better evidence than a control run.
-  const broken = mayPass ? listBrokenPromises(parts.facts, ["any", update === undefined ? "check" : "update"]) : [];
   const properties = sumProperties(parts.rows.map((row) => row.properties));
   const isWhole = !coverage.isShard && rows.length === parts.facts.rowCount && !rows.some(({ isSample }) => isSample);
   const unreached = mayPass && !coverage.isShard ? listUnreached(properties).map(({ name }) => name) : [];
   const required = parts.facts.requiresCoverage === true ? unreached : [];
   const lost = isWhole ? unreached.filter((name) => parts.facts.reached?.includes(name)) : [];
   const doubts = [
-    ...(mayPass && broken.length === 0 ? listDoubts(parts, coverage) : []),
+    ...(mayPass ? listDoubts(parts, coverage) : []),
     ...required.map((name) => `No run has reached "${name}", which --require-coverage demands.`),
   ];
   const { system } = parts.facts;
   const hits = joinHits(parts.rows.flatMap((row) => row.hits ?? []));
   const unhit = isWhole && system !== undefined ? describeUnhit(system, hits) : [];
   const notices = [
-    ...listBrokenPromises(parts.facts, ["update"]),
     ...listUnaccepted(parts),
     ...lost.map((name) => `No run reaches "${name}" any more. The accepted results did.`),
     ...rows.flatMap((row) => row.notices ?? []),
@@ -104,7 +99,6 @@ export function judgeSuite(judged: SuiteParts, coverage: Coverage): SuiteResult 
     rows,
     causes: listCauses(parts.rows),
     doubts,
-    ...(broken.length > 0 && { brokenPromises: broken }),
     // A fault that is too short weakens only a pass.
     notes: [...notes, ...describeFewTimings(rows, update), ...(mayPass ? [...describeOutgrown(rows), ...unhit] : [])],
     notices: update === undefined ? [...new Set(notices)] : [],
@@ -114,7 +108,6 @@ export function judgeSuite(judged: SuiteParts, coverage: Coverage): SuiteResult 
     exitCode: worstExitCode([
       ...rows.map(({ exitCode }) => exitCode),
       doubts.length > 0 ? exitCodeOf("inconclusive") : 0,
-      broken.length > 0 ? exitCodeOf("violated") : 0,
     ]),
   };
 }
@@ -137,10 +130,6 @@ function describeFewTimings(rows: readonly RowResult[], update: SuiteResult["upd
   return [
     `With ${plural(timings, "timing")} for each row, a harmless change can make a row worse. For a gate, set incidents.timings to ${TIMINGS_FOR_A_RANGE} or more.`,
   ];
-}
-
-function listBrokenPromises({ brokenPromises = [] }: SuiteFacts, kinds: readonly BrokenPromise["failsOn"][]): string[] {
-  return brokenPromises.flatMap(({ text, failsOn }) => (kinds.includes(failsOn) ? text : []));
 }
 
 function listCauses(rows: readonly JudgedRow[]): Cause[] {

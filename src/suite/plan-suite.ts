@@ -8,7 +8,7 @@ import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW, STORM_ROW } from "../
 import { measureFailover } from "../runner/faults/failover.ts";
 import { surveyScenario, type Surveyed } from "../examine/discovery.ts";
 import { hasPassed } from "../examine/without.ts";
-import { describeData, type BrokenPromise } from "./incidents/audited-table.ts";
+import { describeData } from "./incidents/audited-table.ts";
 import { learnPromises } from "./incidents/incident-run.ts";
 import { listSystemParts, type SystemParts } from "./hits.ts";
 import { listAcceptedPromises } from "./known-failures.ts";
@@ -27,7 +27,7 @@ import {
 } from "./incidents/incident-base.ts";
 import { formatLength, type Incident } from "./incidents/incident.ts";
 import { applyRenames, findRenames } from "./renames.ts";
-import { precedesPromises } from "./revisions.ts";
+import { planControlRows } from "./control-rows.ts";
 import type { Accepted, Margins, PlannedRow } from "./suite.ts";
 import { describeWrittenFaults } from "./written-title.ts";
 import { describeLease } from "./incidents/list/lengths.ts";
@@ -45,7 +45,6 @@ export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly notes: readonly string[];
   readonly acceptedPromises?: PlannedRow["promises"];
   readonly isDataUnjudged?: true | undefined;
-  readonly brokenPromises?: readonly BrokenPromise[] | undefined;
   /** What the rows should hit. Absent if the scenario has chosen some with `only`. */
   readonly system?: SystemParts | undefined;
   /** With incidents: the run without faults, and what it has shown. */
@@ -114,18 +113,28 @@ async function planIncidents(
   const acceptedPromises = listAcceptedPromises(accepted);
   const hasRuns = !skipsPromises && incidents.length > 0 && hasPassed(faultless);
   const taught = hasRuns ? await learnPromises(base, { seed: SURVEY_SEED }) : undefined;
-  const isUpgrade = accepted.size > 0 && precedesPromises(accepted);
-  const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught, { isUpgrade }) : undefined;
+  const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught) : undefined;
+  const controls = taught?.value && planControlRows(taught.value, { held: data?.held ?? [], accepted });
+  const settings = {
+    load: describeLoad(base.template.scenario),
+    ...describeSettings(loaded),
+    promises: data?.promises,
+  };
   return {
-    rows: chooseIncidents(base, accepted).map((incident) => {
-      const row = { ...planRow(incident, base, accepted), ...(data?.promises && { promises: data.promises }) };
-      const { length = 0, lengthMax = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
-      if (incident.isStorm) {
-        const longestTimer = `reaction takes ${shortSeconds(lengthMax)}`;
-        return lengthMax > (incident.lengthMax ?? 0) ? { ...row, outgrown: { length: lengthMax, longestTimer } } : row;
-      }
-      return length > incident.length ? { ...row, outgrown: { length, longestTimer: describeLease(base) } } : row;
-    }),
+    rows: [
+      ...(controls ?? []).map((row) => ({ ...row, ...settings })),
+      ...chooseIncidents(base, accepted).map((incident) => {
+        const row = { ...planRow(incident, base, accepted), ...(data?.promises && { promises: data.promises }) };
+        const { length = 0, lengthMax = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
+        if (incident.isStorm) {
+          const longestTimer = `reaction takes ${shortSeconds(lengthMax)}`;
+          return lengthMax > (incident.lengthMax ?? 0)
+            ? { ...row, outgrown: { length: lengthMax, longestTimer } }
+            : row;
+        }
+        return length > incident.length ? { ...row, outgrown: { length, longestTimer: describeLease(base) } } : row;
+      }),
+    ],
     renames: [...renames],
     margins: findMargins(base.template.scenario),
     notes: [
@@ -139,7 +148,6 @@ async function planIncidents(
     ],
     system: only === undefined && base.obstacle === undefined ? listSystemParts(scenario, base.survey) : undefined,
     acceptedPromises,
-    brokenPromises: data?.broken,
     ...(data?.isUnjudged === true && { isDataUnjudged: true }),
     faultless,
     survey,

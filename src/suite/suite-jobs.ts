@@ -19,13 +19,14 @@ import {
   writeOutControl,
   type IncidentRun,
 } from "./incidents/incident-run.ts";
-import { judgeLoad, judgeTiming } from "./incidents/judge-timing.ts";
+import { judgeLoad, judgeResult, judgeTiming } from "./incidents/judge-timing.ts";
 import { VERDICT_WORDS } from "./incidents/row-words.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
 import type { Incident } from "./incidents/incident.ts";
 import { findShownPart, joinParts, playParts } from "./sweep-parts.ts";
 import { listHits } from "./hits.ts";
+import { nameControlSeed } from "../history/promises/control-seeds.ts";
 import { planSuite } from "./plan-suite.ts";
 import type { PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming, type ShrinkStorm } from "./timeline-jobs.ts";
@@ -135,6 +136,7 @@ async function makeSharedRuns(
 async function runTiming(loaded: LoadedScenario, job: TimingJob, { signal }: JobWatch): Promise<PlayedTiming> {
   const watch = { signal };
   if (job.sharedRuns !== undefined) importSharedRuns(loaded.scenario.catalog, job.sharedRuns);
+  if (job.row.control !== undefined) return runControl(loaded, job, watch);
   const parts = await playParts(
     (part, finishedSites) => runPart(loaded, { ...job, timing: job.timing + part - 1, finishedSites }, watch),
     { readBreaks: ({ outcome }) => (watch.signal.aborted ? undefined : outcome.breaks) },
@@ -142,6 +144,20 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, { signal }: Job
   const outcomes = parts.map(({ outcome }) => outcome);
   const shown = parts[outcomes.indexOf(findShownPart(outcomes))] as PlayedTiming;
   return { ...shown, outcome: joinParts(outcomes) };
+}
+
+/** A control is the same run without faults, so its failure needs no further proof. It has no costs. */
+async function runControl(loaded: LoadedScenario, job: TimingJob, { signal }: JobWatch): Promise<PlayedTiming> {
+  const base = { ...findIncidentBase(loaded, job.survey as Survey), acceptedPromises: job.promises };
+  const seed = nameControlSeed(job.row.control ?? "");
+  const written = writeOutControl(base, seed) as LoadedScenario;
+  const { trial } = await playWritten(written, { seed, strict: false, signal });
+  const { result } = trial;
+  const verdict = judgeResult(result, []);
+  const failures =
+    verdict.verdict === "failed" ? await identifyFailures(trial, { written, known: job.known, signal }) : [];
+  const outcome = { ...verdict, seed, failures, judged: [] };
+  return { outcome, written: written.input, files: Object.keys(result.files ?? {}) };
 }
 
 async function runPart(

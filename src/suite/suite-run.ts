@@ -246,7 +246,6 @@ export class SuiteRun {
       margins,
       notes: [...notes, ...usual.map((warning) => `Without faults, a warning of ${formatWarning(warning)}`)],
       isDataUnjudged: this.plan.isDataUnjudged,
-      brokenPromises: this.plan.brokenPromises,
       rowCount: this.all.length,
       system: this.plan.system,
       reached: listAcceptedReached(this.accepted),

@@ -50,7 +50,7 @@ export interface SearchedRows {
 }
 
 export function buildSuiteTable(
-  suite: Origin & Pick<SuiteResult, "rows" | "notes" | "notices" | "update" | "isDataUnjudged" | "brokenPromises">,
+  suite: Origin & Pick<SuiteResult, "rows" | "notes" | "notices" | "update" | "isDataUnjudged">,
   search?: SearchedRows,
 ): IncidentTable {
   const expensive = search === undefined ? listExpensiveRows(suite.rows) : new Map<RowResult, string>();
@@ -72,8 +72,8 @@ export function buildSuiteTable(
   return {
     rows,
     measured: [...measured, ...(isAdviceDue ? [] : advice)],
-    summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}${suite.isDataUnjudged ? "; no data was judged" : ""}${suite.brokenPromises ? "; a promise is broken" : ""}`,
-    notices: suite.brokenPromises ? [...suite.brokenPromises, ...(suite.notices ?? [])] : suite.notices,
+    summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}${suite.isDataUnjudged ? "; no data was judged" : ""}`,
+    notices: suite.notices,
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
       ...describeStorms(suite.rows),

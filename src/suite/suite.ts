@@ -14,6 +14,7 @@
 // `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
 //
 // This file has the data of those steps. All of it is plain, and has no wall time.
+import type { ControlName } from "../history/promises/learn.ts";
 import type { PromiseName } from "../history/promises/audit.ts";
 import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import type { Metrics, MetricUnit } from "../results/metrics.ts";
@@ -131,6 +132,8 @@ export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margi
   readonly isUnused?: boolean | undefined;
   /** Each timing is a storm. The row has no costs, and only a failure that no row has accepted makes it worse. */
   readonly isStorm?: true;
+  /** Its only timing is this control run. */
+  readonly control?: ControlName;
   /** If its fault keeps an accepted length that has become too short: the length that it would get today, and the timer behind that. */
   readonly outgrown?: { readonly length: Micros; readonly longestTimer: string };
 }
@@ -240,8 +243,6 @@ export interface SuiteResult {
   readonly causes?: readonly Cause[];
   /** Reasons why it is inconclusive as a whole, in sentences. */
   readonly doubts: readonly string[];
-  /** The promises that only a control run has broken, in sentences. They fail the suite although its rows pass. */
-  readonly brokenPromises?: readonly string[];
   readonly notes: readonly string[];
   /** The notices of all rows, each once. They weaken the comparison, so reporters show them first. Absent in version 0.10. */
   readonly notices?: readonly string[];

@@ -29,5 +29,8 @@ it("refuses too many entries, and ends a cycle", () => {
   const ring: unknown[] = [];
   ring.push(ring);
   expect(encodeData(ring)!.text).toBe('["{…}"]');
-  expect(encodeData(Array.from({ length: DATA_ENTRIES_MAX + 1 }))).toBeUndefined();
+  const large = (last: number) => encodeData([...Array.from({ length: DATA_ENTRIES_MAX }), last])!.text;
+  expect(large(1)).toMatch(/^"10001 entries, hash \w{16}"$/);
+  expect(large(1)).not.toBe(large(2));
+  expect(encodeData(new Uint32Array([1, 2]))!.text).toBe("[1,2]");
 });

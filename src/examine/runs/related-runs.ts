@@ -11,13 +11,10 @@ import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.t
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { runReliably, type ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
-import type { Audit } from "../../history/promises/audit.ts";
-import { learn, type Controls, type Lesson } from "../../history/promises/learn.ts";
-import { auditLog, type AuditLog } from "../../lab/checkers/history/audit-log.ts";
-import { describeRefutations } from "../../service/promises/breach-words.ts";
-import { nameControlSeed } from "../../service/runs/control-seeds.ts";
+import type { Lesson } from "../../history/promises/learn.ts";
+import { learnFromControls, type RunControl } from "./controls.ts";
 import { createControlInputs } from "../../service/runs/promise-controls.ts";
-import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
@@ -94,38 +91,22 @@ export class RelatedRuns implements OtherRuns {
   async learnPromises(): Promise<ProbeResult<Lesson>> {
     const inputs = createControlInputs(this.#run.loaded);
     if (inputs === undefined) return { problem: "no workload has plain steps that read" };
-    return this.#cache.get(LESSONS, JSON.stringify(inputs.calm), async () => {
-      const controls: Partial<Record<keyof Controls, Audit>> = {};
-      for (const [name, input] of Object.entries(inputs)) {
-        const audit = await this.#audit(input, nameControlSeed(name));
-        if (audit === undefined) return { problem: "a control run did not get to the end of its final reads" };
-        controls[name as keyof Controls] = audit;
-      }
-      const lesson = learn(controls as Controls);
-      return { value: { ...lesson, refutations: describeRefutations(lesson, controls as Controls) } };
-    });
+    return this.#cache.get(LESSONS, JSON.stringify(inputs.calm), () => learnFromControls(inputs, this.#runControl));
   }
 
-  async #audit(input: ScenarioInput, seed: string): Promise<Audit | undefined> {
+  readonly #runControl: RunControl = async (input, { seed, hooks: { views = [], connect } }) => {
     const { loaded, signal } = this.#run;
     const control = loadBaseline(loaded, input);
-    if (control === undefined) return undefined;
-    let log: AuditLog | undefined;
-    const hooks: RunHooks = {
-      views: [auditLog],
-      changeRule: withoutSubject,
-      connect: ({ readView }) => (log = readView(auditLog)),
-    };
+    if (control === undefined) return;
     await this.#start(control, {
       purpose: "control",
       seed,
       analysis: analyseService({ isBaseline: true }),
       strict: false,
-      extensions: [() => hooks],
+      extensions: [() => ({ views, ...(connect && { connect }), changeRule: withoutSubject })],
       ...(signal && { signal }),
     });
-    return log?.read();
-  }
+  };
 
   probeLongRun<Value>(
     probe: Probe<Value>,

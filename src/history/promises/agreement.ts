@@ -1,5 +1,5 @@
 // Compares the last answers of the members to one read.
-import { isAnswered, isSuccess, nameSubject, type Audit, type Exchange, type Write } from "./audit.ts";
+import { isSuccess, nameSubject, showsAll, type Audit, type Exchange, type Write } from "./audit.ts";
 import { readNumber, type CounterModel } from "./counters.ts";
 import { Registers, type RegisterModel } from "./registers.ts";
 
@@ -9,7 +9,7 @@ const STATUS = "status";
 
 export interface Difference {
   readonly answers: readonly Exchange[];
-  /** `data`: written values differ. `field`: another part does. `doubt`: a number or an order does, which may mean nothing. */
+  /** `data`: written values differ. `field`: a word does, such as a state. `doubt`: a number, an id, a time or an order does, which may mean nothing. */
   readonly kind: "data" | "field" | "doubt";
   /** Absent if the marks differ. */
   readonly path?: string;
@@ -44,7 +44,7 @@ export function listDifferences(groups: readonly (readonly Exchange[])[], option
     ]),
   );
   return groups.flatMap((reads): Difference[] => {
-    const answers = reads.filter(isAnswered);
+    const answers = reads.filter(showsAll);
     const [first] = answers;
     if (first === undefined || answers.length < 2) return [];
     const { models = [], view } = registers.get(first.step) ?? {};
@@ -100,8 +100,8 @@ function compareParts(
       return isEqual ? [] : [{ answers, kind: "data", path, writes: [] }];
     }
     if (new Set(values).size === 1 || volatile.has(namePart(step, path))) return [];
-    const isNumber = path !== STATUS && values.every((value) => readNumber(value) !== undefined);
-    return [{ answers, kind: isNumber || path === ORDER ? "doubt" : "field", path, writes: [] }];
+    const isWord = path === STATUS || (path !== ORDER && values.every((value) => !/\d/.test(String(value))));
+    return [{ answers, kind: isWord ? "field" : "doubt", path, writes: [] }];
   });
 }
 

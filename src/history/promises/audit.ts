@@ -6,8 +6,9 @@
 //    reads everything at every member. Its requests with their answers are the *audit* of a run, which this file describes.
 // 2. Four *control* runs show what the steps mean. `register-fit.ts` finds that the GET shows the mark of the last PUT, unless a DELETE
 //    came later. `counters.ts` finds numbers that are the sum of earlier writes.
-// 3. `learn.ts` keeps the *promises* that held in the controls. Together with the meanings, they are the *lesson*.
-// 4. `breaches.ts` judges the audit of any other run by that lesson, and `agreement.ts` compares the members' last answers.
+// 3. `learn.ts` adds the *promises* for which those meanings give evidence. They are assumed, whatever the controls have lost.
+// 4. `breaches.ts` judges any audit by that *lesson*, also those of the controls, and `agreement.ts` compares the members' last answers.
+// 5. `gaps.ts` lists the evidence that a pass would need, and that an audit lacks.
 import { byCodeUnit } from "../../data/plain.ts";
 
 export const PROMISES = ["agree", "kept", "counted", "durable", "fresh"] as const;
@@ -20,6 +21,10 @@ export interface AuditedStep {
   /** As the scenario writes it: `GET /kv/{key}`. */
   readonly name: string;
   readonly isWrite: boolean;
+  /** True if it gets a token or a cookie for the other steps, and so writes no data. */
+  readonly isLogin?: boolean;
+  /** The nodes that were asked in the end. */
+  readonly members: readonly string[];
   /** Of a write: the step that would probably read its effect. */
   readonly readBack?: string;
   readonly scope: Scope;
@@ -50,6 +55,14 @@ export interface Exchange {
   readonly attempts: number;
   /** The marks that a write sends, or those that a read shows, in their order. */
   readonly marks: readonly string[];
+  /** Of a write: the marks of earlier writes of its round that it sends again. */
+  readonly resent?: readonly string[] | undefined;
+  /** Of a read: for each mark that several entries of one list have, the number of those entries. */
+  readonly repeats?: Readonly<Record<string, number>> | undefined;
+  /** Of a read: the length of its longest list, over all pages that it has followed. */
+  readonly entries?: number | undefined;
+  /** True for a read that shows only one page of a list, so that a missing mark says nothing. See `pages.ts`. */
+  readonly isPage?: boolean;
   readonly leaves: Leaves;
   /** The numbers in the body of a write, by their paths. */
   readonly amounts: Readonly<Record<string, number>>;
@@ -59,12 +72,12 @@ export interface Exchange {
 
 export interface Audit {
   readonly steps: readonly AuditedStep[];
-  /** The nodes that were asked in the end. */
-  readonly members: readonly string[];
   /** In the order of their ends. */
   readonly exchanges: readonly Exchange[];
   /** The last time at which a node started again; absent if none did. */
   readonly restartedAt?: number | undefined;
+  /** True if the run has ended while the auditor still waited for the members. */
+  readonly isCutShort?: boolean;
 }
 
 /** How a write is acknowledged without faults. A 200 may say `accepted: false` in its body. */
@@ -87,6 +100,17 @@ export function isAnswered(read: Exchange): boolean {
   return isSuccess(read) || read.status === 404 || read.status === 410;
 }
 
+/** True if a read is evidence for the marks that it lacks. */
+export function showsAll(read: Exchange): boolean {
+  return isAnswered(read) && read.isPage !== true;
+}
+
+/** An answer may have other values that look like marks, such as the id of a request. Only those that a write has sent are data. */
+export function keepWrittenMarks({ steps, exchanges }: Pick<Audit, "steps" | "exchanges">): Exchange[] {
+  const written = new Set(exchanges.flatMap(({ step, marks }) => (steps[step]?.isWrite === true ? marks : [])));
+  return exchanges.map((exchange) => ({ ...exchange, marks: exchange.marks.filter((mark) => written.has(mark)) }));
+}
+
 /** @param usual  By the index of a step. */
 export function listWrites(audit: Audit, usual: readonly (Acknowledgement | undefined)[]): Write[] {
   const isUsual = ({ step, status, leaves }: Exchange): boolean => {
@@ -100,7 +124,7 @@ export function listWrites(audit: Audit, usual: readonly (Acknowledgement | unde
 
 /** The answered reads of one step while the load went on. */
 export function listEarlyReads({ exchanges }: Audit, step: number): Exchange[] {
-  return exchanges.filter((read) => read.step === step && read.phase === "load" && isAnswered(read));
+  return exchanges.filter((read) => read.step === step && read.phase === "load" && showsAll(read));
 }
 
 /** For each thing that was read after the load: the latest attempt at each member, whether or not that got an answer. */
@@ -114,7 +138,7 @@ export function listLastReads({ exchanges }: Audit, phase: "final" | "later" = "
 /** The same for one step, with only the answered reads. */
 export function listLastAnswers(audit: Audit, step: number, phase?: "final" | "later"): Exchange[][] {
   return listLastReads(audit, phase)
-    .map((reads) => reads.filter((read) => read.step === step && isAnswered(read)))
+    .map((reads) => reads.filter((read) => read.step === step && showsAll(read)))
     .filter((answers) => answers.length > 0);
 }
 

@@ -11,17 +11,21 @@ import {
   type Write,
 } from "./audit.ts";
 import { isTooHigh, listMiscounts, listStaleCounts, type Count } from "./counters.ts";
-import type { Reading } from "./learn.ts";
+import type { Lesson, Reading } from "./learn.ts";
+import { listRepeats, type Repeat } from "./repeats.ts";
 import { chooseOrder, listStaleReads, Registers, type Evidence, type Miss } from "./registers.ts";
 
 export type Breach = { readonly promise: PromiseName } & (
   | { readonly type: "miss"; readonly miss: Miss }
   | { readonly type: "count"; readonly count: Count }
+  | { readonly type: "repeat"; readonly repeat: Repeat }
   /** With `miss`, one of the members lacks a write that it must have. */
   | { readonly type: "difference"; readonly difference: Difference; readonly miss: Miss | undefined }
   /** A member no longer serves a step. */
   | { readonly type: "silence"; readonly exchange: Exchange }
 );
+
+const LAST_PHASES = ["final", "later"] as const;
 
 /** @param promises  Those to judge. They also decide what is excused. */
 export function listBreaches(audit: Audit, reading: Reading, promises: readonly PromiseName[]): Breach[] {
@@ -31,36 +35,43 @@ export function listBreaches(audit: Audit, reading: Reading, promises: readonly 
   const all = listWrites(audit, reading.acknowledgements);
   const writes = all.map((write) => (mayBeForgotten(write) ? { ...write, isAcknowledged: false } : write));
   const run = { audit, writes };
-  const order = chooseOrder(audit, promises.includes("fresh"));
+  const isFresh = promises.includes("fresh");
   const models = [...Map.groupBy(reading.registers, ({ step }) => step)];
-  const views = new Map(models.map(([step, own]) => [step, new Registers(own, writes, order)]));
-  const isUnexplained = ({ shown }: Miss): boolean => shown !== undefined || !reading.expires;
+  const views = new Map(
+    models.map(([step, own]) => [step, new Registers(own, writes, chooseOrder(audit, step, isFresh))]),
+  );
+  const expires = reading.expires && !promises.includes("kept");
+  const isUnexplained = ({ shown }: Miss): boolean => shown !== undefined || !expires;
   const nameLoss = (write: Write | undefined): PromiseName => (write && precedesRestart(write) ? "durable" : "kept");
 
-  const losses = [...views]
-    .flatMap(([step, view]) => listLastAnswers(audit, step).flatMap((answers) => view.listLosses(answers)))
+  const stale = isFresh ? listStale(run, reading).filter((own) => own.type !== "miss" || isUnexplained(own.miss)) : [];
+  // The members might still have caught up.
+  if (audit.isCutShort === true) return stale;
+
+  const losses = LAST_PHASES.flatMap((phase) =>
+    [...views].flatMap(([step, view]) => listLastAnswers(audit, step, phase).flatMap((own) => view.listLosses(own))),
+  )
     .filter(isUnexplained)
     .map((miss): Breach => ({ promise: nameLoss(miss.write), type: "miss", miss }));
   const counts = reading.counters
-    .flatMap((model) => listMiscounts(model, run))
-    .filter((count) => isTooHigh(count) || !reading.expires)
+    .flatMap((model) => LAST_PHASES.flatMap((phase) => listMiscounts(model, run, phase)))
+    .filter((count) => isTooHigh(count) || !expires)
     .map((count): Breach => {
       const promise = isTooHigh(count) ? "counted" : nameLoss(count.additions[0]);
       return { promise, type: "count", count };
     });
   const differences = listDifferences(listLastReads(audit), {
     ...reading,
+    expires,
     writes: all,
     volatile: new Set(reading.volatile),
   }).map((difference): Breach => {
     const misses = difference.answers.flatMap((read) => views.get(read.step)?.listMisses(read) ?? []);
     return { promise: "agree", type: "difference", difference, miss: misses.find(isUnexplained) };
   });
-  const stale = promises.includes("fresh")
-    ? listStale(run, reading).filter((own) => own.type !== "miss" || isUnexplained(own.miss))
-    : [];
+  const repeats = listRepeats(run).map((repeat): Breach => ({ promise: "counted", type: "repeat", repeat }));
   const isJudged = ({ promise }: Breach): boolean => promises.includes(promise);
-  return [...losses, ...counts, ...differences, ...listSilences(audit, reading), ...stale].filter(isJudged);
+  return [...losses, ...counts, ...repeats, ...differences, ...listSilences(audit, reading), ...stale].filter(isJudged);
 }
 
 function listStale(run: Evidence, { registers, counters }: Reading): Breach[] {
@@ -87,6 +98,13 @@ function listSilences(audit: Audit, { served, servedByAll }: Reading): Breach[] 
   });
 }
 
+/** The promises that a control run breaks, whether or not they count. */
+export function listBrokenPromises(control: Audit, lesson: Lesson): PromiseName[] {
+  return lesson.judgeable.filter((name) =>
+    listBreaches(control, lesson, [...lesson.promises, name]).some((own) => own.promise === name && isCertain(own)),
+  );
+}
+
 /** False for a difference that may mean nothing. */
 export function isCertain(breach: Breach): boolean {
   return breach.type !== "difference" || breach.difference.kind !== "doubt";
@@ -99,6 +117,8 @@ export function listReadsOf(breach: Breach): readonly Exchange[] {
       return [breach.miss.read];
     case "count":
       return [breach.count.read];
+    case "repeat":
+      return [breach.repeat.read];
     case "difference":
       return breach.difference.answers;
     case "silence":

@@ -91,7 +91,7 @@ export function isWrong(count: Count): boolean {
 }
 
 /** The wrong counts of counters that no member has right. A member need not hold all data. */
-export function listMiscounts(model: CounterModel, run: Evidence, phase?: "later"): Count[] {
+export function listMiscounts(model: CounterModel, run: Evidence, phase?: "final" | "later"): Count[] {
   const counters = new Counters(model, run);
   return listLastAnswers(run.audit, model.step, phase).flatMap((answers) => {
     const all = answers.flatMap((read) => counters.list(read));
@@ -121,24 +121,35 @@ export function fitCounters(step: number, runs: readonly Evidence[], setters: re
   const finals = runs.map((run) => ({ run, answers: listLastAnswers(run.audit, step) }));
   return listNumberPaths(step, runs).flatMap((path) => {
     const isPerKey = scope === "key" || path.includes(KEY);
-    for (const addends of sums) {
-      const base = findBase({ step, path, isPerKey, base: 0, addends }, finals);
-      if (base !== undefined) return { step, path, isPerKey, base, addends };
-    }
+    for (const mayBeWrong of [false, true])
+      for (const addends of sums) {
+        const base = findBase({ step, path, isPerKey, base: 0, addends }, finals, mayBeWrong);
+        if (base !== undefined) return { step, path, isPerKey, base, addends };
+      }
     return [];
   });
 }
 
-/** @returns the start value with which every counter is in its range, and some that differ are exact. A failed addition may have counted. */
+/**
+ * @param mayBeWrong  A counter that some controls have wrong is still a counter, if the others are exact at several different sums.
+ * @returns the start value with which every counter is in its range, and some that differ are exact. A failed addition may have counted.
+ */
 function findBase(
   model: CounterModel,
   finals: readonly { readonly run: Evidence; readonly answers: readonly (readonly Exchange[])[] }[],
+  mayBeWrong: boolean,
 ): number | undefined {
   const counts = finals.flatMap(({ run, answers }) => {
     const counters = new Counters(model, run);
     // A member without the number may not hold this key.
-    const pick = (own: readonly Count[]): Count | undefined =>
+    const pickFirst = (own: readonly Count[]): Count | undefined =>
       own.find(({ read, path }) => readNumber(read.leaves[path]) !== undefined) ?? own[0];
+    // Members that fail to share their additions have the sum only together.
+    const pickBest = (own: readonly Count[]): Count | undefined => {
+      const together = { ...(own[0] as Count), value: own.reduce((sum, { value }) => sum + value, 0) };
+      return [...own, together].find((count) => !isWrong(count)) ?? pickFirst(own);
+    };
+    const pick = mayBeWrong ? pickBest : pickFirst;
     return answers.flatMap((reads) => {
       const all = reads.flatMap((read) => counters.list(read));
       return [...Map.groupBy(all, ({ path }) => path).values()].flatMap((own) => pick(own) ?? []);
@@ -149,7 +160,10 @@ function findBase(
     const exact = shifted.filter(({ value, expected }) => Math.abs(value - expected) < ROUNDING);
     // A start at 0 is one known value by itself.
     const known = new Set([...exact.map(({ expected }) => expected), ...(base === 0 ? [0] : [])]);
-    return !shifted.some(isWrong) && known.size > 1 && 2 * exact.length >= counts.length;
+    // After one write, a register looks like a counter.
+    const sums = new Set(exact.flatMap(({ additions, expected }) => (additions.length > 1 ? expected : [])));
+    const isPlausible = mayBeWrong ? sums.size > 1 : known.size > 1 && !shifted.some(isWrong);
+    return isPlausible && 2 * exact.length >= counts.length;
   };
   return [0, ...counts.slice(0, 1).map(({ value, expected }) => value - expected)].find(fits);
 }
@@ -157,6 +171,7 @@ function findBase(
 function listAddends(runs: readonly Evidence[], setters: readonly number[]): Addend[] {
   const writes = runs.flatMap((run) => run.writes);
   return [...Map.groupBy(writes, ({ step }) => step)].flatMap(([step, own]) => {
+    if (runs[0]?.audit.steps[step]?.isLogin === true) return [];
     const paths = [...new Set(own.flatMap(({ amounts }) => Object.keys(amounts)))];
     const amounts = [...paths.map((amount) => ({ amount })), ...(setters.includes(step) ? [] : [{}])];
     return amounts.flatMap((amount) => ([1, -1] as const).map((sign) => ({ step, sign, ...amount })));

@@ -1,4 +1,6 @@
-// What the control runs teach about a cluster: the meaning of its steps, and the promises that it keeps.
+// What the control runs teach about a cluster: which read shows which write. Damage in a control never takes a promise away.
+//
+// Only two promises depend on the design: fresh reads, if the controls have none that is stale, and durability, if data reaches a disk.
 import { listDifferences, listPassingParts, namePart, readParts, type Difference, type Meanings } from "./agreement.ts";
 import {
   isAnswered,
@@ -11,9 +13,9 @@ import {
   type Exchange,
   type PromiseName,
 } from "./audit.ts";
-import { fitCounters, isTooHigh, isTooLow, listMiscounts, listStaleCounts } from "./counters.ts";
+import { fitCounters, isTooLow, listMiscounts, listStaleCounts } from "./counters.ts";
 import { fitRegisters } from "./register-fit.ts";
-import { countLosses, listStaleReads, losesOnlyEarlier, type Evidence } from "./registers.ts";
+import { countLosses, listStaleReads, type Evidence, type RegisterModel } from "./registers.ts";
 
 export interface Controls {
   /** No fault. Its auditor reads everything again some minutes later. */
@@ -26,6 +28,8 @@ export interface Controls {
   readonly restart: Audit;
 }
 
+export type ControlName = keyof Controls;
+
 /** How to read an audit. Plain data. */
 export interface Reading extends Meanings {
   /** By the index of a step. */
@@ -36,33 +40,35 @@ export interface Reading extends Meanings {
   readonly servedByAll: readonly number[];
   /** The steps that some member has served. */
   readonly served: readonly number[];
-  /** True if values vanish without a fault, as those with a TTL do. */
+  /** True if values vanish without a fault, as those with a TTL do. That excuses a missing value only if `kept` is denied. */
   readonly expires: boolean;
 }
 
 /** Plain data. */
 export interface Lesson extends Reading {
   readonly steps: Audit["steps"];
-  /** Those that held in the controls, and `durable` also if the restart has left a hole in the data. */
+  /** Those that count unless the user denies them. */
   readonly promises: readonly PromiseName[];
-  /** Those for which the steps give evidence, whether or not they held. */
+  /** Those for which the steps give evidence. */
   readonly judgeable: readonly PromiseName[];
-  /** For a promise that a control has broken: its name, and what happened there, in sentences. */
-  readonly refutations?: Readonly<
-    Partial<Record<PromiseName, { readonly control: string; readonly evidence: string }>>
-  >;
+  /** The promises that each control has broken. */
+  readonly broken?: Readonly<Partial<Record<ControlName, readonly PromiseName[]>>>;
 }
 
-export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
+/** @param usesFiles  True if the members have written their data to files. */
+export function learn(
+  { calm, slow, stalled, restart }: Controls,
+  { usesFiles }: { readonly usesFiles: boolean },
+): Lesson {
   const audits = [calm, slow];
   const acknowledgements = findAcknowledgements(audits);
   const toEvidence = (audit: Audit): Evidence => ({ audit, writes: listWrites(audit, acknowledgements) });
   const runs = audits.map(toEvidence);
   const meanings = fitMeanings(runs);
   const { registers, counters } = meanings;
-  const losesData = (run: Evidence, phase?: "later"): boolean =>
-    registers.some((model) => countLosses(model, run, phase) > 0) ||
-    counters.some((model) => listMiscounts(model, run, phase).some(isTooLow));
+  const countAllLosses = (run: Evidence, phase?: "later"): number =>
+    registers.reduce((sum, model) => sum + countLosses(model, run, phase), 0) +
+    counters.flatMap((model) => listMiscounts(model, run, phase).filter(isTooLow)).length;
   const isStale = (run: Evidence): boolean =>
     registers.some((model) => listStaleReads(model, run).length > 0) ||
     counters.some((model) => listStaleCounts(model, run).length > 0);
@@ -71,15 +77,8 @@ export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
     listDifferences(listLastReads(audit), { ...meanings, writes, volatile: new Set(), expires: false });
   const differences = runs.flatMap(compare);
   const isData = ({ kind, path, answers }: Difference): boolean =>
-    kind === "data" ||
-    path === "status" ||
-    (kind === "field" && holdsMarks(audits, (answers[0] as Exchange).step, path));
-  const isKept = !runs.some((run) => losesData(run));
-  const expires = isKept && losesData(toEvidence(calm), "later");
-  const restarted = toEvidence(restart);
-  // A store in memory loses everything, and one that saves now and then its latest writes. No design leaves a hole.
-  const hasHole = registers.some((model) => losesOnlyEarlier(model, restarted));
-  const isDurable = isKept && !expires && (hasHole || !losesData(restarted));
+    kind === "data" || path === "status" || holdsMarks(audits, (answers[0] as Exchange).step, path);
+  const expires = countAllLosses(toEvidence(calm), "later") > countAllLosses(toEvidence(calm));
   const volatile = [
     ...differences.flatMap((own) => (isData(own) ? [] : namePart((own.answers[0] as Exchange).step, own.path ?? ""))),
     ...listChangedParts(calm),
@@ -90,15 +89,13 @@ export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
   const hasEvidence: Record<PromiseName, boolean> = {
     agree: listLastReads(calm).some((reads) => reads.filter(isAnswered).length > 1),
     kept: hasData,
-    counted: counters.length > 0,
+    counted: counters.length > 0 || registers.some(({ cell, scope }) => cell !== scope),
     durable: hasData,
     fresh: hasData,
   };
-  const hasHeld: Record<PromiseName, boolean> = {
-    agree: !differences.some(isData),
-    kept: isKept,
-    counted: !runs.some((run) => counters.some((model) => listMiscounts(model, run).some(isTooHigh))),
-    durable: isDurable,
+  const isByDesign: Partial<Record<PromiseName, boolean>> = {
+    // Data that a restart has kept was on some disk, also if that belongs to a database.
+    durable: usesFiles || countAllLosses(toEvidence(restart)) === 0 || showsEarlierWrite(restart),
     fresh: ![...runs, toEvidence(stalled)].some(isStale),
   };
   const judgeable = PROMISES.filter((name) => hasEvidence[name]);
@@ -110,7 +107,7 @@ export function learn({ calm, slow, stalled, restart }: Controls): Lesson {
     volatile: [...new Set(volatile)],
     expires,
     judgeable,
-    promises: judgeable.filter((name) => hasHeld[name]),
+    promises: judgeable.filter((name) => isByDesign[name] ?? true),
   };
 }
 
@@ -127,15 +124,11 @@ export function guessReading(audit: Audit): Reading {
   };
 }
 
-/**
- * A read that no meaning explains, such as one page of a list, is used only if there is no other. So is a counter that only the first
- * run has right: a mistake that shows on slow links must not make the counter look like no data.
- */
+/** A read with a wrong answer in a control keeps its best meaning, so that a mistake cannot make it look like no data. */
 function fitMeanings(runs: readonly Evidence[]): Meanings {
   const { steps } = (runs[0] as Evidence).audit;
   const reads = [...steps.keys()].filter((step) => steps[step]?.isWrite === false);
   const all = reads.flatMap((step) => fitRegisters(step, runs));
-  const exact = all.filter((model) => runs.every((run) => countLosses(model, run) === 0));
   // A key that only comes to exist is no value.
   const hasValue = (step: number): boolean =>
     runs.some(({ writes }) =>
@@ -144,14 +137,24 @@ function fitMeanings(runs: readonly Evidence[]): Meanings {
   const setters = [...steps.keys()].filter(
     (step) => hasValue(step) && all.some(({ effects }) => effects[step] === "sets"),
   );
-  const counters = reads.flatMap((step) => fitCounters(step, runs, setters));
-  if (exact.length + counters.length > 0) return { registers: exact, counters };
-  return { registers: all, counters: reads.flatMap((step) => fitCounters(step, runs.slice(0, 1), setters)) };
+  const counters = reads.flatMap((step) => {
+    const ofAll = fitCounters(step, runs, setters);
+    return ofAll.length > 0 ? ofAll : fitCounters(step, runs.slice(0, 1), setters);
+  });
+  // The key in the answer of a counter exists from its first addition on, which says nothing more.
+  const isCounterKey = ({ step, effects }: RegisterModel): boolean =>
+    counters.some((model) => model.step === step) && !effects.some((effect, i) => effect === "sets" && hasValue(i));
+  return { registers: all.filter((model) => !isCounterKey(model)), counters };
+}
+
+/** True if the final reads show any value, although all members have restarted since the last write. */
+function showsEarlierWrite(audit: Audit): boolean {
+  return listLastReads(audit).some((reads) => reads.some(({ marks, key }) => marks.some((mark) => mark !== key)));
 }
 
 function findAcknowledgements(audits: readonly Audit[]): (Acknowledgement | undefined)[] {
-  const { steps, members } = audits[0] as Audit;
-  return steps.map(({ isWrite }, step) => {
+  const { steps } = audits[0] as Audit;
+  return steps.map(({ isWrite, members }, step) => {
     const all = audits.flatMap(({ exchanges }) => exchanges.filter((write) => write.step === step && isSuccess(write)));
     const [first] = all;
     if (!isWrite || first === undefined) return undefined;
@@ -165,14 +168,14 @@ function findAcknowledgements(audits: readonly Audit[]): (Acknowledgement | unde
   });
 }
 
-function findServedSteps({ steps, members, exchanges }: Audit): Pick<Reading, "served" | "servedByAll"> {
+function findServedSteps({ steps, exchanges }: Audit): Pick<Reading, "served" | "servedByAll"> {
   const servers = steps.map(({ isWrite }, step) => {
     const own = exchanges.filter((one) => one.step === step && (isWrite ? isSuccess(one) : isAnswered(one)));
     return new Set(own.map(({ node }) => node));
   });
   return {
     served: [...steps.keys()].filter((step) => (servers[step]?.size ?? 0) > 0),
-    servedByAll: [...steps.keys()].filter((step) => members.every((member) => servers[step]?.has(member))),
+    servedByAll: [...steps.keys()].filter((step) => steps[step]?.members.every((member) => servers[step]?.has(member))),
   };
 }
 

@@ -1,6 +1,13 @@
 // Finds what the writes of a workload mean to one of its reads: which set a value, which clear it, and which replace each other.
 import type { Audit, Scope, Write } from "./audit.ts";
-import { countLosses, listStaleReads, type Effect, type Evidence, type RegisterModel } from "./registers.ts";
+import {
+  countLosses,
+  countSurplus,
+  listStaleReads,
+  type Effect,
+  type Evidence,
+  type RegisterModel,
+} from "./registers.ts";
 
 /** From the finest, which demands most. */
 const SCOPES: readonly Scope[] = ["round", "key", "all"];
@@ -21,8 +28,7 @@ interface Candidates {
 /** The meanings that explain the answers of a step best; none if those show no marks. A list of two kinds of entries has two. */
 export function fitRegisters(step: number, runs: readonly Evidence[]): RegisterModel[] {
   const seen = runs.flatMap((run) => listShownWrites(step, run));
-  // One mark may be an accident, such as a number in a hash.
-  if (seen.length < 2) return [];
+  if (seen.length === 0) return [];
   // A later step of a round may repeat a mark only to name what it deletes. A key alone is a mark only where no value is.
   const valued = seen.filter(({ marks, key }) => marks.some((mark) => mark !== key));
   const firsts = valued.filter((write) => !valued.some((other) => isRepeatedBy(other, write)));
@@ -53,8 +59,9 @@ export function fitRegisters(step: number, runs: readonly Evidence[]): RegisterM
 function fit(step: number, runs: readonly Evidence[], { origins, listEffects }: Candidates): Fit {
   const { steps } = (runs[0] as Evidence).audit;
   const { scope } = steps[step] as Audit["steps"][number];
-  const rate = (model: RegisterModel): number =>
-    runs.reduce((sum, run) => sum + FINAL_WEIGHT * countLosses(model, run) + listStaleReads(model, run).length, 0);
+  const rateRun = (model: RegisterModel, run: Evidence): number =>
+    FINAL_WEIGHT * (countLosses(model, run) + countSurplus(model, run)) + listStaleReads(model, run).length;
+  const rate = (model: RegisterModel): number => runs.reduce((sum, run) => sum + rateRun(model, run), 0);
 
   const hasKey = scope === "key" || origins.some((origin) => steps[origin]?.hasKey);
   const cells = SCOPES.slice(0, SCOPES.indexOf(scope) + 1).filter((cell) => cell !== "key" || hasKey);

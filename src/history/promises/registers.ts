@@ -74,6 +74,15 @@ export class Registers {
     return cells.flatMap((writes) => this.#findMiss(read, marks, writes) ?? []);
   }
 
+  /** The values that an answer shows beyond those that a register may: its latest, and the one before. */
+  countSurplus(read: Exchange): number {
+    const marks = new Set(read.marks);
+    const cells = this.#cells.get(findCell(read, this.#scope)) ?? [];
+    const isShown = (write: Write): boolean =>
+      this.#leavesMark(write) && write.marks.some((mark) => mark !== write.key && marks.has(mark));
+    return cells.reduce((sum, writes) => sum + Math.max(0, writes.filter(isShown).length - 2), 0);
+  }
+
   /** The writes that none of these answers shows. A member need not hold all data. */
   listLosses(answers: readonly Exchange[]): Miss[] {
     const [first = [], ...others] = answers.map((read) => this.listMisses(read));
@@ -109,30 +118,24 @@ function listSettingSteps({ effects }: RegisterModel): number[] {
 }
 
 /** Unless reads are fresh, writes at two members have no order. Behind a gateway, nobody knows which member has taken a write. */
-export function chooseOrder({ members }: Audit, isFresh: boolean): WriteOrder {
+export function chooseOrder({ steps }: Audit, step: number, isFresh: boolean): WriteOrder {
   if (isFresh) return "real-time";
-  return members.length > 1 ? "per-member" : "none";
+  return (steps[step]?.members.length ?? 0) > 1 ? "per-member" : "none";
 }
 
-function listLosses(model: RegisterModel, { audit, writes }: Evidence, phase?: "later"): Miss[] {
-  const registers = new Registers([model], writes, chooseOrder(audit, false));
+function listLosses(model: RegisterModel, { audit, writes }: Evidence, phase?: "final" | "later"): Miss[] {
+  const registers = new Registers([model], writes, chooseOrder(audit, model.step, false));
   return listLastAnswers(audit, model.step, phase).flatMap((answers) => registers.listLosses(answers));
 }
 
-export function countLosses(model: RegisterModel, run: Evidence, phase?: "later"): number {
+export function countLosses(model: RegisterModel, run: Evidence, phase?: "final" | "later"): number {
   return listLosses(model, run, phase).length;
 }
 
-/** True if a write is lost, although the final reads show a value that the same member was sent after it. */
-export function losesOnlyEarlier(model: RegisterModel, run: Evidence): boolean {
-  const shown = new Set(listLastAnswers(run.audit, model.step).flatMap((reads) => reads.flatMap(({ marks }) => marks)));
-  const kept = run.writes.filter(
-    ({ step, phase, key, marks }) =>
-      phase === "load" && model.effects[step] === "sets" && marks.some((mark) => mark !== key && shown.has(mark)),
-  );
-  return listLosses(model, run).some(({ write }) =>
-    kept.some(({ node, begunAt }) => node === write.node && begunAt > write.time),
-  );
+/** Without this, a list that has lost some entries would be explained better as one register that only its last write decides. */
+export function countSurplus(model: RegisterModel, { audit, writes }: Evidence): number {
+  const registers = new Registers([model], writes, "none");
+  return listLastAnswers(audit, model.step).reduce((sum, [read]) => sum + registers.countSurplus(read as Exchange), 0);
 }
 
 export function listStaleReads(model: RegisterModel, { audit, writes }: Evidence): Miss[] {

@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { loadWithPackage, withStrict } from "../../runner/files/load-file.ts";
+import { assumePromises } from "../../plans/assumed-promises.ts";
 import { toLoadedScenario } from "../../examine/run-spec.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -20,7 +21,7 @@ export async function loadSource(source: ScenarioSource, defaults?: object): Pro
 }
 
 async function loadWritten(source: ScenarioSource, defaults: object | undefined): Promise<LoadedScenario> {
-  if (typeof source !== "string" && !(source instanceof URL)) return toLoadedScenario(source);
+  if (typeof source !== "string" && !(source instanceof URL)) return assumePromises(toLoadedScenario(source));
   const path = relative(".", source instanceof URL ? fileURLToPath(source) : source);
   const [loaded, another] = await loadWithPackage(path, { mayBeProgram: true, defaults });
   if (loaded !== undefined && another === undefined) return loaded;

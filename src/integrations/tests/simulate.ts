@@ -6,6 +6,7 @@ import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { assumePromises } from "../../plans/assumed-promises.ts";
 import { recheck } from "../../plans/generate-plan.ts";
 import { generatePlan } from "../../examine/draw-faults.ts";
 import { requireOptions } from "../../runner/script/arguments.ts";
@@ -164,7 +165,9 @@ export async function loadScripted(scenario: SimScenario, test: CurrentTest): Pr
   }
   // A script begins with the start of the nodes, which a snapshot would skip.
   const { snapshot, ...input } = loaded.input;
-  return snapshot === true || input.script?.length !== 0 ? recheck(loaded, { ...input, ...defaults }) : loaded;
+  const scripted =
+    snapshot === true || input.script?.length !== 0 ? recheck(loaded, { ...input, ...defaults }) : loaded;
+  return assumePromises(scripted, { getsFaults: true });
 }
 
 /** Leaves data without a list of nodes to the validation. */

@@ -1,3 +1,4 @@
+import type { AuditedStep } from "../../history/promises/audit.ts";
 import { z } from "zod";
 import type { ConfigSchema, NodeId, Program } from "../../ports/node.ts";
 import type { Random } from "../../ports/random.ts";
@@ -33,8 +34,8 @@ export interface ClientConfig {
   readonly isProbed?: true;
   /** @internal Present for a prober, which takes no part in the load. */
   readonly probe?: ProberConfig;
-  /** @internal True if the workload has an auditor, which must know of every write. */
-  readonly isAudited?: true;
+  /** @internal If an auditor must know of every write of the workload: the index of its first step in the audit. */
+  readonly firstAuditedStep?: number;
   /** @internal Present for that auditor, which takes no part in the load. */
   readonly audit?: AuditorConfig;
 }
@@ -48,8 +49,16 @@ export interface WatchSpan {
 }
 
 /** @internal */
+export interface AuditedLoadConfig extends Required<Pick<ClientConfig, "nodes" | "target" | "keys" | "fields">> {
+  readonly firstClient: string;
+  readonly firstStep: number;
+}
+
+/** @internal */
 export interface AuditorConfig extends WatchSpan {
-  readonly nodes: readonly string[];
+  readonly loads: readonly AuditedLoadConfig[];
+  /** The time for which its final reads wait for the members to agree. */
+  readonly withinMs: number;
   /** If above 0: the time after its final reads at which it reads everything again. */
   readonly watchMs: number;
 }
@@ -112,7 +121,7 @@ export interface Workload {
    */
   readonly asksNodes?: "with-probes" | "without-probes" | undefined;
   /** @internal Present if its program takes {@link ClientConfig.audit}. @returns a sentence if these fields rule that out. */
-  readonly findAuditObstacle?: (fields: Readonly<Record<string, unknown>>) => string | undefined;
+  readonly listAuditedSteps?: (fields: Readonly<Record<string, unknown>>) => Omit<AuditedStep, "members">[] | string;
   /** @internal True if an incident may give a workload with these fields `laterSteps: send`. */
   readonly canSendLaterSteps?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** @internal Grades the end of an operation. Default: any outcome but `ok` is a missing answer. */

@@ -255,7 +255,7 @@ export const scenarioSchema = z
     promises: promisesSchema
       .optional()
       .describe(
-        "Judges the data by [the cluster's promises](promises.md). `true` declares a promise, `false` denies it, and control runs teach the others. The table of a cluster and `explore` do that without this key.",
+        "Judges the data by [the cluster's promises](promises.md). `true` declares a promise, and `false` denies it. Programs that keep their own data are judged without this key too.",
       ),
     margin: marginSchema
       .optional()

@@ -2,7 +2,12 @@
 import { z } from "zod";
 import { PROMISES, type PromiseName } from "../../history/promises/audit.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
+import { durationSchema } from "../../sim/faults/units.ts";
+import type { Micros } from "../../trace/record.ts";
 import { sentence } from "../../text/words.ts";
+
+/** A store may repair its copies only once a minute. */
+const AGREEMENT: Micros = 300_000_000;
 
 const promiseSchema = (name: PromiseName): z.ZodOptional<z.ZodBoolean> =>
   z
@@ -17,19 +22,28 @@ export const promisesSchema = z.strictObject(
     counted: promiseSchema("counted"),
     durable: promiseSchema("durable"),
     fresh: promiseSchema("fresh"),
+    within: durationSchema({ min: 1_000_000 })
+      .optional()
+      .describe("Time after the last fault and the last write in which the members must agree. Default 5m."),
   },
   { error: "promises by name, such as { durable: true, fresh: false }" },
 );
 
 export type StatedPromises = z.output<typeof promisesSchema>;
 
-/** The promises that count for a run: the declared ones, and the learned ones that are not denied. Data that need not stay need not be durable. */
-export function listHeldPromises(stated: StatedPromises, learned: readonly PromiseName[]): PromiseName[] {
+type Choices = Partial<Record<PromiseName, boolean | undefined>>;
+
+export function findAgreementTime(stated: StatedPromises | undefined): Micros {
+  return stated?.within ?? AGREEMENT;
+}
+
+/** The promises that count for a run: the declared ones, and the assumed ones that are not denied. Data that need not stay need not be durable. */
+export function listHeldPromises(stated: Choices, assumed: readonly PromiseName[]): PromiseName[] {
   const isDenied = (name: PromiseName): boolean => name === "durable" && stated.kept === false;
-  return PROMISES.filter((name) => stated[name] ?? (learned.includes(name) && !isDenied(name)));
+  return PROMISES.filter((name) => stated[name] ?? (assumed.includes(name) && !isDenied(name)));
 }
 
 /** Declares these promises, unless the scenario denies them. */
-export function declarePromises(stated: StatedPromises, names: readonly PromiseName[]): StatedPromises {
+export function declarePromises<Stated extends Choices>(stated: Stated, names: readonly PromiseName[]): Stated {
   return { ...stated, ...Object.fromEntries(listHeldPromises(stated, names).map((name) => [name, true])) };
 }

@@ -168,11 +168,10 @@ function formatFoot({ result, table, page }: EndedSuite): string[] {
   return [
     `${mark} ${pc.bold(`${scenario}: ${table.summary}`)}${exitCode === 0 ? "" : `  ${pc.dim(`exit ${exitCode}${compared}`)}`}`,
     ...[
-      ...(result.brokenPromises ?? []),
       ...doubts,
       ...(exitCode === 0 && isGeneric ? [pc.dim(text)] : []),
       ...adviseOnBase(result),
-      ...(result.brokenPromises === undefined ? adviseOnUpdate(result) : []),
+      ...adviseOnUpdate(result),
       ...(page === undefined ? [] : [`report ${page}`]),
     ].map((line) => `  ${line}`),
   ];

@@ -11,11 +11,6 @@ const PATH = ["incidents"];
 export function listSuiteCases(suite: SuiteResult, explained: readonly RunResult[]): Case[] {
   const cases = suite.rows.map((row) => createCase(row, suite, explained));
   if (suite.exitCode === 0 || cases.some(didFail)) return cases;
-  const [broken, ...others] = suite.brokenPromises ?? [];
-  if (broken !== undefined) {
-    const name = nameTest(suite.scenario, "promises");
-    return [...cases, { name, state: "failed", kind: "violated", message: broken, details: others, path: PATH }];
-  }
   const [message = "A signal ended the command.", ...details] = suite.doubts;
   return [...cases, { name: suite.scenario, state: "error", kind: "inconclusive", message, details, path: PATH }];
 }

@@ -7,6 +7,7 @@ import { loadScenarioFile } from "../../lab/scenario/load.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
 import { runUsed, type PackageModules } from "../../lab/scenario/run-code.ts";
+import { assumePromises } from "../../plans/assumed-promises.ts";
 import { importPackage, packageModules } from "../package-files.ts";
 import { filesBehind } from "./files-behind.ts";
 
@@ -17,8 +18,9 @@ interface LoadOptions {
   readonly defaults?: object | undefined;
 }
 
-export function loadWithPackage(path: string, options: LoadOptions): Promise<LoadedScenario[]> {
-  return loadScenarioFile({ path, givesScenario, loadPacks, findCatalog, ...options, ...PACKAGE });
+export async function loadWithPackage(path: string, options: LoadOptions): Promise<LoadedScenario[]> {
+  const all = await loadScenarioFile({ path, givesScenario, loadPacks, findCatalog, ...options, ...PACKAGE });
+  return all.map((loaded) => assumePromises(loaded));
 }
 
 /** The scenario under `--strict`, in which any warning leaves a run inconclusive. */

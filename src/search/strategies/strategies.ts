@@ -1,3 +1,4 @@
+import { assumePromises } from "../../plans/assumed-promises.ts";
 import type { Budget } from "../../plans/budget.ts";
 import { withoutPlan } from "../../plans/generate-plan.ts";
 import { regeneratePlan } from "../../examine/draw-faults.ts";
@@ -44,9 +45,16 @@ function addsFaults({ scenario }: LoadedScenario, plans: PlanMode): boolean {
   return plans !== "scenario" || scenario.plan !== undefined;
 }
 
+const assumed = new WeakMap<LoadedScenario, LoadedScenario>();
+
+/** All seeds share one scenario, and so one survey. */
+function assumeOnce(loaded: LoadedScenario): LoadedScenario {
+  return assumed.getOrInsertComputed(loaded, () => assumePromises(loaded, { getsFaults: true }));
+}
+
 /** The scenario that a sweep runs at a seed. A search chooses its faults during the run instead. */
 export async function applyPlans(loaded: LoadedScenario, plans: PlanMode, seed: string): Promise<LoadedScenario> {
-  if (addsFaults(loaded, plans)) return regeneratePlan(loaded, seed);
+  if (addsFaults(loaded, plans)) return regeneratePlan(assumeOnce(loaded), seed);
   return withoutPlan(plans === "written" ? drawVariations(loaded, seed) : loaded);
 }
 

@@ -1,3 +1,4 @@
+import { assumePromises } from "../../plans/assumed-promises.ts";
 import { toLoadedScenario } from "../../examine/run-spec.ts";
 import { surveyScenario } from "../../examine/discovery.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
@@ -89,7 +90,9 @@ export async function sweep(
   options: SweepOptions,
 ): Promise<SweepResult> {
   const { seeds, plans = "written", shard, journal: path, local } = options;
-  const loaded = scenarios.map(toLoadedScenario).flatMap((one) => (plans === "search" ? one : listVariants(one)));
+  const loaded = scenarios
+    .map((one) => assumePromises(toLoadedScenario(one)))
+    .flatMap((one) => (plans === "search" ? one : listVariants(one)));
   const searches = plans === "search" ? await prepareSearches(loaded, options) : [];
   const plan = withCode(await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded), options.code);
   const { total } = new RunIndex(plan);

@@ -1,4 +1,4 @@
-// Words a broken promise: the write, the member that acknowledged it, and what each member showed in the end.
+// Words a broken promise: the write, the member that acknowledged it, and what each member showed in the end. Also words a gap.
 import { readParts, type Difference } from "../../history/promises/agreement.ts";
 import {
   isAnswered,
@@ -8,12 +8,13 @@ import {
   type Exchange,
   type Write,
 } from "../../history/promises/audit.ts";
-import { isCertain, listBreaches, listReadsOf, type Breach } from "../../history/promises/breaches.ts";
+import { listReadsOf, type Breach } from "../../history/promises/breaches.ts";
 import { isTooHigh, type Count } from "../../history/promises/counters.ts";
-import type { Controls, Lesson } from "../../history/promises/learn.ts";
+import type { Gap } from "../../history/promises/gaps.ts";
+import type { Lesson } from "../../history/promises/learn.ts";
+import type { Repeat } from "../../history/promises/repeats.ts";
 import type { Miss } from "../../history/promises/registers.ts";
 import type { Violation, ViolationStep } from "../../results/verdict.ts";
-import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords, plural, shorten } from "../../text/words.ts";
 
@@ -75,19 +76,22 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
   };
 }
 
-/** Words the first certain breach of each promise that a control may have broken. */
-export function describeRefutations(lesson: Lesson, controls: Controls): NonNullable<Lesson["refutations"]> {
-  const doubted = lesson.judgeable.filter((name) => name === "durable" || !lesson.promises.includes(name));
-  const entries = doubted.flatMap((name) => {
-    for (const [control, audit] of Object.entries<Audit>({ ...controls })) {
-      const breaches = listBreaches(audit, lesson, [...lesson.promises, name]);
-      const breach = breaches.find((one) => one.promise === name && isCertain(one));
-      if (breach !== undefined)
-        return [[name, { control, evidence: maskSecrets(describeBreach(breach, audit).message) }] as const];
-    }
-    return [];
-  });
-  return Object.fromEntries(entries);
+/** @returns sentences without the last period. */
+export function describeGap(gap: Gap, { steps, acknowledgements }: Lesson): string {
+  if (gap.type === "page") {
+    const { request, entries = 0 } = gap.read;
+    return `${request} shows only a page of ${plural(entries, "entry", "entries")}, so a lost write could not be seen. Add a step that reads one entry, or ask for a larger page`;
+  }
+  if (gap.type === "unanswered") {
+    const { read, earlier } = gap;
+    const before = earlier && `. At ${formatSeconds(earlier.time)} it still showed ${showMarks(earlier.marks)}`;
+    const advice = [401, 403].includes(read.status) ? ". If a login has expired, put that login into setup" : "";
+    return `the last read of ${read.request} at ${read.node} got ${describeFailure(read)}, so its data is unknown${before ?? ""}${advice}`;
+  }
+  const [write, read] = [gap.write, gap.read].map((step) => steps[step]?.name ?? "");
+  if (acknowledgements[gap.write] === undefined)
+    return `${write} never succeeded for the auditor, whose {key} is k100 or higher and whose {n} has seven digits. To leave it out, give that step audit: false`;
+  return `${read} never showed a value that ${write} had sent. Send "{n}" or "{uuid}" in a field that the answer repeats. If that read is not meant to show it, give its step audit: false`;
 }
 
 function toFinding(breach: Breach, audit: Audit): Finding {
@@ -96,6 +100,8 @@ function toFinding(breach: Breach, audit: Audit): Finding {
       return describeMiss(breach.miss, audit);
     case "count":
       return describeCount(breach.count);
+    case "repeat":
+      return describeRepeat(breach.repeat);
     case "difference":
       return breach.miss === undefined ? describeDifference(breach.difference) : describeMiss(breach.miss, audit);
     case "silence": {
@@ -126,6 +132,19 @@ function describeMiss({ read, write, shown }: Miss, { exchanges, steps }: Audit)
     wrong: `${read.node} shows ${what} for ${read.request}${when}, although ${write.node} acknowledged ${describeWrite(write)} at ${formatSeconds(write.time)}`,
     expected: `the effect of ${describeWrite(write)}, or of a later write`,
     writes: shown === undefined ? [write] : [shown, write],
+    show,
+  };
+}
+
+function describeRepeat({ read, write, mark, sent }: Repeat): Finding {
+  const sayTimes = (times: number): string => ["", "once", "twice"][times] ?? `${times} times`;
+  const show = ({ marks, repeats }: Exchange): string =>
+    marks.includes(mark) ? `${mark} ${sayTimes(repeats?.[mark] ?? 1)}` : describeAbsence(read);
+  return {
+    read,
+    wrong: `${read.node} shows ${show(read)} for ${read.request}, although ${write.request} sent it ${sayTimes(sent)}, to ${write.node} at ${formatSeconds(write.time)}`,
+    expected: "one entry for each write",
+    writes: [write],
     show,
   };
 }

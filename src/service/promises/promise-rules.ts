@@ -1,18 +1,20 @@
 // One rule for each promise of a cluster. `history/promises` finds the breaches, and `breach-words.ts` words them.
 import { PROMISES, type Audit, type PromiseName } from "../../history/promises/audit.ts";
 import { isCertain, listBreaches, type Breach } from "../../history/promises/breaches.ts";
+import { listGaps } from "../../history/promises/gaps.ts";
 import type { Lesson } from "../../history/promises/learn.ts";
 import { defineChecker, type Checker, type CheckerContext } from "../../lab/checkers/checker.ts";
 import { auditLog, type AuditLog } from "../../lab/checkers/history/audit-log.ts";
 import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import { defineView } from "../../lab/checkers/views/views.ts";
-import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
+import { chooseAuditedLoads } from "../../lab/run/audited-load.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { listHeldPromises, type StatedPromises } from "../../lab/scenario/promises-schema.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
 import { sentence, withoutPeriod } from "../../text/words.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { describeBreach } from "./breach-words.ts";
+import { nameControlSeed } from "../../history/promises/control-seeds.ts";
+import { describeBreach, describeGap } from "./breach-words.ts";
 
 const UNFINISHED =
   "the run ended before the members had settled. Remove duration, so that the run waits for the final reads";
@@ -23,7 +25,7 @@ export class PromiseJudge implements TraceListener {
   /** Absent if the run is judged without further runs. */
   lesson: ProbeResult<Lesson> | undefined;
   readonly #log: AuditLog;
-  #breaches: readonly Breach[] | undefined;
+  #judged: { readonly audit: Audit; readonly breaches: readonly Breach[] } | undefined;
 
   constructor(log: AuditLog) {
     this.#log = log;
@@ -31,16 +33,14 @@ export class PromiseJudge implements TraceListener {
 
   on(): void {}
 
-  get audit(): Audit | undefined {
-    return this.#log.read();
-  }
-
   async consult(runs: OtherRuns): Promise<void> {
     this.lesson = await runs.learnPromises();
   }
 
-  listBreaches(audit: Audit, lesson: Lesson, held: readonly PromiseName[]): readonly Breach[] {
-    return (this.#breaches ??= listBreaches(audit, lesson, held));
+  judge(lesson: Lesson, held: readonly PromiseName[]): { readonly audit: Audit; readonly breaches: readonly Breach[] } {
+    if (this.#judged !== undefined) return this.#judged;
+    const audit = this.#log.read(lesson.steps) as Audit;
+    return (this.#judged = { audit, breaches: listBreaches(audit, lesson, held) });
   }
 }
 
@@ -50,9 +50,10 @@ export const promiseJudge = defineView((views) => new PromiseJudge(views.of(audi
 export function createPromiseRules(scenario: Scenario): Checker[] {
   const { promises: stated } = scenario;
   if (stated === undefined) return [];
-  const choice = chooseAuditedLoad(scenario);
+  const choice = chooseAuditedLoads(scenario);
   const history = "the workload records a history, which has rules of its own";
   const obstacle = choice.type === "audited" ? undefined : choice.type === "history" ? history : choice.advice;
+  const isRow = scenario.workload.some(({ audit }) => audit !== undefined);
   return PROMISES.filter((name) => stated[name] !== false).map((name) => {
     const { rule, claim, headline } = PROMISE_WORDS[name];
     return defineChecker(rule, {
@@ -63,7 +64,7 @@ export function createPromiseRules(scenario: Scenario): Checker[] {
       triggers: [],
       create(context) {
         const judge = context.views.of(promiseJudge);
-        return { on: () => undefined, end: () => judgePromise(context, name, { judge, stated, obstacle }) };
+        return { on: () => undefined, end: () => judgePromise(context, name, { judge, stated, obstacle, isRow }) };
       },
     });
   });
@@ -74,41 +75,66 @@ interface Subject {
   readonly stated: StatedPromises;
   /** Why the run has no auditor. */
   readonly obstacle: string | undefined;
+  /** True in a table, where a control that breaks a promise has a row of its own. */
+  readonly isRow: boolean;
 }
 
-function judgePromise(context: CheckerContext, name: PromiseName, { judge, stated, obstacle }: Subject): void {
+function judgePromise(context: CheckerContext, name: PromiseName, { judge, stated, obstacle, isRow }: Subject): void {
   const isDeclared = stated[name] === true;
   const giveUp = (reason: string): void =>
     isDeclared ? context.inconclusive(`the promise cannot be judged: ${reason}`) : context.notApplicable(reason);
   if (obstacle !== undefined) return giveUp(obstacle);
   if (judge.lesson === undefined) return giveUp("it needs control runs, which this run cannot have");
   const { value: lesson, problem } = judge.lesson;
-  if (lesson === undefined) return giveUp(problem);
-  if (!lesson.judgeable.includes(name)) return giveUp(describeMissingEvidence(name));
-  const held = listHeldPromises(stated, lesson.promises);
-  if (!held.includes(name)) return context.notApplicable(PROMISE_WORDS[name].refutation);
-  const { audit } = judge;
-  if (audit === undefined) return context.inconclusive(UNFINISHED);
-
-  context.judged(audit.exchanges.length);
-  const own = judge.listBreaches(audit, lesson, held).filter(({ promise }) => promise === name);
+  if (lesson === undefined) return context.inconclusive(`the data cannot be judged: ${problem}`);
+  const held = listHeldPromises(stated, lesson.promises).filter((own) => lesson.judgeable.includes(own));
+  const { audit, breaches } = judge.judge(lesson, held);
+  const own = breaches.filter(({ promise }) => promise === name);
   const certain = own.find(isCertain);
-  const breach = certain ?? own[0];
-  if (breach === undefined) return;
-  const violation = describeBreach(breach, audit);
-  // Fresh reads may be an accident of the design, until somebody declares or accepts them.
-  if (certain === undefined || (name === "fresh" && !isDeclared)) context.warn(withoutPeriod(violation.message));
-  else context.violated({ ...violation, hint: adviseOnBreach(name) });
+  if (held.includes(name)) context.judged(audit.exchanges.length);
+  if (certain !== undefined)
+    return context.violated({ ...describeBreach(certain, audit), hint: adviseOnBreach(certain, audit) });
+
+  // One rule speaks for all about what is missing.
+  const undenied = listHeldPromises(stated, PROMISES);
+  const [gap] = name === undenied[0] && !audit.isCutShort ? listGaps(audit, lesson, undenied) : [];
+  if (gap !== undefined) return context.inconclusive(describeGap(gap, lesson));
+  if (!lesson.judgeable.includes(name)) return giveUp(describeMissingEvidence(name));
+  if (!held.includes(name)) return context.notApplicable(describeExemption(name));
+  if (audit.isCutShort === true) return context.inconclusive(UNFINISHED);
+  const [control] = Object.entries(lesson.broken ?? {}).find(([, names]) => names.includes(name)) ?? [];
+  if (control !== undefined && !isRow)
+    return context.inconclusive(
+      `a control run breaks this promise. To see that, use --seed ${nameControlSeed(control)}`,
+    );
+  if (own[0] !== undefined) context.warn(withoutPeriod(describeBreach(own[0], audit).message));
 }
 
-function adviseOnBreach(name: PromiseName): string {
-  const denial = `add promises: { ${name}: false }`;
-  return name === "fresh"
-    ? `The write may have been acknowledged before it was replicated. Only if stale reads are intended, ${denial}`
-    : `If that is intended, ${denial}`;
+/** Each denial hides the damage just shown, and says so. */
+function adviseOnBreach(breach: Breach, { exchanges }: Audit): string {
+  const { promise } = breach;
+  const denial = `Only if that is intended, add promises: { ${promise}: false }, which turns this rule off`;
+  if (promise === "fresh") return `The write may have been acknowledged before it was replicated. ${denial}`;
+  if (promise === "agree") return `${denial}. If the members only need longer, write promises: { within: 30m }`;
+  if (breach.type !== "miss") return denial;
+  const { read, write } = breach.miss;
+  const marks = write.marks.filter((mark) => mark !== write.key);
+  const other = exchanges.find(
+    (own) => own.phase === read.phase && own.step !== read.step && marks.some((mark) => own.marks.includes(mark)),
+  );
+  return other === undefined
+    ? denial
+    : `${other.request} still shows that write. Only if ${read.request} hides it by design, give its step audit: false`;
+}
+
+/** Why a promise for which the steps give evidence is not assumed, as a clause. */
+export function describeExemption(name: PromiseName): string {
+  return name === "fresh" ? "a control run shows old data" : "the members write their data to no file";
 }
 
 export function describeMissingEvidence(name: PromiseName): string {
   if (name === "agree") return "no read was answered by two members";
-  return name === "counted" ? "no read shows a sum of the writes" : "no read shows what the steps have written";
+  return name === "counted"
+    ? "no read shows a sum or a list of the writes"
+    : "no read shows what the steps have written";
 }

@@ -93,7 +93,9 @@ function learnRoutine(log: SuccessLog, endTime: Micros): Routine {
     if (isEndless || (log.load !== undefined && lastsThrough(successes, log.load))) {
       const own = { from: successes.first, to: successes.last };
       const rate = successes.count / (own.to - own.from + successes.gapMax);
-      const whole = { ...describeKind(log, kind), gapMax: successes.gapMax, rate, needsLoad: !isEndless };
+      const described = describeKind(log, kind);
+      const isSolo = described.isSolo && (isEndless || !isOnlyOneAsked(log, described));
+      const whole = { ...described, isSolo, gapMax: successes.gapMax, rate, needsLoad: !isEndless };
       work.push(whole, ...listRecurringIds(kind, whole, { span: own, addresses }));
     } else if (successes.last > endTime / 2 && log.load === undefined) rare.add(describeKind(log, kind).label);
   }
@@ -131,6 +133,17 @@ function listBusyReplicas(
     const gapMax = Math.max(...tallies.map((tally) => tally.gapMax));
     return nodes.map((replica) => ({ ...work, id: replica, replica, gapMax, isSolo: false, needsLoad: false }));
   });
+}
+
+/** If the clients have asked only one replica, that one makes all calls for their requests, and is still no leader. */
+function isOnlyOneAsked(log: SuccessLog, { cluster, latest }: Pick<RegularWork, "cluster" | "latest">): boolean {
+  const asked = [...log.asked].filter((node) => log.findCluster(node) === cluster);
+  const replicas = log.run.nodes.filter(
+    ({ id }) => log.findCluster(id) === cluster && !log.run.stack?.extras?.includes(id),
+  );
+  return (
+    replicas.length > 1 && asked.length === 1 && asked[0] === latest.node && log.findCluster(latest.peer) === cluster
+  );
 }
 
 /** Puts the work first by which a finding is best named. */

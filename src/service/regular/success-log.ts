@@ -80,6 +80,8 @@ export class SuccessLog implements TraceListener {
   readonly kinds = new Map<string, WorkKind[]>();
   /** All calls of each node, whatever their kinds and answers. */
   readonly callers = new Map<string, Tally>();
+  /** The nodes that clients have called. */
+  readonly asked = new Set<string>();
   /** The nodes whose process is down, each with the record that says so. */
   readonly down = new Map<string, StateRecord>();
   /** From the first call of a client to the last. */
@@ -185,6 +187,7 @@ export class SuccessLog implements TraceListener {
   }
 
   #onSent(call: Call): void {
+    if (this.#clients.has(call.from)) this.asked.add(call.to);
     const { from, to, request, sent } = call;
     const isClient = this.#clients.has(from);
     if (isClient) (this.load ??= { from: sent.time, to: sent.time }).to = sent.time;

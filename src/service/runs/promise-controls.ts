@@ -1,8 +1,9 @@
-// The four control runs from which the promises of a cluster are learned, as scenarios.
-import type { Controls } from "../../history/promises/learn.ts";
-import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
+// The four control runs that show what the steps of a cluster mean, as scenarios.
+import type { ControlName } from "../../history/promises/learn.ts";
+import { chooseAuditedLoads } from "../../lab/run/audited-load.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { listFirstIds } from "../../lab/scenario/nodes.ts";
+import { findAgreementTime } from "../../lab/scenario/promises-schema.ts";
 import { formatDuration } from "../../text/units.ts";
 import { createBaselineInput } from "./related-scenarios.ts";
 
@@ -10,13 +11,11 @@ import { createBaselineInput } from "./related-scenarios.ts";
 const TIMES = { auditFrom: 3, calmUntil: 11, slowUntil: 13, restartUntil: 9, restartAt: 11, stallAt: 5 } as const;
 /** Longer than a client's way to another member, and shorter than the usual timeouts between members. */
 const SLOW_LINK = "100ms";
-/** The longest time for which the final reads of any run wait. A value that expires within it must do so here too. */
-const WATCH = "5m";
 
 /** @returns `undefined` if no workload can be audited. */
-export function createControlInputs(loaded: LoadedScenario): Record<keyof Controls, ScenarioInput> | undefined {
+export function createControlInputs(loaded: LoadedScenario): Record<ControlName, ScenarioInput> | undefined {
   const { scenario } = loaded;
-  const choice = chooseAuditedLoad(scenario);
+  const choice = chooseAuditedLoads(scenario);
   if (choice.type !== "audited") return undefined;
   const {
     duration: _,
@@ -28,12 +27,15 @@ export function createControlInputs(loaded: LoadedScenario): Record<keyof Contro
   } = createBaselineInput(loaded);
   const from = scenario.workload[choice.index]?.from ?? 0;
   const at = (seconds: number): string => formatDuration(from + 1_000_000 * seconds);
+  const { within } = loaded.input.promises ?? {};
+  // The final reads of any run wait that long at most. A value that expires within that time must do so here too.
+  const watch = formatDuration(findAgreementTime(scenario.promises));
   const create = (until: number, fault?: object): ScenarioInput => ({
     ...baseline,
-    promises: {},
+    promises: within === undefined ? {} : { within },
     faults: fault === undefined ? faults : [...faults, { ...fault, since: "ready" } as FaultInput],
     workload: workload.map((entry, index) => {
-      const audit = { from: at(TIMES.auditFrom), until: at(until), ...(fault === undefined && { watch: WATCH }) };
+      const audit = { from: at(TIMES.auditFrom), until: at(until), ...(fault === undefined && { watch }) };
       return { ...entry, until: at(until), ...(index === choice.index && { audit }) };
     }),
   });
@@ -41,7 +43,7 @@ export function createControlInputs(loaded: LoadedScenario): Record<keyof Contro
   // The data lives in the clusters. A single node that clients ask is their gateway, or else has the data itself.
   const all = scenario.nodeList.groups.flatMap(listFirstIds);
   const clustered = [...scenario.nodeList.clusters.values()].flatMap((ids) => (ids.length > 1 ? ids : []));
-  const asked = choice.nodes.filter((node) => all.includes(node));
+  const asked = all.filter((node) => choice.loads.some(({ nodes }) => nodes.includes(node)));
   const isGateway = clustered.length > 0 && !asked.some((node) => clustered.includes(node));
   const members = isGateway ? all.filter((node) => clustered.includes(node)) : asked;
   const inner = isGateway ? all.filter((node) => !asked.includes(node)) : all;

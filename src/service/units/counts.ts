@@ -21,6 +21,8 @@ export interface Count extends WorkCount {
   readonly isOpen?: boolean;
   /** Of a learned count: the pattern of its effect. */
   readonly call?: string;
+  /** Of a learned count: the same count without faults, if that is above 0 and explains this one. */
+  readonly usualText?: string;
   /** True if the wait for the missing units was too costly to finish. */
   readonly isCutShort?: true;
   /** The longest time from an acknowledgement to its effect. */

@@ -1,6 +1,6 @@
 // Learns from a run without faults where each unit of work goes, and which effects come once for each id.
 //
-// Only distinctive ids count. Serial numbers, cursors and gauges run in step until the first fault, and would then look lost.
+// What most units do counts, so that a bug in that run cannot hide a flow. Only distinctive ids count. Serial numbers, cursors and gauges run in step until the first fault, and would then look lost.
 import { maskIds, type CallRequest } from "../../trace/calls/call.ts";
 import { isAnswerField, listFieldNames, readField } from "../../trace/calls/fields.ts";
 import { findId, isDistinctive, isRandom, listDistinctive } from "../../trace/calls/id-words.ts";
@@ -25,6 +25,8 @@ const SAMPLE_MAX = 200;
 /** Of a large document, only the first parts are tried. */
 const FIELDS_MAX = 40;
 const WORDS_MAX = 3;
+/** With fewer different ids, two calls for each may be the design. */
+const MOSTLY = 2 / 3;
 /** Parts that name an attempt or its sender, and not the work. */
 const OF_ATTEMPT = /fenc|attempt|trace|span|owner|nonce|signature/i;
 
@@ -39,6 +41,7 @@ export interface Flow {
   readonly to: string;
   readonly noun: string;
   readonly slowest: Micros;
+  /** The words of the requests and answers that have led to the effect. An order with `plan: free` has promised nothing. */
   readonly answers: UsualWords;
   /** The parts of its effect that are always alike apart from their ids, such as the subject of a mail. */
   readonly shape: UsualWords;
@@ -90,10 +93,10 @@ export function listDistinctUnits(starts: readonly Write[], field: string, { eff
   return new Map([...units].filter(([id]) => listDistinctive(id)[0] === id));
 }
 
-/** True if every unit is done, apart from those that the end of the run may have cut off. */
-export function areAllDone(units: readonly Unit[], endTime: Micros): boolean {
+/** The units without their effect, apart from those that the end of the run may have cut off. */
+export function listUndone(units: readonly Unit[], endTime: Micros): Unit[] {
   const dueBy = endTime - findPauseMax(findSlowest(units) ?? 0);
-  return units.every(({ ending, acknowledged }) => ending !== undefined || acknowledged.time > dueBy);
+  return units.filter(({ ending, acknowledged }) => ending === undefined && acknowledged.time <= dueBy);
 }
 
 class Learner {
@@ -106,6 +109,9 @@ class Learner {
   readonly #origins = new Map<string, Write>();
   /** By table or key: the calls that may take something out of it again. */
   readonly #takers = new Map<string, CallRequest[]>();
+
+  /** The tables and keys that a service reads, and that may so carry work to it. */
+  readonly #readPlaces = new Set<string>();
 
   constructor({ writes: log, successes }: BaselineLogs, endTime: Micros) {
     this.#log = log;
@@ -120,9 +126,11 @@ class Learner {
       for (const id of [...ids, ...answered]) this.#origins.getOrInsertComputed(id, () => write);
     }
     for (const { to, request } of successes.listKinds().flatMap(({ lastCall }) => lastCall ?? []))
-      for (const { name, place = name, mode } of request.accesses ?? [])
-        if (mode === "delete" || mode === "unknown")
-          this.#takers.getOrInsertComputed(`${findGroup(log.run, to)} ${place}`, () => []).push(request);
+      for (const { name, place = name, mode } of request.accesses ?? []) {
+        const where = `${findGroup(log.run, to)} ${place}`;
+        if (mode === "delete" || mode === "unknown") this.#takers.getOrInsertComputed(where, () => []).push(request);
+        if (mode === "read" || mode === "update") this.#readPlaces.add(where);
+      }
   }
 
   learn(): LearnedWork {
@@ -155,8 +163,7 @@ class Learner {
     if (!isFromClient && sampled.some((unit) => this.#origins.get(unit.id) !== unit.start)) return [];
     const trail = sampled.flatMap(({ id }) => this.#mentions.get(id) ?? []);
     const sites = new Set(trail.map((write) => log.nameSite(write)));
-    const answers = listUsualWords(starts, isAnswerField);
-    const from = { from: log.nameSite(start), isFromClient, id: field, noun: findNoun(start.request), answers, sites };
+    const from = { from: log.nameSite(start), isFromClient, id: field, noun: findNoun(start.request), sites };
 
     const found = [...sites].flatMap((to) => {
       const writes = this.#sites.ofServices.get(to) as [Write];
@@ -167,7 +174,11 @@ class Learner {
       const units = listDistinctUnits(starts, field, log);
       applyEffects(units, writes, { effects: log.effects });
       const done = [...units.values()].filter(({ ending }) => ending !== undefined);
-      if (done.length < UNITS_MIN || !areAllDone([...units.values()], this.#endTime)) return [];
+      if (done.length < UNITS_MIN || listUndone([...units.values()], this.#endTime).length >= done.length) return [];
+      const answers = listUsualWords(
+        done.map((unit) => unit.start as Write),
+        () => true,
+      );
       const leads = done.map(({ attempts, start: { call } }) => (attempts[0]?.call.sent.time ?? 0) - call.sent.time);
       const lead = leads.reduce((sum, time) => sum + time, 0) / leads.length;
       const shape = learnShape(done.flatMap(({ ending }) => ending?.attempt ?? []));
@@ -176,7 +187,12 @@ class Learner {
           listRequestIds(write.request).some((id) => write.call.sent.record <= (units.get(id)?.since ?? -1)) &&
           hasShape(write, shape),
       );
-      return { role, flow: { ...from, to, shape, hasEarlierCall, slowest: findSlowest(done) ?? 0 }, done, lead };
+      return {
+        role,
+        flow: { ...from, answers, to, shape, hasEarlierCall, slowest: findSlowest(done) ?? 0 },
+        done,
+        lead,
+      };
     });
     // Rows on the way to an outside call are its bookkeeping, such as a log of attempts.
     return found.some(({ role }) => role === "outside") ? found.filter(({ role }) => role === "outside") : found;
@@ -189,7 +205,7 @@ class Learner {
       .filter((write) => write.call.received && log.effects.find(write).type === "happened");
     const [first] = writes;
     if (first === undefined || !isAdding(first.request)) return undefined;
-    const fields = this.#listIdFields(writes).filter((name) => !isAnswerField(name));
+    const fields = this.#listIdFields(writes, MOSTLY).filter((name) => !isAnswerField(name));
     const readIds = (name: string): string[] => writes.flatMap((write) => listFieldIds(write, name));
     const isInherited = (name: string): boolean =>
       writes.every((write) => listFieldIds(write, name).every((id) => this.#origins.get(id) !== write));
@@ -204,16 +220,20 @@ class Learner {
     const others = new Map(trail.toReversed().map((write) => [log.nameSite(write), write]));
     others.delete(site);
     // An outbox or a table of jobs may have a unit twice, if its consumer notices that.
+    const isQueue = this.#readPlaces.has(this.#namePlace(first));
+    const isEarlier = ({ call }: Write): boolean => call.sent.record <= first.call.sent.record;
+    const passed = new Set(trail.filter(isEarlier).map((write) => this.#namePlace(write)));
+    // A consumer's upsert is such a later effect. A relay that marks its own row as sent has none.
     const isOnTheWay = (other: Write): boolean =>
       this.#findRole(other, trail) === "outside" ||
-      (isAdding(other.request) && other.call.sent.record > first.call.sent.record);
+      (!isEarlier(other) && (isAdding(other.request) || (isQueue && !passed.has(this.#namePlace(other)))));
     if (role === undefined || (role === "stored" && [...others.values()].some(isOnTheWay))) return undefined;
     const words = listUsualWords(writes, (name) => !isAnswerField(name));
     return { site, by: by.some(isBatchPath) ? by.filter(isBatchPath) : by, words };
   }
 
-  /** The parts that have another distinctive id in each of these writes. Of several with the same id, the first. */
-  #listIdFields(writes: readonly Write[]): string[] {
+  /** The parts that have another distinctive id in this share of the writes. Of several with the same id, the first. */
+  #listIdFields(writes: readonly Write[], share = 1): string[] {
     const [first] = writes;
     if (first === undefined) return [];
     const seen = new Set<string>();
@@ -221,7 +241,7 @@ class Learner {
       const [sample] = listFieldIds(first, name);
       if (sample === undefined || seen.has(sample) || isSecretName(name) || OF_ATTEMPT.test(name)) return false;
       const ids = writes.flatMap((write) => listFieldIds(write, name));
-      if (ids.length < UNITS_MIN || new Set(ids).size < ids.length) return false;
+      if (ids.length < UNITS_MIN || new Set(ids).size < share * ids.length) return false;
       seen.add(sample);
       return true;
     });
@@ -237,8 +257,8 @@ class Learner {
     }
     const { mode } = findChange(request) ?? {};
     const takers = this.#takers.get(this.#namePlace(write)) ?? [];
-    const isQueue = takers.some(({ site }) => site === undefined || site !== request.site);
-    const lasts = (request.lifetimesMs?.length ?? 0) === 0 && !isQueue;
+    const isTaken = takers.some(({ site }) => site === undefined || site !== request.site);
+    const lasts = (request.lifetimesMs?.length ?? 0) === 0 && !isTaken;
     return lasts && (mode === "insert" || mode === "update") ? "stored" : undefined;
   }
 

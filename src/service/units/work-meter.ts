@@ -18,7 +18,7 @@ import { successLog, type SuccessLog } from "../regular/success-log.ts";
 import { findPauseMax, TIMES } from "../times.ts";
 import { declaredCounts, measureCounts, nameFlow, type Count, type DeclaredCounts } from "./counts.ts";
 import { drain } from "./drain.ts";
-import { areAllDone, LEARNED_WORK, type Flow, type LearnedWork } from "./learn.ts";
+import { LEARNED_WORK, listUndone, type Flow, type LearnedWork } from "./learn.ts";
 import { LearnedCounts, type Progress } from "./learned-counts.ts";
 import type { Unit } from "./units.ts";
 import { writeLog, type WriteLog } from "./write-log.ts";
@@ -114,9 +114,9 @@ export class WorkMeter implements TraceListener {
       settled.lost = (await runs.probeLongRun(awaitUnits(waits), likely, confirm)).value ?? [];
     }
     if (![...settled.lost, ...repeated].some(needsControl)) return;
-    const { value: holds } = await runs.probeControl(testLearned(learned));
-    settled.lost = settled.lost.filter((_, i) => holds?.flows[i]);
-    settled.repeated = repeated.filter((_, i) => holds?.singles[i]);
+    const { value: usual } = await runs.probeControl(countWithoutFaults(learned));
+    settled.lost = settled.lost.flatMap((count, i) => compareWithUsual(count, usual?.lost[i]));
+    settled.repeated = repeated.flatMap((count, i) => compareWithUsual(count, usual?.repeated[i]));
   }
 
   /** The learned counts of a run that has consulted its further runs. */
@@ -234,16 +234,26 @@ function awaitUnits(waits: readonly { readonly flow: Flow; readonly length: Micr
 }
 
 /** The baseline is short. One order in twenty may be free, and so never be charged, without any fault. */
-function testLearned({ flows, singles }: LearnedWork): Probe<Record<keyof LearnedWork, boolean[]>> {
+function countWithoutFaults({ flows, singles }: LearnedWork): Probe<CountsByMetric> {
   return {
-    name: `test learned work ${JSON.stringify([flows, singles])}`,
+    name: `count learned work ${JSON.stringify([flows, singles])}`,
     views: [writeLog, faultLog],
     carryOut(run) {
       const counts = readCounts(run);
-      return Promise.resolve({
-        flows: flows.map((flow) => areAllDone(counts.follow(flow, run.now).units, run.now)),
-        singles: singles.map((single) => !hasIds(counts.countRepeated(single))),
+      const lost = flows.map((flow) => {
+        const progress = counts.follow(flow, run.now);
+        const undone = new Set(listUndone(progress.units, run.now));
+        return counts.countLost(progress, { lost: progress.missing.filter((unit) => undone.has(unit)) });
       });
+      return Promise.resolve({ lost, repeated: singles.map((single) => counts.countRepeated(single)) });
     },
   };
+}
+
+/** Damage without faults never hides damage with them. A count within four standard deviations of it proves neither. */
+function compareWithUsual(count: Count, usual: Count | undefined): Count[] {
+  if (usual === undefined) return [];
+  const expected = usual.ids.length;
+  const isExplained = expected > 0 && count.ids.length <= expected + 4 * Math.sqrt(expected);
+  return [isExplained ? { ...count, ids: [], usualText: usual.text } : count];
 }

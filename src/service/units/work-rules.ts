@@ -11,7 +11,7 @@ type Words = Pick<CheckerOptions, "title" | "headline" | "rule" | "details" | "u
 export const noLostWork = defineWorkRule("lost", {
   title: "Accepted work is done",
   headline: "Accepted work was lost",
-  rule: "If every acknowledged id reaches some call without faults, it also does with them.",
+  rule: "If most acknowledged ids reach some call without faults, all do with them.",
   details: ["The check `leads-to`, or a limit on the metric `lost`, replaces this rule."],
   unexercised: "no id goes from an acknowledged call to another call",
 });
@@ -41,7 +41,12 @@ function defineWorkRule(metric: Count["metric"], words: Words): Checker {
         const proven = damaged.filter(({ isCutShort }) => isCutShort !== true);
         const described = proven.map((count) => ({ ...meter.describe(count, endTime), headline: count.text }));
         const [first] = described.sort((a, b) => a.record - b.record);
-        if (first !== undefined) context.violated(withWorks(first, proven));
+        if (first !== undefined) return context.violated(withWorks(first, proven));
+        const usual = counts.filter(({ usualText }) => usualText !== undefined);
+        if (usual[0] !== undefined)
+          context.inconclusive(
+            `even without faults, ${usual[0].usualText ?? ""}, which would hide the same damage by a fault. ${adviseOnDenial(usual)}`,
+          );
       };
       return { on: () => undefined, end };
     },
@@ -50,11 +55,15 @@ function defineWorkRule(metric: Count["metric"], words: Words): Checker {
 
 /** Each flow is a failure of its own, so that an accepted one hides no other. */
 function withWorks(violation: Violation, counts: readonly Count[]): Violation {
-  const calls = [...new Set(counts.map(({ call }) => `{ call: ${JSON.stringify(call)}, by: none }`))];
   return {
     ...violation,
     message: [violation.message, ...counts.flatMap(({ text }) => (text === violation.headline ? [] : text))].join(". "),
-    hint: `If that is intended, as for best-effort events, add protectedCalls: [${calls.join(", ")}]`,
+    hint: adviseOnDenial(counts),
     facts: { ...violation.facts, works: counts.map(({ work }) => work).join("\n") },
   };
+}
+
+function adviseOnDenial(counts: readonly Count[]): string {
+  const calls = [...new Set(counts.map(({ call }) => `{ call: ${JSON.stringify(call)}, by: none }`))];
+  return `If that is intended, as for best-effort events, add protectedCalls: [${calls.join(", ")}]`;
 }

@@ -1,32 +1,33 @@
 // The promises in a table of incidents: which tables judge data, what their runs get for that, and the lines that say so.
 import { PROMISES, type PromiseName } from "../../history/promises/audit.ts";
+import { listUnreadSteps } from "../../history/promises/gaps.ts";
 import type { Lesson } from "../../history/promises/learn.ts";
 import type { ProbeResult } from "../../lab/checkers/other-runs.ts";
-import { chooseAuditedLoad } from "../../lab/run/audited-load.ts";
+import { chooseAuditedLoads } from "../../lab/run/audited-load.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { declarePromises, listHeldPromises } from "../../lab/scenario/promises-schema.ts";
-import { PROMISE_WORDS } from "../../results/promises.ts";
-import { runLine } from "../../results/replay-line.ts";
-import type { SearchedScenario } from "../../plans/variations.ts";
+import { declarePromises, listHeldPromises, type StatedPromises } from "../../lab/scenario/promises-schema.ts";
+import { keepsOwnData } from "../../plans/assumed-promises.ts";
 import { recheck } from "../../plans/generate-plan.ts";
-import { nameControlSeed } from "../../service/runs/control-seeds.ts";
+import type { SearchedScenario } from "../../plans/variations.ts";
+import { PROMISE_WORDS } from "../../results/promises.ts";
+import { describeExemption } from "../../service/promises/promise-rules.ts";
 import { listWords } from "../../text/words.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import { OPEN_SPAN } from "./watcher-span.ts";
 
-/** True for the table of a cluster, and for any scenario with the key `promises`. */
+/** True for the table of a cluster or of programs that keep their own data, and for any scenario with the key `promises`. */
 function wantsAudit({ template: { scenario }, survey: { cluster } }: SearchedScenario): boolean {
   const isCluster = cluster?.standing === "subject" && cluster.peers.length > 1;
-  return scenario.promises !== undefined || (isCluster && scenario.incidents !== undefined);
+  return scenario.promises !== undefined || (scenario.incidents !== undefined && (isCluster || keepsOwnData(scenario)));
 }
 
 export function isAudited(base: SearchedScenario): boolean {
-  return wantsAudit(base) && chooseAuditedLoad(base.template.scenario).type === "audited";
+  return wantsAudit(base) && chooseAuditedLoads(base.template.scenario).type === "audited";
 }
 
 /** @param open  The scenario of a timing. Its run must wait for the final reads, so it loses its `duration`. */
 export function withAudit(open: LoadedScenario, base: IncidentBase): LoadedScenario {
-  const choice = chooseAuditedLoad(open.scenario);
+  const choice = chooseAuditedLoads(open.scenario);
   if (!wantsAudit(base) || choice.type !== "audited") return open;
   const { duration: _, promises = {}, workload = [], ...input } = open.input;
   return recheck(open, {
@@ -36,34 +37,20 @@ export function withAudit(open: LoadedScenario, base: IncidentBase): LoadedScena
   });
 }
 
-export interface BrokenPromise {
-  /** In sentences, with the evidence and the next step. */
-  readonly text: string;
-  /** An update gives up a promise that is only accepted. One that is new beside older accepted results only warns until an update. */
-  readonly failsOn: "any" | "check" | "update";
-}
-
 /** What a table says about its data. Plain data. */
 export interface DataReport {
   /** Those that an update stores; absent if the table has no auditor. */
   readonly promises?: readonly PromiseName[];
+  /** Those and the accepted ones. */
+  readonly held?: readonly PromiseName[];
   readonly isUnjudged: boolean;
-  /** The promises that count, although a control run has broken them. */
-  readonly broken?: readonly BrokenPromise[];
   readonly notes: readonly string[];
 }
 
-/**
- * @param taught  Absent if the table has no auditor.
- * @param isUpgrade  True if the accepted results are older than promises.
- */
-export function describeData(
-  base: IncidentBase,
-  taught: ProbeResult<Lesson> | undefined,
-  { isUpgrade }: { readonly isUpgrade: boolean },
-): DataReport {
+/** @param taught  Absent if the table has no auditor. */
+export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | undefined): DataReport {
   const { scenario } = base.template;
-  const choice = chooseAuditedLoad(scenario);
+  const choice = chooseAuditedLoads(scenario);
   // A history has rules of its own, and the user's own checks may judge data too.
   if (!wantsAudit(base) || choice.type === "history") return { isUnjudged: false, notes: [] };
   const hasOwnChecks =
@@ -77,62 +64,58 @@ export function describeData(
   const stated = scenario.promises ?? {};
   const promises = listHeldPromises(stated, lesson.promises);
   const held = listHeldPromises(stated, [...lesson.promises, ...(base.acceptedPromises ?? [])]);
-  const lacking = PROMISES.filter((name) => !held.includes(name) && lesson.judgeable.includes(name)).map((name) => {
-    const { claim, refutation } = PROMISE_WORDS[name];
-    const isDenied = stated[name] === false || lesson.promises.includes(name);
-    return `${claim} (${isDenied ? "denied" : refutation})`;
-  });
-  const lines = [
-    `Promises: ${held.map((name) => PROMISE_WORDS[name].claim).join("; ") || "none"}.`,
-    ...(lacking.length === 0 ? [] : [`Not promised: ${lacking.join("; ")}.`]),
-  ];
+  const line = describePromises(held, { stated, lesson });
   const advice = adviseOnUnreadSteps(lesson);
-  const hasData = lesson.judgeable.includes("kept");
-  if (hasData)
-    return {
-      promises,
-      broken: held.flatMap((name) => describeBroken(name, lesson, { loaded: base.loaded, isUpgrade }) ?? []),
-      isUnjudged: false,
-      notes: [lines.join(" "), ...(advice === undefined ? [] : [`Not judged: ${advice}`])],
-    };
-  const { isUnjudged, notes } = unjudged(
-    advice ?? "No step writes. Add one, and a step that reads what it has written.",
-  );
-  return { promises, isUnjudged, notes: [lines.join(" "), ...notes] };
-}
-
-function describeBroken(
-  name: PromiseName,
-  { refutations, promises: learned }: Lesson,
-  { loaded: { scenario, source }, isUpgrade }: { readonly loaded: LoadedScenario; readonly isUpgrade: boolean },
-): BrokenPromise | undefined {
-  const { control, evidence } = refutations?.[name] ?? {};
-  if (control === undefined) return undefined;
-  let failsOn: BrokenPromise["failsOn"] = "any";
-  if (scenario.promises?.[name] !== true) {
-    if (!learned.includes(name)) failsOn = "check";
-    else if (isUpgrade) failsOn = "update";
+  if (!lesson.judgeable.includes("kept")) {
+    const { isUnjudged, notes } = unjudged(
+      advice ?? "No step writes. Add one, and a step that reads what it has written.",
+    );
+    return { promises, held, isUnjudged, notes: [line, ...notes] };
   }
-  const { claim, refutation } = PROMISE_WORDS[name];
-  const acceptance = failsOn === "check" ? "run --update" : `write promises: { ${name}: false }`;
-  const command = runLine({ ...source, path: source?.path ?? scenario.name, seed: nameControlSeed(control) });
-  const next = `If that is intended, ${acceptance}. To see its steps and variables: ${command}`;
-  return { text: `A control run breaks the promise "${claim}": ${refutation}. ${evidence} ${next}`, failsOn };
+  const leftOut = [...(advice === undefined ? [] : [advice]), ...new Set(choice.leftOut)];
+  const notes = [line, ...leftOut.map((text) => `Not judged: ${text}`), ...pointToStrongerJudge(lesson, held)];
+  return { promises, held, isUnjudged: false, notes };
 }
 
-function adviseOnUnreadSteps({ steps, registers, counters, acknowledgements }: Lesson): string | undefined {
-  const isRead = (index: number): boolean =>
-    registers.some(({ effects }) => effects[index] !== "none") ||
-    counters.some(({ addends }) => addends.some(({ step }) => step === index));
-  const unread = [...steps.entries()].filter(([index, { isWrite }]) => isWrite && !isRead(index));
-  const [first] = unread;
-  if (first === undefined) return undefined;
-  const [index, { name, readBack: read }] = first;
+function describePromises(
+  held: readonly PromiseName[],
+  { stated, lesson }: { readonly stated: StatedPromises; readonly lesson: Lesson },
+): string {
+  const lacking = PROMISES.filter((name) => !held.includes(name) && lesson.judgeable.includes(name)).map((name) => {
+    const isDenied = stated[name] === false || lesson.promises.includes(name);
+    return `${PROMISE_WORDS[name].claim} (${isDenied ? "denied" : describeExemption(name)})`;
+  });
+  const promised = `Promises: ${held.map((name) => PROMISE_WORDS[name].claim).join("; ") || "none"}.`;
+  return lacking.length === 0 ? promised : `${promised} Not judged: ${lacking.join("; ")}.`;
+}
+
+/** The auditor sees only which values are there in the end. Says what else could be wrong, and which workload sees that. */
+function pointToStrongerJudge({ steps, registers }: Lesson, held: readonly PromiseName[]): string[] {
+  if (steps.every(({ members }) => members.length < 2) && registers.every(({ cell, scope }) => cell === scope))
+    return [];
+  if (registers.some(({ cell, scope }) => cell !== scope))
+    return [
+      "Plain requests cannot judge the order of a list, or an entry that was read and then lost. For a log or a queue, the workloads log and queue do, with a client of a few lines: docs/guides/clients.md.",
+    ];
+  const isLinearizable = registers.length > 0 && held.includes("fresh");
+  return isLinearizable
+    ? [
+        "Plain requests cannot judge a value that was read and then taken back. The workload register does, also with as on these steps: docs/guides/clients.md.",
+      ]
+    : [];
+}
+
+function adviseOnUnreadSteps(lesson: Lesson): string | undefined {
+  const { steps, acknowledgements } = lesson;
+  const unread = listUnreadSteps(steps, lesson);
+  const [index] = unread;
+  const { name, readBack: read } = steps[index ?? -1] ?? {};
+  if (index === undefined) return undefined;
   if (acknowledgements[index] === undefined)
     return `${name} never succeeded for the auditor, whose {key} is k100 or higher and whose {n} has seven digits.`;
-  const names = listWords(unread.map(([, step]) => step.name));
+  const names = listWords(unread.map((step) => steps[step]?.name ?? ""));
   const advice = steps.some((step) => step.name === read)
-    ? `Put "{n}" or "{uuid}" into its body, so that a read can tell the writes apart.`
+    ? `Send "{n}" or "{uuid}" in a field that the answer repeats, so that a read can tell the writes apart.`
     : `Add a step that reads it back, such as { request: "${read}" }.`;
   return `No read shows the effect of ${names}. ${advice}`;
 }

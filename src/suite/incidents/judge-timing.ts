@@ -131,7 +131,7 @@ function withDoubt({ verdict, reason }: Judged, text: string): Judged {
 }
 
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */
-function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judged {
+export function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judged {
   const { message, headline = message, rule } = findReason(result);
   // The headline of a broken promise does not name the write.
   if (showsBug(result)) return { verdict: "failed", reason: maskSecrets(isPromiseRule(rule) ? message : headline) };
@@ -150,7 +150,7 @@ export async function judgeLoad(
   base: IncidentBase,
   signal?: AbortSignal,
 ): Promise<Judged | undefined> {
-  // A declared promise holds under any load, and a learned one has held in its controls.
+  // A promise holds under any load.
   if (result.outcome !== "violated" || findReason(result).what.every(isPromiseRule)) return undefined;
   const control = await blameClients({ written: written(), result }, base, { signal });
   if (control === undefined || !showsBug(control)) return undefined;

@@ -2,13 +2,15 @@
 import { describe, expect, it } from "vitest";
 import { PROMISES, type Audit, type Exchange } from "../../../src/history/promises/audit.ts";
 import { listBreaches } from "../../../src/history/promises/breaches.ts";
-import { learn } from "../../../src/history/promises/learn.ts";
+import { learn as learnWith } from "../../../src/history/promises/learn.ts";
 
 const members = ["n1", "n2"];
 const steps = [
-  { name: "PUT /kv/{key}", isWrite: true, scope: "round", hasKey: true, hasId: false },
-  { name: "GET /kv/{key}", isWrite: false, scope: "key", hasKey: true, hasId: false },
+  { name: "PUT /kv/{key}", isWrite: true, scope: "round", hasKey: true, hasId: false, members },
+  { name: "GET /kv/{key}", isWrite: false, scope: "key", hasKey: true, hasId: false, members },
 ] as const;
+
+const learn = (controls: Parameters<typeof learnWith>[0], usesFiles = false) => learnWith(controls, { usesFiles });
 
 type Part = Partial<Exchange>;
 
@@ -46,7 +48,7 @@ function audit(parts: Part[], restartedAt?: number): Audit {
   const exchanges = parts.map(
     (part, i) => ({ ...usual, begunAt: 10 * i, time: 10 * i + 1, record: i, ...part }) as Exchange,
   );
-  return { steps, members, exchanges, restartedAt };
+  return { steps, exchanges, restartedAt };
 }
 
 const WRITES = [put("a", "1"), put("a", "2"), put("b", "3", { node: "n2" })];
@@ -66,9 +68,14 @@ describe("the controls", () => {
     [{ slow: lagging }, "counted fresh"],
     [{ stalled: lagging }, "counted fresh"],
     [{ restart: emptied }, "counted durable"],
-  ])("teach only what has held in all of them (%#)", (controls, lacking) => {
+    [{ calm: audit([...WRITES, ...ends("a", "2", "1"), ...ends("b", undefined)]) }, "counted"],
+  ])("take away only fresh reads, and the durability of a store in memory (%#)", (controls, lacking) => {
     const { promises } = learn({ ...CONTROLS, ...controls });
     expect(PROMISES.filter((name) => !promises.includes(name)).join(" ")).toBe(lacking);
+  });
+
+  it("leave the promise of durability to members that write files", () => {
+    expect(learn({ ...CONTROLS, restart: emptied }, true).promises).toContain("durable");
   });
 
   it("tell a DELETE from the write that always comes before it", () => {
@@ -145,9 +152,9 @@ describe("an audit", () => {
 
 it("reads a list by the step that has the key, if two steps of a round send one mark", () => {
   const own = [
-    { name: "PUT /docs/draft-{n}", isWrite: true, scope: "round", hasKey: false, hasId: false },
-    { name: "PUT /docs/{key}", isWrite: true, scope: "round", hasKey: true, hasId: false },
-    { name: "GET /docs", isWrite: false, scope: "all", hasKey: false, hasId: false },
+    { name: "PUT /docs/draft-{n}", isWrite: true, scope: "round", hasKey: false, hasId: false, members },
+    { name: "PUT /docs/{key}", isWrite: true, scope: "round", hasKey: true, hasId: false, members },
+    { name: "GET /docs", isWrite: false, scope: "all", hasKey: false, hasId: false, members },
   ] as const;
   const writes = ["a1", "a2", "b3"].flatMap(([key, mark]) => [put(key!, mark!), put(key!, mark!, { step: 1 })]);
   const lists = members.map((node): Part => ({ step: 2, key: "", node, phase: "final", marks: ["2", "3"] }));
@@ -156,10 +163,10 @@ it("reads a list by the step that has the key, if two steps of a round send one 
   expect(registers).toMatchObject([{ cell: "key", effects: ["none", "sets", "none"] }]);
 });
 
-it("still knows a counter that slow links make too high, and promises only what has held", () => {
+it("still knows a counter that slow links make too high, and still promises that additions count once", () => {
   const own = [
-    { name: "POST /likes", isWrite: true, scope: "round", hasKey: false, hasId: false },
-    { name: "GET /likes", isWrite: false, scope: "all", hasKey: false, hasId: false },
+    { name: "POST /likes", isWrite: true, scope: "round", hasKey: false, hasId: false, members },
+    { name: "GET /likes", isWrite: false, scope: "all", hasKey: false, hasId: false, members },
   ] as const;
   const count = (...totals: number[]) => {
     const reads = members.map((node, i): Part => ({ step: 1, node, phase: "final", leaves: { total: totals[i]! } }));
@@ -168,6 +175,6 @@ it("still knows a counter that slow links make too high, and promises only what 
   const right = count(2, 2);
   const lesson = learn({ calm: right, slow: count(3, 4), stalled: right, restart: right });
   expect(lesson.judgeable).toContain("counted");
-  expect(lesson.promises).toEqual(["kept", "durable", "fresh"]);
+  expect(lesson.promises).toEqual(["agree", "kept", "counted", "durable", "fresh"]);
   expect(listBreaches(count(3, 3), lesson, ["counted"]).map(({ promise }) => promise)).toEqual(["counted"]);
 });

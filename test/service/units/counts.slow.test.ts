@@ -1,4 +1,5 @@
 // The metrics `lost`, `repeated` and `delay` of a scenario without checks.
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
@@ -38,11 +39,25 @@ describe("learned counts", () => {
     expect(result.metrics?.["delay"]?.value).toBeGreaterThan(3_500e6);
   });
 
-  it("drop what the same run without faults refutes", async () => {
+  it("are inconclusive if the same run without faults has as much damage, until a line denies that flow", async () => {
     const [load] = createShop("").workload!;
     const more = { workload: [{ ...load, until: "30s" }], explore: { baseline: "8s" } };
-    expect((await runShop("free-orders", more)).counts.lost).toBeUndefined();
+    const { result } = await runShop("free-orders", more);
+    const { reason = "" } = result.verdicts.find(({ checker }) => checker === "no-lost-work")!;
+    expect(result.exitCode).toBe(3);
+    expect(reason).toMatch(/^even without faults, \d of 60 accepted orders never reached pay POST \/charges/);
+    const denial = parse(/protectedCalls: .*/.exec(reason)![0]) as object;
+    expect((await runShop("free-orders", { ...more, ...denial })).result.exitCode).toBe(0);
     expect((await runShop("retries", more)).counts.lost).toBe(0);
+  });
+
+  it("never pass a shop that fails, if a second bug drops or doubles some orders without a fault", async () => {
+    const first = fc.constantFrom(["forgets", ERRORS] as const, ["no-key", NO_ANSWER] as const);
+    const second = fc.tuple(fc.constantFrom("drops", "doubles"), fc.integer({ min: 3, max: 12 }));
+    const property = fc.asyncProperty(first, second, async ([mode, fault], bug) => {
+      expect((await runShop([mode, ...bug].join(" "), { faults: [fault] })).result.exitCode).not.toBe(0);
+    });
+    await fc.assert(property, { numRuns: 12 });
   });
 
   it("leave out an exempted call", async () => {

@@ -60,6 +60,11 @@ setInterval(() => unpaid.forEach((order) => charge(order).then((isPaid) => isPai
 createServer(async (request, response) => {
   const id = randomUUID();
   count++;
-  const answer = { id, ...(await modes[process.argv[2]](id, await text(request))) };
+  const [mode, bug, nth] = process.argv.slice(2);
+  const body = await text(request);
+  // A second bug hits every nth order, also without a fault.
+  const times = count % Number(nth) === 0 ? { drops: 0, doubles: 2 }[bug] : 1;
+  if (times === 2) modes[mode](id, body);
+  const answer = { id, ...(times > 0 && (await modes[mode](id, body))) };
   response.writeHead(202).end(JSON.stringify(answer));
 }).listen(80);

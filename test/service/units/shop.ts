@@ -17,7 +17,7 @@ export function createShop(mode: string, more: object = {}): ScenarioInput {
       },
       { name: "store", program: "redis" },
       { name: "mail", program: "smtp-stub" },
-      { name: "shop", run: join(import.meta.dirname, "shop.cjs"), args: [mode] },
+      { name: "shop", run: join(import.meta.dirname, "shop.cjs"), args: mode.split(" ") },
     ],
     workload: [
       {

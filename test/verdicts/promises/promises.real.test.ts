@@ -47,7 +47,7 @@ describe("the table of a cluster without a leader", () => {
     const text = open().run({ only: ["*"], steps: [...KEYS, ...COUNTERS] }, 0);
     expect(text).toContain("s: 14 survived");
     expect(text).toContain(
-      "Promises: members agree in the end; acknowledged writes stay; additions count once; data survives a restart. Not promised: reads are fresh",
+      "Promises: members agree in the end; acknowledged writes stay; additions count once; data survives a restart. Not judged: reads are fresh",
     );
     expect(text).not.toMatch(/leader|failover|Checked only|not counted/);
   });
@@ -102,7 +102,7 @@ describe("the table of a cluster without a leader", () => {
   });
 
   it("does not take a store for fresh that waits for its copies only briefly", () => {
-    expect(open().run({ env: { MODE: "best-effort" } }, 0)).toContain("Not promised: reads are fresh");
+    expect(open().run({ env: { MODE: "best-effort" } }, 0)).toContain("Not judged: reads are fresh");
   });
 });
 
@@ -120,7 +120,7 @@ describe("a promise", () => {
     const single = (promises: object) => ({ more: { incidents: undefined, faults, promises } });
     folder.run(single({}), 0);
     expect(folder.run(single({ fresh: true }), 1)).toContain("reads-are-fresh failed");
-    expect(folder.run(single({ counted: true }), 3)).toContain("no read shows a sum of the writes");
+    expect(folder.run(single({ counted: true }), 3)).toContain("no read shows a sum or a list of the writes");
   });
 
   it("of fresh reads is broken by a copy that lags for 20 ms, and kept by a store that waits for it", () => {
@@ -141,29 +141,17 @@ describe("a promise", () => {
     expect(folder.run({ only, env: { MODE: "sync", BUG: "never-loads" } }, 1)).toContain("data-survives-restart");
   });
 
-  it("fails the table if only a control run breaks it, and an update gives up an accepted one", () => {
+  it("that only a control run breaks is a row, which its seed repeats and an update accepts", () => {
     const folder = open();
     const only = ["a member of n is paused"];
     const forgetful = { only, env: { BUG: "never-loads" } };
-    const evidence = /a promise is broken[^]*"data survives a restart".* although n\d acknowledged/;
-    expect(folder.run({ ...forgetful, more: { promises: { durable: true } } }, 1)).toMatch(evidence);
-    folder.run({ only }, 0, "run s.yaml --update");
-    expect(folder.run(forgetful, 1, "run s.yaml --output-file.junit=junit.xml")).toMatch(evidence);
-    expect(folder.read("junit.xml")).toMatch(/<failure[^>]*A control run breaks/);
+    const row = /✗ control run with a restart of all members +failed +control\.restart\n.* although n\d acknowledged (PUT \S+)/;
+    const [, write] = row.exec(folder.run(forgetful, 1, "run s.yaml --output-file.junit=junit.xml"))!;
+    expect(folder.read("junit.xml")).toMatch(/control run with a restart[^>]*>\s*<failure/);
+    expect(folder.run(forgetful, 1, "run s.yaml --seed control.restart")).toContain(write);
     folder.run(forgetful, 0, "run s.yaml --update");
     folder.run(forgetful, 0);
-  });
-
-  it("of durable data is broken by a restart that leaves holes, in a run that its seed repeats", () => {
-    const folder = open();
-    const options = { steps: KEYS.slice(0, 2), only: ["a member of n is paused"], env: { BUG: "loads-with-holes" } };
-    const [, evidence, command] = /loses data\. (.*?\.) In the end.*faultline (run .*)/.exec(folder.run(options, 1))!;
-    expect(command).toBe("run s.yaml --seed control.restart");
-    const repeated = folder.run(options, 1, command);
-    expect(repeated).toContain("data-survives-restart failed");
-    expect(repeated).not.toContain("To check more");
-    expect(repeated).toContain(/acknowledged (PUT \S+ with \d+)/.exec(evidence!)![1]);
-    expect(folder.run({ ...options, env: { BUG: "loads-only-old" } }, 0)).toContain("Not promised: data survives");
+    expect(folder.run({ only }, 0)).toMatch(/control run with a restart of all members +survived +better/);
   });
 
   it("only warns beside the accepted results of 0.12.0, like a new row", () => {
@@ -181,7 +169,7 @@ describe("a promise", () => {
         .replace(rows, ""),
     );
     expect(folder.run({ more, env: { BUG: "no-repair" } }, 0)).toContain("so this only warns");
-    expect(folder.run({ more, env: { BUG: "loads-with-holes" } }, 0)).toContain("A control run breaks the promise");
+    expect(folder.run({ more, env: { BUG: "loads-with-holes" } }, 0)).toContain("control run with a restart");
   });
 
   it("is judged by explore too", () => {

@@ -1,5 +1,6 @@
 // Reads the audit of a run from its records. `history/promises/audit.ts` says what that is.
 import type { Audit, Exchange } from "../../../history/promises/audit.ts";
+import { prepareAudit } from "../../../history/promises/pages.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
@@ -16,7 +17,7 @@ export interface ExchangeFields extends Omit<Exchange, "begunAt" | "time" | "rec
   readonly after?: number | undefined;
 }
 
-export interface AuditEnd extends Pick<Audit, "steps" | "members"> {
+export interface AuditEnd extends Pick<Audit, "steps"> {
   /** False if the run's `duration` has ended the final reads while something was still wrong. */
   readonly isSettled: boolean;
 }
@@ -66,11 +67,11 @@ export class AuditLog implements TraceListener {
     if (fields.after !== undefined) this.#ofAuditor.push(exchange);
   }
 
-  /** @returns `undefined` unless the auditor has finished its final reads. */
-  read(): Audit | undefined {
-    if (this.#end?.isSettled !== true) return undefined;
-    const { steps, members } = this.#end;
-    return { steps, members, exchanges: this.#exchanges, restartedAt: this.#restartedAt };
+  /** @param usualSteps  For a run that has ended before its auditor did. @returns `undefined` if the steps are unknown. */
+  read(usualSteps?: Audit["steps"]): Audit | undefined {
+    const { steps = usualSteps, isSettled = false } = this.#end ?? {};
+    if (steps === undefined) return undefined;
+    return prepareAudit({ steps, exchanges: this.#exchanges, restartedAt: this.#restartedAt, isCutShort: !isSettled });
   }
 }
 

@@ -2,6 +2,7 @@
 //
 // No record says that a program has made its last write. But a write shows as a value that no node has had before, while a node that
 // catches up only takes a value that another one has. So each new value starts the time limit again, unless that has already passed.
+import { hasUnreadPart, SHAPE_FIELD } from "../../../data/state-data.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { familyOf } from "../../../trace/state-table.ts";
@@ -72,7 +73,7 @@ export class NodesConverge implements CheckerFold {
     if (nodes.length < 2)
       return context.notApplicable(`fewer than two nodes with "${this.#state}" were running at the end`);
     context.judged();
-    if (difference === undefined) return;
+    if (difference === undefined) return this.#doubtUnread(written);
     const deadline = findDeadline();
     if (deadline <= endTime)
       return context.violated(this.#describe(difference, { nodes: difference.holders, deadline }));
@@ -83,6 +84,16 @@ export class NodesConverge implements CheckerFold {
         : `A value changed at ${formatSeconds(quietSince)}. End the writes at least ${limit} before the run does`;
     context.inconclusive(
       `the run ended at ${formatSeconds(endTime)}, while ${describeValues(difference, difference.holders)}. ${advice}`,
+    );
+  }
+
+  /** Values that could not be read all look alike. */
+  #doubtUnread(written: readonly StateRecord[]): void {
+    const lasts = new Map(written.map((record) => [`${record.node} ${record.key}`, record]));
+    const unread = lasts.values().find(({ value, fields }) => hasUnreadPart(value, fields[SHAPE_FIELD]));
+    if (unread === undefined) return;
+    this.#context.inconclusive(
+      `${unread.key} of ${unread.node} could not be read whole, so the nodes cannot be compared. It is too large or too deep, or has a Proxy or an object of a package. Observe the plain data below it, or name that package with the key package`,
     );
   }
 

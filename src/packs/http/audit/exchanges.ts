@@ -1,55 +1,34 @@
 // Turns a request of a workload's steps, with its answer, into an exchange of the audit.
 import { toCanonicalText } from "../../../data/exact-json.ts";
 import { byCodeUnit, type Plain } from "../../../data/plain.ts";
-import type { AuditedStep, Leaves, Scope } from "../../../history/promises/audit.ts";
+import type { Leaves } from "../../../history/promises/audit.ts";
 import { readNumber } from "../../../history/promises/counters.ts";
 import { EXCHANGE_POINT, type ExchangeFields } from "../../../lab/checkers/history/audit-log.ts";
 import { crc32 } from "../../../ports/crc32.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
 import type { Content } from "../content.ts";
-import { isList, isObject, listPlaceholders } from "../values.ts";
-import { isReadRequest } from "../workload/operations.ts";
+import { isList, isObject } from "../values.ts";
+import { isReadStep } from "../workload/operations.ts";
 import { describeRequest } from "../workload/request.ts";
-import { findStepsForKeys, listKeptNames } from "../workload/step-names.ts";
 import type { Exchange as Sent, StepRunner } from "../workload/step-runner.ts";
 import type { Step } from "../workload/steps.ts";
 
-/** The auditor's values of `{n}` begin here, beyond those of the clients and the probers. */
-export const FIRST_NUMBER = 7_000_000;
-/** A UUID, a value of `{n}`, or a key of the auditor. */
-const MARK = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<!\d)7\d{6}(?!\d)|k\d{3,}(?!\d)/g;
 /** A longer text is stored as its start and a checksum. */
 const TEXT_MAX = 80;
-
-export function findMarks(text: string): string[] {
-  return text.match(MARK) ?? [];
-}
-
-export function describeSteps(steps: readonly Step[], setup: readonly Step[]): AuditedStep[] {
-  const keyNames = ["key", ...listKeptNames([...findStepsForKeys(setup)])];
-  const roundNames = ["n", "uuid", ...listKeptNames(steps)];
-  return steps.map((step) => {
-    const { keep = {}, ...sent } = step;
-    const isWrite = !isReadRequest(step.request);
-    // A header of a read, such as an id for tracing, selects no data.
-    const used = listPlaceholders(isWrite ? (sent as Plain) : step.request);
-    const uses = (names: readonly string[]): boolean => names.some((name) => used.includes(name));
-    const scope: Scope = uses(roundNames) ? "round" : uses(keyNames) ? "key" : "all";
-    const ids = ["uuid", ...Object.keys(keep).filter((name) => listPlaceholders(keep[name]).includes("uuid"))];
-    const readBack = step.request.replace(/^\S+/, "GET");
-    return {
-      name: step.request,
-      isWrite,
-      ...(isWrite && { readBack }),
-      scope,
-      hasKey: uses(keyNames),
-      hasId: uses(ids),
-    };
-  });
-}
+/** Stands for an error in the body of an answer. */
+const FAILED_STATUS = 500;
 
 /** What only the sender of a request knows. */
-export type Origin = Pick<ExchangeFields, "step" | "round" | "key" | "phase" | "marks" | "after">;
+export type Origin = Pick<ExchangeFields, "step" | "round" | "key" | "phase" | "marks" | "after"> &
+  Partial<Pick<ExchangeFields, "resent" | "repeats" | "entries" | "isPage" | "status">>;
+
+/** The error in an answer with the status 200, as JSON-RPC and GraphQL give it, without the values that it quotes. */
+export function findError(answer: Content | undefined): string | undefined {
+  const { json = null, status = 0 } = answer ?? {};
+  const error = isObject(json) && status < 300 ? (json["error"] ?? json["errors"]) : undefined;
+  const isError = Boolean(error) && !(isList(error) && error.length === 0);
+  return isError ? JSON.stringify(error).replace(/[\w-]*\d[\w-]*/g, "*") : undefined;
+}
 
 /** Writes an exchange into the records of the run. @returns `undefined` for a write that reached no server. */
 export function recordExchange({ observer }: NodeEnv, origin: Origin, sent: Sent): ExchangeFields | undefined {
@@ -65,7 +44,7 @@ export function recordExchange({ observer }: NodeEnv, origin: Origin, sent: Sent
     ...origin,
     request: describeRequest(request),
     node: result.node ?? request.url.hostname,
-    status: answer?.status ?? 0,
+    status: origin.status ?? (findError(answer) === undefined ? (answer?.status ?? 0) : FAILED_STATUS),
     attempts,
     tookMs,
     leaves: answer === undefined ? {} : readLeaves(answer),
@@ -102,11 +81,25 @@ function shorten(text: string): string {
   return text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX)}… #${crc32(text).toString(16)}`;
 }
 
-/** Has a client of the load record its writes. They change the counters and the lists that the auditor reads. */
-export function recordWrites(env: NodeEnv, runner: StepRunner, steps: readonly Step[]): void {
+/**
+ * Has a client of the load record its writes. They change the counters and the lists that the auditor reads.
+ *
+ * @param first  The index of its first step among those of all audited workloads.
+ */
+export function recordWrites(
+  env: NodeEnv,
+  runner: StepRunner,
+  { steps, first }: { readonly steps: readonly Step[]; readonly first: number },
+): void {
+  const audited = steps.filter(isAudited);
   runner.onExchange = (step, names, exchange) => {
-    const index = steps.indexOf(step);
-    if (index < 0 || isReadRequest(step.request)) return;
-    recordExchange(env, { step: index, round: 0, key: names.get("key") as string, phase: "load", marks: [] }, exchange);
+    const index = audited.indexOf(step);
+    if (index < 0 || isReadStep(step)) return;
+    const key = names.get("key") as string;
+    recordExchange(env, { step: first + index, round: 0, key, phase: "load", marks: [] }, exchange);
   };
+}
+
+export function isAudited({ audit }: Pick<Step, "audit">): boolean {
+  return audit !== false;
 }

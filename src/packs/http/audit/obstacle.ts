@@ -1,14 +1,15 @@
 // Whether an auditor can send the steps of a workload.
-import { isReadRequest } from "../workload/operations.ts";
-import { splitRequest, type RoundStep, type WrittenStep } from "../workload/steps.ts";
+import type { AuditedStep } from "../../../history/promises/audit.ts";
+import { toStep } from "../workload/sql-step.ts";
+import type { RoundStep, WrittenStep } from "../workload/steps.ts";
+import { describeSteps } from "./audited-steps.ts";
+import { isAudited } from "./exchanges.ts";
 
-/** @returns a sentence with the reason against it, and with what to change. */
-export function findAuditObstacle(fields: Readonly<Record<string, unknown>>): string | undefined {
+/** @returns its steps, or a sentence with the reason against an auditor, and with what to change. */
+export function listAuditedSteps(fields: Readonly<Record<string, unknown>>): Omit<AuditedStep, "members">[] | string {
   const steps = (fields["steps"] ?? []) as readonly RoundStep[];
-  const requests = steps.flatMap((step) => (step as WrittenStep).request ?? []);
-  if (requests.length < steps.length || (fields["collide"] ?? fields["rounds"]) !== undefined)
+  if (steps.some((step) => !("request" in step)) || (fields["collide"] ?? fields["rounds"]) !== undefined)
     return "The workload has sql, overlap, interrupt, collide or rounds. Add a workload with plain requests at a rate.";
-  if (requests.some(isReadRequest)) return undefined;
-  const { url } = splitRequest(requests[0] ?? "");
-  return `No step reads. Add one that shows what was written, such as { request: "GET ${url}" }.`;
+  const setup = (fields["setup"] ?? []) as readonly WrittenStep[];
+  return describeSteps((steps as readonly WrittenStep[]).map(toStep).filter(isAudited), setup.map(toStep));
 }

@@ -60,7 +60,7 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProg
   const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
   runner.clients = config.clients;
   runner.seeksLeader = config.isProbed === true;
-  if (config.isAudited === true) recordWrites(env, runner, steps);
+  if (config.firstAuditedStep !== undefined) recordWrites(env, runner, { steps, first: config.firstAuditedStep });
   const name = crc32(toCanonicalText([target, fields as unknown as Plain])).toString(16);
   const createVerdicts = (steps: readonly Step[], suffix = ""): StepVerdicts =>
     new StepVerdicts(env, {

@@ -24,7 +24,7 @@ import { findRegisterProblem } from "./register-steps.ts";
 import { httpCollisions } from "./collisions.ts";
 import { withPatience } from "./patience.ts";
 import { findComparedStep } from "../../../lab/scenario/list-rules.ts";
-import { findAuditObstacle } from "../audit/obstacle.ts";
+import { listAuditedSteps } from "../audit/obstacle.ts";
 import { canAbandon } from "./abandoner.ts";
 
 const client: Program<HttpClientConfig> = {
@@ -88,7 +88,7 @@ export const httpWorkload: Workload = {
   rounds: { timer: ROUND_TIMER, count: ({ steps }) => (steps as unknown[]).length },
   readReply,
   asksNodes: "with-probes",
-  findAuditObstacle,
+  listAuditedSteps,
   // A history, a race and a replay choose their own requests.
   canSendLaterSteps: ({ steps, collide, keepGoing, generator }) =>
     Array.isArray(steps) &&

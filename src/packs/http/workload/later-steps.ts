@@ -2,7 +2,7 @@
 import type { Plain } from "../../../data/plain.ts";
 import { isPath } from "../content.ts";
 import { listPlaceholders } from "../values.ts";
-import { isReadRequest } from "./operations.ts";
+import { isReadStep } from "./operations.ts";
 import type { StepContext } from "./step-runner.ts";
 import type { Step } from "./steps.ts";
 
@@ -29,7 +29,7 @@ export class LaterSteps {
     if (!needsValue && step.until === undefined) return { ...context, followsFailure: true };
     for (const name of Object.keys(step.keep ?? {})) this.#missing.add(name);
     const names = this.#lastGoodNames;
-    const mayRead = names !== undefined && step.until === undefined && isReadRequest(step.request);
+    const mayRead = names !== undefined && step.until === undefined && isReadStep(step);
     return mayRead ? { ...context, names: new Map(names), followsFailure: true } : undefined;
   }
 

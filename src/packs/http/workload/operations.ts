@@ -85,9 +85,10 @@ export const readReply: NonNullable<Workload["readReply"]> = (outcome, value) =>
     readonly request?: string;
     readonly status?: number;
     readonly followsFailure?: true;
+    readonly isRead?: true;
   };
   const { request: step = "", status, followsFailure = false } = facts;
-  const named = { step, isRead: isReadRequest(step) };
+  const named = { step, isRead: facts.isRead ?? isReadRequest(step) };
   if (status === undefined) return { ...named, grade: outcome === "ok" ? "served" : "unanswered", text: "no answer" };
   if (status >= 500) return { ...named, grade: "error", text: String(status) };
   return {
@@ -100,6 +101,13 @@ export const readReply: NonNullable<Workload["readReply"]> = (outcome, value) =>
 /** @param request  As a step writes it, such as `GET /orders`. */
 export function isReadRequest(request: string): boolean {
   return /^(GET|HEAD|OPTIONS) /.test(request);
+}
+
+/** True if a step changes no data: by its key `reads`, its method, or as a query of GraphQL. */
+export function isReadStep({ request, reads, as, json = null }: Step): boolean {
+  const query = isObject(json) ? json["query"] : undefined;
+  const isQuery = typeof query === "string" && /^\s*(query\b|\{)/.test(query);
+  return reads ?? (isReadRequest(request) || as?.read !== undefined || isQuery);
 }
 
 export function describeMissingPath(answer: Content, path: string): string {

@@ -2,7 +2,7 @@
 import type { Plain } from "../../../data/plain.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
 import { listPlaceholders, toText } from "../values.ts";
-import { isReadRequest } from "./operations.ts";
+import { isReadStep } from "./operations.ts";
 import type { KeptNames } from "./session.ts";
 import type { StepEnd } from "./step-runner.ts";
 import type { Step } from "./steps.ts";
@@ -19,10 +19,10 @@ export class RegisterAdvice {
   constructor(env: NodeEnv, steps: readonly Step[]) {
     const uses = (step: Step, name: string): boolean => listPlaceholders(step as Plain).includes(name);
     const ofKeys = steps.some(({ as }) => as !== undefined) ? [] : steps.filter((step) => uses(step, "key"));
-    const [write, ...otherWrites] = ofKeys.filter(({ request }) => !isReadRequest(request));
+    const [write, ...otherWrites] = ofKeys.filter((step) => !isReadStep(step));
     this.#env = env;
     this.#write = write !== undefined && otherWrites.length === 0 && sendsBareNumber(write) ? write : undefined;
-    this.#read = this.#write && ofKeys.find(({ request }) => isReadRequest(request));
+    this.#read = this.#write && ofKeys.find(isReadStep);
   }
 
   onEnd(step: Step, end: StepEnd, names: KeptNames): void {

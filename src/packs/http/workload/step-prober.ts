@@ -4,7 +4,7 @@ import type { ClientConfig, ProberConfig } from "../../../lab/pack/workload.ts";
 import type { NodeEnv, RunningProgram } from "../../../ports/node.ts";
 import { Prober, type ProbeConnection } from "../../workloads/client/prober.ts";
 import { recordWrites } from "../audit/exchanges.ts";
-import { isReadRequest } from "./operations.ts";
+import { isReadStep } from "./operations.ts";
 import { formatKey, Prepared, type KeptNames } from "./session.ts";
 import { toStep } from "./sql-step.ts";
 import { findStepsForKeys } from "./step-names.ts";
@@ -32,8 +32,8 @@ export function startStepProber(env: NodeEnv, config: ProberSettings): RunningPr
   }
 
   const steps = fields.steps.map((step): Step => ({ ...toStep(step), retries: 0, timeout: TIMEOUT }));
-  const isWrite = ({ as, request, sql }: Step): boolean =>
-    as === undefined ? sql === undefined && !isReadRequest(request) : as.write !== undefined;
+  const isWrite = (step: Step): boolean =>
+    step.as === undefined ? step.sql === undefined && !isReadStep(step) : step.as.write !== undefined;
   const round = steps.slice(0, Math.max(1, steps.findLastIndex(isWrite) + 1));
   const readBack = steps.filter(({ as }) => as?.read !== undefined).slice(0, 1);
   // In a history, a probe would overwrite the evidence of a lost write. A new key would lack what `setup` has created for the others.
@@ -46,7 +46,7 @@ export function startStepProber(env: NodeEnv, config: ProberSettings): RunningPr
   const connect = (): ProbeConnection<KeptNames> => {
     const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
     runner.stayAt(node);
-    if (config.isAudited === true) recordWrites(env, runner, steps);
+    if (config.firstAuditedStep !== undefined) recordWrites(env, runner, { steps, first: config.firstAuditedStep });
     const send = async (some: readonly Step[], names: KeptNames): Promise<boolean> => {
       for (const step of some) {
         const end = await new Promise<string>((resolve) =>

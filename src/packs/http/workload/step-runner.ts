@@ -5,7 +5,15 @@ import type { Message } from "../../../ports/transport.ts";
 import type { Plain } from "../../../data/plain.ts";
 import { isPath, type Content } from "../content.ts";
 import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../values.ts";
-import { createCall, describeMissingPath, isSuccess, markAsRetry, OperationJudge } from "./operations.ts";
+import {
+  createCall,
+  describeMissingPath,
+  isReadRequest,
+  isReadStep,
+  isSuccess,
+  markAsRetry,
+  OperationJudge,
+} from "./operations.ts";
 import { parseMilliseconds, describeResult, fillRequest, Requester, type FilledRequest } from "./request.ts";
 import type { KeptNames, Users } from "./session.ts";
 import { fillStatement, parseDatabaseUrl } from "./sql-step.ts";
@@ -110,6 +118,7 @@ export class StepRunner {
             ...end,
             ...asked,
             ...(step.until !== undefined && attempts > 1 && { waitedMs: clock.monotonic() - startedAtMs }),
+            ...(isReadStep(step) && !isReadRequest(step.request) && { isRead: true }),
             ...(context.followsFailure && { followsFailure: true }),
           };
           if ((asked !== false || (this.seeksLeader && result.node !== undefined)) && outcome !== "ok")

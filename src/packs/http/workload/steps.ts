@@ -123,6 +123,16 @@ const stepSchema = z.strictObject(
       .describe(
         "Values to remember for the rest of the round, by name: a path in the response, or a value that is drawn before the request.",
       ),
+    reads: z
+      .boolean()
+      .optional()
+      .describe(
+        "True if the request only reads, as a POST of JSON-RPC may. Default: for a GET, and a query of GraphQL.",
+      ),
+    audit: z
+      .boolean()
+      .optional()
+      .describe("False leaves the step out of [the audit of data](promises.md), as for a list that hides old entries."),
     as: historySchema
       .optional()
       .describe("Marks the request as a read or a write of a key, so that the rules about consistency check it."),

@@ -1,7 +1,7 @@
 // The meaning of what a program publishes on Faultline's channels of `node:diagnostics_channel`, in a simulated or a live process.
 import { inspect } from "node:util";
 import { isObject } from "../../../data/read-safely.ts";
-import { DATA_ENTRIES_MAX, encodeData, SHAPE_FIELD } from "../../../data/state-data.ts";
+import { HASHED_ENTRIES_MAX, encodeData, SHAPE_FIELD } from "../../../data/state-data.ts";
 import { EVENT_CHANNEL, INSTANCE_CHANNEL, type InstanceRequest } from "../../../ports/events.ts";
 import type { Observer } from "../../../ports/observer.ts";
 import type { Fields } from "../../../ports/transport.ts";
@@ -54,7 +54,7 @@ export class PublishedEvents {
     else if (typeof point === "string") observer.point(point, kept);
     else if (channel !== EVENT_CHANNEL && isObject(value)) {
       const data = encodeData(value);
-      if (data === undefined) this.#report(channel, message, `data with at most ${DATA_ENTRIES_MAX} entries`);
+      if (data === undefined) this.#report(channel, message, `data with at most ${HASHED_ENTRIES_MAX} entries`);
       else observer.state(state as string, data.text, { ...kept, [SHAPE_FIELD]: data.shape });
     }
   }

@@ -31,7 +31,7 @@ const CLOCKS = ["performance.now", "Date.now"] as const;
 type ClockName = (typeof CLOCKS)[number];
 const FUNCTIONS = [...CLOCKS, "Math.min", "Math.max"];
 const METHODS = ["get", "has", "includes"];
-const OPERATORS = "! - + * / < <= > >= == != === !== && || ??".split(" ");
+const OPERATORS = "! - + * / % < <= > >= == != === !== && || ??".split(" ");
 const ALLOWED = `variables, fields, literals, ${OPERATORS.join(" ")} ?:, and calls of ${[...FUNCTIONS, ...METHODS].join(", ")}`;
 
 const COMPARISONS: Readonly<Record<string, (a: number, b: number) => boolean>> = {
@@ -189,6 +189,8 @@ class Evaluator {
     const [x = NaN, y = NaN] = [a, b].map(Number);
     if (operator === "+") return { value: x + y, slope: slopeOfA + slopeOfB };
     if (operator === "-") return { value: x - y, slope: slopeOfA - slopeOfB };
+    // The moments at which a remainder of a clock begins again are not computed.
+    if (operator === "%") return { value: x % y, slope: slopeOfA };
     return operator === "*"
       ? { value: x * y, slope: slopeOfA * y + slopeOfB * x }
       : { value: x / y, slope: slopeOfA / y };

@@ -1,6 +1,6 @@
 // Turns the entries of `observe` with `variable` or `expression` into states.
 import { findKind, forEachEntry, isObject } from "../../../../data/read-safely.ts";
-import { encodeData, NO_VALUE, SHAPE_FIELD } from "../../../../data/state-data.ts";
+import { encodeData, NO_VALUE, SHAPE_FIELD, UNREAD } from "../../../../data/state-data.ts";
 import type { MachineService, ServiceDefinition } from "../../../../ports/machine.ts";
 import type { ProcessTimer } from "../../../../ports/scheduler.ts";
 import type { Timers } from "../../../../ports/timers.ts";
@@ -13,7 +13,6 @@ import type { Roots } from "./roots.ts";
 const LOADING_MS_MAX = 1_000;
 /** A crossing that lies further ahead is checked again then. */
 const WAIT_MS_MAX = 86_400_000;
-const TOO_LARGE = "too large";
 
 /** The timers of the machine, which go on while the process is paused, and do not keep it alive. */
 const MACHINE_TIMERS: ServiceDefinition<MachineService & { readonly timers: Timers }> = {
@@ -97,11 +96,14 @@ export class NamedStates {
   #format(value: unknown): { readonly text: string; readonly shape: string } {
     if (!isObject(value)) {
       const isPlain = ["string", "number", "boolean", "bigint"].includes(typeof value);
-      return { text: isPlain ? String(value) : value === undefined || value === null ? NO_VALUE : "set", shape: "" };
+      return {
+        text: isPlain ? String(value) : value === undefined || value === null ? NO_VALUE : UNREAD.closed,
+        shape: "",
+      };
     }
-    const data = encodeData(value, this.#roots.readInstance) ?? { text: TOO_LARGE, shape: "" };
+    const data = encodeData(value, this.#roots.readInstance) ?? { text: UNREAD.large, shape: "" };
     // A socket or a timer only says that the variable is not empty.
-    return data.text === '"{…}"' ? { text: "set", shape: "" } : data;
+    return data.text === '"{…}"' ? { text: UNREAD.closed, shape: "" } : data;
   }
 
   #createReader(source: NamedVariable): () => Evaluation {
