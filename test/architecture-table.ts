@@ -201,7 +201,10 @@ export const FOLDERS: readonly Folder[] = [
   { path: "lab/secrets", mayImport: [PORTS, ...TRACE, RESULTS, LOADER, "lab/scenario"] },
   { path: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, ...TRACE, RESULTS, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types, and the lookup of the names in a scenario.
-  { path: "lab/pack", mayImport: [PORTS, ...TRACE, RESULTS, "history", "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
+  {
+    path: "lab/pack",
+    mayImport: [PORTS, ...TRACE, RESULTS, "history", "sim", "sim/faults", "lab/scenario", "lab/checkers"],
+  },
   // The only folder of the engine that reads the list of packs.
   {
     path: "catalog",

@@ -1,5 +1,6 @@
-// Measures the scale of time for a scenario's storms. One run cuts all members off from each other, so that every failure detector
-// fires, and notes when a member first does something new. No leader is assumed, and the clients' own timeouts play no part.
+// Measures the scale of time for a scenario's storms. One run cuts one member off, which leaves the others a quorum to act with. It
+// then cuts all off from each other, so that every failure detector fires, and notes when a member first does something new.
+// No leader is assumed, and the clients' own timeouts play no part.
 import type { Steering } from "../lab/run/extension.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
@@ -17,6 +18,8 @@ const SECOND: Micros = 1_000_000;
 const CALM: Micros = 3 * SECOND;
 /** Redis Sentinel waits for 30 s, and a Kafka consumer's session is 45 s. */
 const CUT: Micros = 48 * SECOND;
+/** The first cut, of one member. A session that is longer still ends in the second one. */
+const FIRST_CUT: Micros = 24 * SECOND;
 /** What comes sooner after the cut was under way before it. */
 const REACTION_MIN: Micros = 100_000;
 /** For a system that shows neither a reaction nor a timer. */
@@ -65,7 +68,8 @@ async function listReactions(loaded: LoadedScenario, { window, nodes }: Survey):
     faults.observe(({ type, from, to, kind, operation }) => {
       if (!members.includes(from) || !members.includes(to)) return;
       const step = `${from} ${maskNumbers(type === "print" ? operation : kind)}`;
-      const elapsed = cluster.kernel.now - cutAt;
+      const sinceFirst = cluster.kernel.now - cutAt;
+      const elapsed = sinceFirst < FIRST_CUT ? sinceFirst : sinceFirst - FIRST_CUT;
       // What is new after the cut follows from the healing.
       if (!seen.has(step) && elapsed >= REACTION_MIN && elapsed < CUT) reactions.push(elapsed);
       seen.add(step);
@@ -73,7 +77,7 @@ async function listReactions(loaded: LoadedScenario, { window, nodes }: Survey):
   };
   const extensions = [() => ({ addsFaults: true, connect })];
   await startRun(probe, { ...ONE_SIMULATION, purpose: "reaction probe", seed: SURVEY_SEED, strict: false, extensions });
-  return reactions;
+  return reactions.sort((a, b) => a - b);
 }
 
 /** Its clients stop soon after the cut, since the members' reactions need no load. */
@@ -84,15 +88,20 @@ function createProbe(
   const { input, scenario } = withoutPlan(withoutWrittenFaults(loaded));
   const rest = Object.fromEntries(Object.entries(input).filter(([key]) => !KEYS_OF_THE_END.includes(key)));
   const groups = members.map((id) => [id]);
-  const cut = { kind: "partition", shape: "split", groups, at: formatDuration(cutAt), optional: true };
+  const [allAt, healedAt] = [cutAt + FIRST_CUT, cutAt + FIRST_CUT + CUT].map(formatDuration);
+  const cut = { kind: "partition", shape: "split", until: healedAt, optional: true };
+  const cuts = [
+    { ...cut, id: "one", groups: [members.slice(0, -1), members.slice(-1)], at: formatDuration(cutAt) },
+    { ...cut, id: "all", groups, at: allAt },
+  ];
   const workload = input.workload?.map((entry) =>
     entry.run === undefined ? { ...entry, until: formatDuration(CALM + SECOND) } : entry,
   );
   const probe = {
     ...rest,
     ...(workload && { workload }),
-    faults: [...listStartOrder(input), { ...cut, until: formatDuration(cutAt + CUT) }],
-    duration: formatDuration(cutAt + CUT + SECOND),
+    faults: [...listStartOrder(input), ...cuts],
+    duration: formatDuration(cutAt + FIRST_CUT + CUT + SECOND),
   } as ScenarioInput;
   return checkScenario(probe, scenario.catalog).loaded;
 }

@@ -48,13 +48,7 @@ export { listAccessedIds } from "../trace/calls/use.ts";
 export type { ReactionEvidence, ReactionStep } from "../results/why/reaction-evidence.ts";
 export { isProber } from "../lab/checkers/facts.ts";
 export { needsWritableSystem } from "../lab/checkers/history/writes.ts";
-export {
-  type AuditedStep,
-  type Exchange,
-  type Leaves,
-  nameSubject,
-  PROMISES,
-} from "../history/promises/audit.ts";
+export { type AuditedStep, type Exchange, type Leaves, nameSubject, PROMISES } from "../history/promises/audit.ts";
 export { type Breach, listBreaches, listReadsOf } from "../history/promises/breaches.ts";
 export { readNumber } from "../history/promises/counters.ts";
 export { prepareAudit } from "../history/promises/pages.ts";

@@ -14,7 +14,7 @@ import { incidentArbitrary } from "./incidents.ts";
 import { pick } from "./pick.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
 import { BUILT_IN_SCALE, MS } from "./storm/scale.ts";
-import { drawStorm, openFastCheck, type Storm, findBudget } from "./storm/storm.ts";
+import { drawStorm, openFastCheck, type Branch, type Storm, findBudget } from "./storm/storm.ts";
 import { drawVariations } from "./variation.ts";
 import { withSettledDisks } from "./variations.ts";
 import { addValidFaults } from "./generate-plan.ts";
@@ -29,6 +29,7 @@ export interface PlanOptions {
   readonly survey?: Survey | undefined;
   /** The clients go on for as long as the storm needs, even if the scenario states their end. */
   readonly prolongsLoad?: boolean;
+  readonly branch?: Branch | undefined;
 }
 
 /**
@@ -40,10 +41,10 @@ export interface PlanOptions {
 export function drawPlan(template: LoadedScenario, seed: string, options: PlanOptions = {}): LoadedScenario {
   const varied = drawVariations(template, seed);
   const { scenario, input } = varied;
-  const { survey } = options;
+  const { survey, branch } = options;
   const budget = options.budget ?? findBudget(scenario, survey);
   const { from, to } = findWindow(varied, options);
-  const storm = drawStorm(scenario, { seed, survey, scale: survey?.scale ?? BUILT_IN_SCALE, from, to, budget });
+  const storm = drawStorm(scenario, { seed, survey, scale: survey?.scale ?? BUILT_IN_SCALE, from, to, budget, branch });
   const isStack = survey !== undefined && isServiceStack(scenario, survey);
   const drafts = [
     ...addIncidents(scenario, storm, { seed, from, budget }).flatMap((fault) => fault.drafts),

@@ -38,6 +38,9 @@ import { listWords, shortSeconds } from "../text/words.ts";
 const NO_INCIDENTS =
   "No built-in incident fits: no node is a service that makes or gets calls, and no members of a group talk to each other. For a command that serves clients, set service: true. Or list your own incidents under incidents.add.";
 
+/** A bug that needs two faults shows in about one storm of twenty. Fewer timings than the default ask for a quick answer. */
+const STORMS_FOR_A_TIMING = 3;
+
 export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly rows: readonly PlannedRow[];
   readonly renames: readonly (readonly [string, string])[];
@@ -176,7 +179,8 @@ async function withScale(loaded: LoadedScenario, survey: Survey): Promise<Survey
   const base = findIncidentBase(loaded, survey);
   const lacksFailover = !hasSeenFailover(base.survey);
   const needsScale = chooseIncidents(base).some(
-    ({ isStorm, takesTurns, obstacle }) => (isStorm || (takesTurns && lacksFailover)) && obstacle === undefined,
+    ({ isStorm, takesTurns, leader, obstacle }) =>
+      (isStorm || ((takesTurns ?? leader) && lacksFailover)) && obstacle === undefined,
   );
   if (!needsScale || !hasProjectNodes(loaded.scenario)) return survey;
   const scaled = await measureScale(base.template, base.survey);
@@ -186,7 +190,9 @@ async function withScale(loaded: LoadedScenario, survey: Survey): Promise<Survey
 function planRow(incident: Incident, { loaded, template }: IncidentBase, accepted: Accepted): PlannedRow {
   const { timings = DEFAULT_TIMINGS } = readIncidentChoice(loaded.scenario);
   const { name, target, length, describe, obstacle, isUnused, own, timingsMax = timings } = incident;
-  const count = isUnused === true ? 1 : Math.min(timings, timingsMax);
+  const usual =
+    incident.isStorm && timings >= DEFAULT_TIMINGS ? STORMS_FOR_A_TIMING * timings : Math.min(timings, timingsMax);
+  const count = isUnused === true ? 1 : usual;
   // One timing shows only the shortest length, so its costs could not stand for a range.
   const lengthMax =
     count > 1 || incident.isStorm === true || accepted.get(name)?.lengthMax !== undefined

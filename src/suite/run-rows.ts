@@ -161,7 +161,10 @@ export interface RunRowsOptions {
   readonly explain?: (row: RowRun) => Promise<void>;
 }
 
-/** The first timing of every row comes first, since most failures show there. Timelines come next, and then the other timings. */
+/**
+ * All storms come first, since each is new. Then comes the first timing of every other row, where most of their failures show. Timelines
+ * come next, and then the other timings.
+ */
 export async function runRows(rows: readonly RowRun[], { workers, onTiming, explain }: RunRowsOptions): Promise<void> {
   const fresh = rows.filter((row) => !row.isDone);
   const ended: RowRun[] = [];
@@ -175,8 +178,9 @@ export async function runRows(rows: readonly RowRun[], { workers, onTiming, expl
       await explain?.(unexplained);
       return true;
     }
-    const isFirstTiming = fresh.length > 0;
-    const row = fresh.shift() ?? begun.shift();
+    const storms = begun.findIndex(({ planned }) => planned.isStorm);
+    const isFirstTiming = storms < 0 && fresh.length > 0;
+    const row = storms < 0 ? (fresh.shift() ?? begun.shift()) : begun.splice(storms, 1)[0];
     if (row === undefined || !(await row.runNext())) return false;
     if (onTiming?.(row) === false) isOver = true;
     if (row.isDone) ended.push(row);

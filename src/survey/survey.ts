@@ -104,6 +104,8 @@ export interface ClusterSurvey {
   readonly evidence?: LeaderEvidence;
   /** The time that the others took to replace a leader that was cut off; absent if they did not. */
   readonly failover?: Micros;
+  /** Set if `failover` is only the first reaction to a cut, after which no other node took a write. */
+  readonly isFailoverGuessed?: true;
   /** True if the others then acknowledged writes. */
   readonly survivesCut?: boolean;
 }
@@ -210,7 +212,8 @@ export function findLeaderEvidence({ cluster }: Survey): LeaderEvidence | undefi
 
 /** True if the cluster has one leader, and has replaced it. Otherwise the node that was cut off may have led nothing. */
 export function hasSeenFailover(survey: Survey): boolean {
-  return survey.cluster?.failover !== undefined && findLeaderEvidence(survey) !== undefined;
+  const { failover, isFailoverGuessed = false } = survey.cluster ?? {};
+  return failover !== undefined && !isFailoverGuessed && findLeaderEvidence(survey) !== undefined;
 }
 
 /** True if every member of the cluster has taken writes, and nothing shows a leader. */

@@ -5,6 +5,7 @@ import { runRows } from "../../src/suite/run-rows.ts";
 function createRows(counts: Record<string, number>, log: string[]) {
   const rows = Object.entries(counts).map(([name, count]) => ({
     name,
+    planned: { isStorm: name === "storm" },
     outcomes: [] as object[],
     get isDone() {
       return this.outcomes.length === count;
@@ -23,6 +24,12 @@ it("runs the first timing of every row, then explains the rows that have ended, 
   const { rows, explain } = createRows({ a: 3, b: 1, c: 2 }, log);
   await runRows(rows, { workers: 1, explain });
   expect(log).toEqual(["a1", "b1", "c1", "explain b", "a2", "a3", "explain a", "c2", "explain c"]);
+});
+
+it("runs all storms before any other row", async () => {
+  const log: string[] = [];
+  await runRows(createRows({ storm: 3, a: 1 }, log).rows, { workers: 1 });
+  expect(log).toEqual(["storm1", "storm2", "storm3", "a1"]);
 });
 
 it("starts no further timing when it is told to stop", async () => {

@@ -25,7 +25,7 @@ export async function learnFromControls(
   for (const [name, input] of Object.entries(inputs) as [ControlName, ScenarioInput][]) {
     const seed = nameControlSeed(name);
     const watch = new ControlWatch();
-    await runControl(input, { seed, hooks: watch });
+    await runControl(input, { seed, hooks: { views: [auditLog], connect: watch.connect } });
     const audit = watch.readAudit();
     if (audit === undefined || audit.isCutShort === true)
       return { problem: `a control run did not get to the end of its final reads. To see it, use --seed ${seed}` };
@@ -41,8 +41,7 @@ export async function learnFromControls(
  * Takes the audit of a control, and sees whether the programs write their data to files: a file has a written value, or
  * files are synced as often as writes come, in any encoding. A log of requests has only their keys, and a term is synced only rarely.
  */
-class ControlWatch implements RunHooks {
-  readonly views = [auditLog];
+class ControlWatch {
   readonly #syncs: Micros[] = [];
   #log: AuditLog | undefined;
   #files: Buffer[] = [];

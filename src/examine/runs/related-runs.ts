@@ -94,7 +94,7 @@ export class RelatedRuns implements OtherRuns {
     return this.#cache.get(LESSONS, JSON.stringify(inputs.calm), () => learnFromControls(inputs, this.#runControl));
   }
 
-  readonly #runControl: RunControl = async (input, { seed, hooks: { views = [], connect } }) => {
+  readonly #runControl: RunControl = async (input, { seed, hooks }) => {
     const { loaded, signal } = this.#run;
     const control = loadBaseline(loaded, input);
     if (control === undefined) return;
@@ -103,7 +103,7 @@ export class RelatedRuns implements OtherRuns {
       seed,
       analysis: analyseService({ isBaseline: true }),
       strict: false,
-      extensions: [() => ({ views, ...(connect && { connect }), changeRule: withoutSubject })],
+      extensions: [() => ({ ...hooks, changeRule: withoutSubject })],
       ...(signal && { signal }),
     });
   };

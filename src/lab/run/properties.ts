@@ -68,9 +68,9 @@ export class PropertyWatch implements RunHooks {
   }
 }
 
-function toProperty({ kind, name, stack, wasTrue, isBroken }: AssertionSite): Property {
+function toProperty({ kind, name, stack, trueAt, isBroken }: AssertionSite): Property {
   const line = findCallerLine(stack);
-  const isReached = wasTrue || (kind !== "sometimes" && kind !== "rarely");
+  const isReached = trueAt !== undefined || (kind !== "sometimes" && kind !== "rarely");
   const origin =
     line === undefined || isDependencyLine(line)
       ? { isForeign: true as const }

@@ -25,6 +25,7 @@ import type { Micros } from "../../trace/record.ts";
 import { fitsBudget, type Budget, resolveBudget, countVoters } from "../budget.ts";
 import { drawing, findGeneratedKind } from "../generated-kinds.ts";
 import { pick } from "../pick.ts";
+import { drawFaultPoint, drawStep, MOMENT_KINDS } from "./moments.ts";
 import { drawPace, drawSpread, findStormLength, MS } from "./scale.ts";
 import { Victims } from "./victims.ts";
 
@@ -39,8 +40,6 @@ const MAIN_KINDS: Readonly<Record<string, { readonly onPpm: number; readonly wei
 const FURTHER_KINDS = 2.5;
 
 const CHANCES_PPM = {
-  /** A fault is too short for any reaction, as a restart by a supervisor is. */
-  brief: 300_000,
   /** A fault outlasts the slowest reaction, if the storm has room for that. */
   long: 150_000,
   /** A calm follows a fault, in which the system can make progress. */
@@ -54,8 +53,20 @@ const CHANCES_PPM = {
   atPoint: 500_000,
 } as const;
 
-/** The kinds that take effect between two statements. */
-const POINT_KINDS = ["kill", "crash", "pause"];
+/**
+ * Each storm on a project's programs draws one of each, as it draws its kinds. They are the chances that a fault is too short for any
+ * reaction, as a restart by a supervisor is; that it waits for a step of its victim; and that it hits the victim of the fault before it.
+ */
+const STYLES_PPM = {
+  brief: [300_000, 300_000, 850_000],
+  atStep: [0, 500_000, 1_000_000],
+  sameVictim: [0, 300_000, 600_000],
+};
+type Style = Record<keyof typeof STYLES_PPM, number>;
+/** Faultline's own programs have fault points, and faults that aim at their roles. */
+const BUILT_IN_STYLE: Style = { brief: 300_000, atStep: 0, sameVictim: 0 };
+/** The longest time that a fault may wait for its moment without getting shorter. */
+const MOMENT_WAIT: Micros = 500 * MS;
 /** One call of `rarely` in so many is true. */
 const RARITIES = [1, 4, 20, 100];
 
@@ -72,6 +83,14 @@ export interface StormOptions {
   /** The time by which all its faults have ended. Without it, the storm chooses its length. */
   readonly to: Micros | undefined;
   readonly budget: Budget | undefined;
+  /** Keeps the faults that begin by the time `at`, and draws the later ones anew. */
+  readonly branch?: Branch | undefined;
+}
+
+export interface Branch {
+  readonly at: Micros;
+  /** Each gives other faults. */
+  readonly number: number;
 }
 
 export interface Storm {
@@ -111,7 +130,8 @@ class StormDraw {
   readonly #options: StormOptions;
   readonly #victims: Victims;
   readonly #rng: Rng;
-  readonly #random: RngStream;
+  readonly #style: Style;
+  #random: RngStream;
   readonly #effects: fc.Random;
   readonly #pace: Micros;
   /** The fault points and the rare paths that are on. */
@@ -130,6 +150,12 @@ class StormDraw {
     this.#random = this.#rng.open("storm/faults");
     this.#effects = openFastCheck(options.seed, "storm/effects");
     this.#pace = drawPace(this.#rng.open("storm/pace"), options.scale);
+    const style = this.#rng.open("storm/style");
+    const { brief, atStep, sameVictim } = STYLES_PPM;
+    this.#style =
+      options.survey === undefined
+        ? BUILT_IN_STYLE
+        : { brief: pick(style, brief), atStep: pick(style, atStep), sameVictim: pick(style, sameVictim) };
     // A stream for each, so that a new point leaves the choice of the others as it is.
     const isOn = ({ kind, name }: MarkedPoint): boolean =>
       this.#rng.open(`storm/${kind}/${name}`).chance(CHANCES_PPM.point);
@@ -165,12 +191,21 @@ class StormDraw {
 
   /** Draws a density, and fills the window with faults and calms. */
   #fill(kinds: readonly GeneratedKind[], window: readonly [Micros, Micros]): void {
-    const random = this.#random;
     const [from, to] = window;
     const pace = this.#pace;
-    const gap = Math.min(drawSpread(random, pace / 4, 1.5 * pace), (to - from) / 4);
-    const atOnceMax = this.#mayOverlap ? random.integer(2, 4) : 1;
-    for (let at = from; at < to; at += random.integer(1, Math.ceil((2 * gap) / MS)) * MS) {
+    // Brief faults leave room for more of them.
+    const crowding = this.#style.brief > 500_000 ? 3 : 1;
+    const gap = Math.min(drawSpread(this.#random, pace / 4, 1.5 * pace) / crowding, (to - from) / 4);
+    const atOnceMax = this.#mayOverlap ? this.#random.integer(2, 4) : 1;
+    let { branch } = this.#options;
+    for (let at = from; at < to; at += this.#random.integer(1, Math.ceil((2 * gap) / MS)) * MS) {
+      if (branch !== undefined && at > branch.at) {
+        this.#random = this.#rng.open(`storm/branch/${branch.number}`);
+        // The rare state may be brief, so the next fault does not wait for its turn.
+        at = Math.max(from, Math.ceil(branch.at / MS) * MS) + drawSpread(this.#random, MS, gap);
+        branch = undefined;
+      }
+      const random = this.#random;
       if (this.#faults.filter(({ cost }) => cost.to > at).length >= atOnceMax) continue;
       this.#add(pick(random, kinds), { at, window });
       if (random.chance(CHANCES_PPM.calm))
@@ -191,7 +226,7 @@ class StormDraw {
     const random = this.#random;
     const pace = this.#pace;
     const { slowest } = this.#options.scale;
-    if (random.chance(CHANCES_PPM.brief)) return drawSpread(random, pace / 64, pace);
+    if (random.chance(this.#style.brief)) return drawSpread(random, pace / 64, pace);
     const hasRoom = 4 * slowest <= to - from;
     if (hasRoom && random.chance(CHANCES_PPM.long)) return drawSpread(random, 1.2 * slowest, 2 * slowest);
     return drawSpread(random, 0.75 * pace, 4 * pace);
@@ -205,11 +240,14 @@ class StormDraw {
     const stopsProcess = family === "processes";
     const isFree = (node: string): boolean => !stopsProcess || (this.#busyUntil.get(node) ?? -1) < at;
     const drawn = this.#scaleClock(kind.effect(drawing).generate(this.#effects, undefined).value, family);
-    const aim = this.#victims.aim(kind, { drawn, random: this.#random, isFree });
+    const isSame = this.#rng.stream("storm/same-victim").chance(this.#style.sameVictim);
+    const aim = this.#victims.aim(kind, { drawn, random: this.#random, isFree, isSame });
+    const moment = aim && this.#drawMoment(kind, aim.victims);
+    const wait = moment === undefined ? 0 : MOMENT_WAIT;
     const [, healing] = window;
     const to = kind.isMoment
       ? at + (kind.lasts?.(drawn, nodeList.memberIds.length) ?? 0)
-      : Math.min(healing, at + this.#drawLength(window));
+      : Math.min(healing, at + wait + this.#drawLength(window));
     if (aim === undefined || !aim.victims.every(isFree) || to > healing || at < this.#quietUntil) return;
 
     // What only the memory of the members holds survives the end of one of them, and only while the others are well.
@@ -227,30 +265,23 @@ class StormDraw {
     };
     if (budget !== undefined && !fitsBudget([...this.#faults.map((fault) => fault.cost), cost], budget)) return;
     // A moment, not a length: a fault that has to wait for a leader must not reach into the part that heals.
-    const start = this.#drawPoint(kind, { victims: aim.victims, at }) ?? formatDuration(at);
+    const start = moment === undefined ? formatDuration(at) : { ...moment, since: formatDuration(at) };
     const times = { at: start, ...(!kind.isMoment && { until: formatDuration(to) }) };
     this.#faults.push({ drafts: [{ kind: kind.kind, ...aim.effect, ...times, optional: true }], cost });
     if (stopsProcess) for (const node of aim.victims) this.#busyUntil.set(node, to);
     if (isAlone) this.#quietUntil = to + scale.slowest;
   }
 
-  /** Lets a fault wait until its first victim is at a fault point. The fault still ends at its time, and may so never begin. */
-  #drawPoint(
-    { kind }: GeneratedKind,
-    { victims: [node], at }: { victims: readonly string[]; at: Micros },
-  ): Plain | undefined {
-    if (node === undefined || !POINT_KINDS.includes(kind) || !this.#scenario.nodeList.memberIds.includes(node))
-      return undefined;
-    // The peer of a node that has reached a point may reach it after a failover.
-    const { cluster } = this.#options.survey ?? {};
-    const alike = cluster?.peers.includes(node) === true ? cluster.peers : [node];
-    const points = this.#points.filter(
-      (point) =>
-        point.kind === "faultPoint" && (point.nodes.length === 0 || point.nodes.some((id) => alike.includes(id))),
-    );
-    const random = this.#rng.stream("storm/points");
-    if (points.length === 0 || !random.chance(CHANCES_PPM.atPoint)) return undefined;
-    return { before: `${node} point ${pick(random, points).name}`, since: formatDuration(at) };
+  /** Lets a fault wait until its first victim is at a fault point or a step. The fault still ends at its time, and may so never begin. */
+  #drawMoment({ kind }: GeneratedKind, [node]: readonly string[]): Readonly<Record<string, Plain>> | undefined {
+    const { survey } = this.#options;
+    if (survey === undefined || node === undefined || !MOMENT_KINDS.includes(kind)) return undefined;
+    if (!this.#scenario.nodeList.memberIds.includes(node)) return undefined;
+    const random = this.#rng.stream("storm/moments");
+    const point = random.chance(CHANCES_PPM.atPoint)
+      ? drawFaultPoint(random, { survey, node, points: this.#points })
+      : undefined;
+    return point ?? (random.chance(this.#style.atStep) ? drawStep(random, { survey, node }) : undefined);
   }
 
   #drawRarePaths(from: Micros, to: Micros): Draft[] {

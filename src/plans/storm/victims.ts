@@ -43,6 +43,7 @@ export class Victims {
   readonly #scenario: Scenario;
   readonly #survey: Survey | undefined;
   readonly #byKind = new Map<GeneratedKind, readonly string[]>();
+  #lastVictim = "";
 
   /**
    * @param survey  Absent for Faultline's own programs.
@@ -76,11 +77,17 @@ export class Victims {
    * Gives a drawn effect its nodes.
    *
    * @param isFree  False for a node whose process another fault has stopped.
+   * @param isSame  True prefers the last victim, since many bugs need two faults at one node.
    * @returns `undefined` if no node is left for it.
    */
   aim(
     kind: GeneratedKind,
-    { drawn, random, isFree }: { drawn: Effect; random: RngStream; isFree: (node: string) => boolean },
+    {
+      drawn,
+      random,
+      isFree,
+      isSame,
+    }: { drawn: Effect; random: RngStream; isFree: (node: string) => boolean; isSame: boolean },
   ): Aim | undefined {
     const { plan, nodeList, catalog } = this.#scenario;
     if (catalog.faultKinds.find(kind.kind)?.program !== undefined) return { effect: drawn, victims: [] };
@@ -97,7 +104,9 @@ export class Victims {
     }
     const free = permitted.filter(isFree);
     if (free.length === 0) return undefined;
-    const victim = pick(random, free);
+    const other = pick(random, free);
+    const victim = isSame && free.includes(this.#lastVictim) ? this.#lastVictim : other;
+    this.#lastVictim = victim;
     const some = [victim, ...free.filter((node) => node !== victim && random.chance(CHANCES_PPM.member))];
     if (kind.kind === "partition") return { effect: this.#drawCut(random, some), victims: [] };
     const isEnd = kind.kind === "kill" || kind.kind === "crash";

@@ -121,6 +121,15 @@ export function isUnguessedStorm(run: number): boolean {
   return run > UNGUESSED_STORMS.opening && (hashText(`storm/${run}`)[0] >>> 0) % UNGUESSED_STORMS.of === 0;
 }
 
+/** The further runs of a storm that has reached a `sometimes` first. */
+export const STORM_BRANCHES = 4;
+
+/** @returns the seed of the storm before this one; `undefined` for the first storm, and for a seed that is no number. */
+export function findEarlierStorm(seed: string): string | undefined {
+  const earlier = Number(seed) - 2;
+  return earlier > RUNS_BEFORE_STORMS ? String(earlier) : undefined;
+}
+
 /** The runs of the nemesis: the first `opening` seeds, and then `runs` of every `of`. The search at sites has the others. */
 export interface NemesisShare {
   readonly opening: number;

@@ -33,7 +33,8 @@ export interface AssertionSite {
   readonly stack: string;
   /** The nodes that have called it. */
   readonly nodes: Set<string>;
-  wasTrue: boolean;
+  /** When its condition first held. */
+  trueAt: Micros | undefined;
   isBroken: boolean;
 }
 
@@ -82,7 +83,7 @@ export class AssertionLog {
     const site = this.#findSite(call, name);
     if (kind === "rarely") call.isTrue = [...this.rareChoices].some((choose) => choose(node, name));
     site.nodes.add(node);
-    site.wasTrue ||= call.isTrue;
+    if (call.isTrue) site.trueAt ??= this.#trace.time;
     if (kind === "faultPoint") this.onFaultPoint?.(caller, name);
     else if (kind === "agree") {
       const value = toComparable(call.value);
@@ -104,7 +105,7 @@ export class AssertionLog {
       name: shape,
       stack: captureStack(callee),
       nodes: new Set(),
-      wasTrue: false,
+      trueAt: undefined,
       isBroken: false,
     }));
     if (this.#recent.size < SITES_MAX) this.#recent.set(name, site);

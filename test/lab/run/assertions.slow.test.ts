@@ -8,6 +8,8 @@ import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { simulate } from "../../../src/integrations/tests/simulate.ts";
 import { agree } from "../../../src/components/assertions/assertions.ts";
 import { readAccount } from "../../../src/results/account.ts";
+import { isUnguessedStorm } from "../../../src/search/strategies/shares.ts";
+import { sweepScenario } from "../../../src/search/sweep/sweep.ts";
 import type { SuiteResult } from "../../../src/suite/suite.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
@@ -211,6 +213,35 @@ describe("a table", () => {
     const { stdout, code } = await faultline("run listed.yaml --workers 1");
     expect(stdout).toContain(`No run reaches "the count is negative" any more.`);
     expect(code).toBe(0);
+  });
+});
+
+describe("a search", () => {
+  /** Only a second kill soon after a restart breaks it. */
+  async function countFailedStorms(file: string, mark: string) {
+    const lines = [
+      `${IMPORT} import fs from "node:fs";`,
+      `always(!fs.existsSync("recovering"), "a recovery is never cut short");`,
+      `if (fs.existsSync("data")) { fs.writeFileSync("recovering", ""); ${mark}; setTimeout(() => fs.rmSync("recovering"), 150); }`,
+      `fs.writeFileSync("data", ""); setInterval(() => {}, 1_000);`,
+    ];
+    folder.write(file, lines.join("\n"));
+    const text = `nodes: [{ name: s, run: ./${file}, count: 2 }]\nduration: 20s\nexplore: { without: [power-loss] }\n`;
+    const [loaded] = await loadFile(join(folder.path, folder.write(`${file}.yaml`, text)));
+    const seeds = Array.from({ length: 140 }, (_, run) => run).filter(isUnguessedStorm);
+    let failed = 0;
+    await sweepScenario(loaded!, {
+      seeds: seeds.join(),
+      plans: "search",
+      onRun: ({ exitCode }) => (failed += exitCode),
+    });
+    return failed;
+  }
+
+  it("goes on from the moment at which a storm has reached a sometimes, and so finds what comes after it", async () => {
+    const guided = await countFailedStorms("guided.mjs", `sometimes(true, "it recovers")`);
+    const blind = await countFailedStorms("blind.mjs", "");
+    expect(guided).toBeGreaterThan(blind);
   });
 });
 

@@ -145,7 +145,8 @@ describe("a promise", () => {
     const folder = open();
     const only = ["a member of n is paused"];
     const forgetful = { only, env: { BUG: "never-loads" } };
-    const row = /✗ control run with a restart of all members +failed +control\.restart\n.* although n\d acknowledged (PUT \S+)/;
+    const row =
+      /✗ control run with a restart of all members +failed +control\.restart\n.* although n\d acknowledged (PUT \S+)/;
     const [, write] = row.exec(folder.run(forgetful, 1, "run s.yaml --output-file.junit=junit.xml"))!;
     expect(folder.read("junit.xml")).toMatch(/control run with a restart[^>]*>\s*<failure/);
     expect(folder.run(forgetful, 1, "run s.yaml --seed control.restart")).toContain(write);

@@ -219,7 +219,7 @@ function joinPages(pages: readonly Sent[]): Sent {
   const entries = pages.flatMap(({ result: { answer } }) => findLongestList(answer as Content));
   const bytes = Buffer.from(JSON.stringify(entries)).toString("latin1");
   const answer = new Content({ status: 200, headers: [["content-type", "application/json"]] }, bytes);
-  return { ...first, result: { ...first.result, answer } as Sent["result"] };
+  return { ...first, result: { ...first.result, answer } };
 }
 
 function listAskedMarks({ request }: Sent): string[] {

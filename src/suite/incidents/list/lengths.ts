@@ -109,6 +109,7 @@ export function outlastFailover(survey: Survey): Micros {
     ? []
     : [
         Math.min(LIMITS.timerMax, FAILOVERS * (scale?.quickest ?? 0)),
+        cluster?.isFailoverGuessed === true ? Math.min(LIMITS.timerMax, scale?.slowest ?? 0) : 0,
         ...timeouts.filter((timeout) => timeout <= LIMITS.timerMax),
       ];
   return offBeat(outlast(Math.max(LIMITS.failoverMin, FAILOVERS * (cluster?.failover ?? 0), ...reactions)));
