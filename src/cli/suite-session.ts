@@ -1,5 +1,7 @@
 // What `faultline run` gives to its suites while their rows run: workers, a status line, and the handling of signals.
-import { existsSync } from "node:fs";
+import { accessSync, constants, existsSync } from "node:fs";
+import { dirname } from "node:path";
+import { ScenarioError } from "../lab/scenario/problems.ts";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { isOnBase } from "../suite/blame/repository.ts";
 import { availableParallelism } from "node:os";
@@ -72,6 +74,7 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
       };
       // A change that deletes the accepted results would otherwise be compared with nothing.
       const path = findAcceptedPath(loaded);
+      if (isUpdate && path !== undefined) requireWritable(path);
       const isDeleted = base !== undefined && path !== undefined && !existsSync(path) && isOnBase(path, base.ref);
       return { doJob, output, isUpdate, requiresAccepted: requiresAccepted || isDeleted, requiresCoverage, isQuick };
     },
@@ -158,4 +161,21 @@ function describeJob(rows: readonly RowRun[]): string {
   const { planned, progress } = rows.find((row) => row.progress !== undefined) ?? {};
   if (planned === undefined || progress === undefined) return "";
   return `  ${planned.name}: ${describeSimulation(progress)}`;
+}
+
+/** A table can take minutes, so a file that cannot be written is refused before it. */
+function requireWritable(path: string): void {
+  try {
+    accessSync(dirname(path), constants.W_OK);
+  } catch (error) {
+    const message = `The accepted results cannot be written to their folder (${(error as NodeJS.ErrnoException).code ?? "?"}).`;
+    const problem = {
+      code: "REPORTS",
+      file: "--update",
+      message,
+      expected: "a folder that may be written",
+      got: JSON.stringify(path),
+    };
+    throw new ScenarioError(problem, { cause: error });
+  }
 }

@@ -6,7 +6,7 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { AccountStep, ConflictMark, EventMark, Mark, MessageMark } from "../../results/cluster-explanation.ts";
 import { withSignalName } from "../../trace/crash.ts";
 import { fitLine } from "../../trace/log-lines.ts";
-import { truncateWords } from "../../trace/decoder.ts";
+import { truncate, truncateWords } from "../../trace/decoder.ts";
 import { readServer } from "../../topology/leadership.ts";
 import type { Plain } from "../../data/plain.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
@@ -185,7 +185,7 @@ function describeEvent(record: TraceRecord, run: ClusterRun): string {
       if (isProcessRecord(record)) return describeProcess(record);
       if (record.key === "fence" && record.value === "open" && Number(record.fields["epoch"]) > 0)
         return `opens its fence in epoch ${formatEpoch(record.fields["epoch"])}`;
-      return record.key === "role" ? `becomes ${record.value}` : `reports ${record.key}: ${record.value}`;
+      return record.key === "role" ? `becomes ${record.value}` : `reports ${record.key}: ${truncate(record.value)}`;
     case "point":
       return maskSecrets(describePointEvent(record, findRunCatalog(run.result).packs));
     case "sent":

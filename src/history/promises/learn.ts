@@ -93,9 +93,10 @@ export function learn(
     durable: hasData,
     fresh: hasData,
   };
+  const keepsAll = listLastReads(restart).flat().some(isAnswered) && countAllLosses(toEvidence(restart)) === 0;
   const isByDesign: Partial<Record<PromiseName, boolean>> = {
     // Data that a restart has kept was on some disk, also if that belongs to a database.
-    durable: usesFiles || countAllLosses(toEvidence(restart)) === 0 || showsEarlierWrite(restart),
+    durable: usesFiles || keepsAll || showsEarlierWrite(restart),
     fresh: ![...runs, toEvidence(stalled)].some(isStale),
   };
   const judgeable = PROMISES.filter((name) => hasEvidence[name]);

@@ -108,9 +108,31 @@ export class ObserveWatch implements TraceListener, RunHooks {
     return {
       ...findings,
       unproven: [...findings.unproven, ...describe(true)],
-      warnings: this.#missedLine === undefined ? findings.warnings : [...findings.warnings, this.#missedLine],
+      warnings: [
+        ...findings.warnings,
+        ...(this.#missedLine ? [this.#missedLine] : []),
+        ...this.#warnOfUnloadedPackages(),
+      ],
       unmatched: [...findings.unmatched, ...describe(false), ...this.#describeUnmatched()],
     };
+  }
+
+  #warnOfUnloadedPackages(): Warning[] {
+    return this.#patterns.flatMap(({ name, pattern, nodes }) => {
+      const wanted = isNamedVariable(pattern) ? pattern.package : undefined;
+      const sources = nodes.flatMap((node) => this.#sources.get(node) ?? []);
+      if (
+        wanted === undefined ||
+        sources.length === 0 ||
+        sources.some(({ loadedPackages }) => loadedPackages.has(wanted))
+      )
+        return [];
+      return {
+        kind: "setup",
+        text: `The state "${name}" names the package "${wanted}", which ${nameNodes(nodes)} never loaded. Correct or delete that key.`,
+        nodes,
+      };
+    });
   }
 
   /** States of which nothing is known, since no line matched any of their patterns: a sentence each. */

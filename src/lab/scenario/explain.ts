@@ -47,7 +47,12 @@ function explainIssue(issue: Issue, base: Path, explained: Required<Explained>):
   switch (issue.code) {
     case "unrecognized_keys": {
       const known = fieldsAt(schema, path, input);
-      return issue.keys.map((key) => {
+      return issue.keys.map((key): Problem => {
+        if (known.includes(key)) {
+          const others = Object.keys(Object(value)).filter((other) => !issue.keys.includes(other));
+          const message = `${name} cannot have "${key}" beside ${others.map((other) => `"${other}"`).join(" and ")}.`;
+          return { code: "SCENARIO_UNKNOWN_KEY", path: [...path, key], message, expected: "only one of them" };
+        }
         const message = `${name} has an unknown key "${key}".`;
         const ours = known.find((own) => KEYS_OF_OTHER_TOOLS.get(key) === own);
         const facts = {
@@ -142,7 +147,12 @@ function explainUnion(
     const message = `${nameOf(path)} is invalid.`;
     return [{ code: "SCENARIO_TYPE", path, message, expected: alternatives(), got: showAt(path, value) }];
   }
-  return best.flatMap((found) => explainIssue(found, path, explained));
+  // If no branch knows any of its keys, it has a typo, and lacks no key of one branch or another.
+  const keys = typeof value === "object" && value !== null ? Object.keys(value) : [];
+  const known = keys.length === 0 ? [] : fieldsAt(schema, path, input);
+  const isTypo = keys.length > 0 && keys.every((key) => !known.includes(key) && nearest(key, known) !== undefined);
+  const shown = isTypo ? best.filter(({ code }) => code === "unrecognized_keys") : [];
+  return (shown.length > 0 ? shown : best).flatMap((found) => explainIssue(found, path, explained));
 }
 
 /** Deeper findings mean that more of the branch matched; keys it does not know mean that it was another branch. */

@@ -91,7 +91,8 @@ function judgePromise(context: CheckerContext, name: PromiseName, { judge, state
   const { audit, breaches } = judge.judge(lesson, held);
   const own = breaches.filter(({ promise }) => promise === name);
   const certain = own.find(isCertain);
-  if (held.includes(name)) context.judged(audit.exchanges.length);
+  const isTested = name !== "durable" || audit.restartedAt !== undefined;
+  if (held.includes(name) && isTested) context.judged(audit.exchanges.length);
   if (certain !== undefined)
     return context.violated({ ...describeBreach(certain, audit), hint: adviseOnBreach(certain, audit) });
 
@@ -107,6 +108,7 @@ function judgePromise(context: CheckerContext, name: PromiseName, { judge, state
     return context.inconclusive(
       `a control run breaks this promise. To see that, use --seed ${nameControlSeed(control)}`,
     );
+  if (!isTested) return context.notApplicable("no node was restarted");
   if (own[0] !== undefined) context.warn(withoutPeriod(describeBreach(own[0], audit).message));
 }
 

@@ -37,6 +37,7 @@ function put(key, value) {
   const event = { id: randomUUID(), at, key, value };
   if (has("drops") && ++writes % 5 === 0) return event.id;
   store(event);
+  if (has("doubles") && ++writes % 5 === 0) store({ ...event, id: `${event.id} again` });
   for (const waiting of unsent.values()) waiting.add(event);
   push();
   if (has("no-retry")) for (const waiting of unsent.values()) waiting.clear();
@@ -78,6 +79,8 @@ const STYLES = {
     const { items, next } = page(Number(query.get("cursor")));
     return [200, { items, meta: { next_cursor: next?.toString() ?? null } }];
   },
+  /** An eleventh style, whose further pages nobody can read. */
+  newest: ({ method, body }) => (method === "POST" ? [201, { id: put("notes", body.text) }] : [200, page(0).items]),
   link({ method, body, query }) {
     if (method === "POST") return [201, { id: put("notes", body.text) }];
     const { items, next } = page(Number(query.get("from")));

@@ -14,7 +14,7 @@ const LOADS = {
     setup: [{ request: "POST /login", keep: { token: "json.token" } }],
     steps: KEYS.map((step) => ({ ...step, headers: { authorization: "{token}" } })),
   },
-  cookie: { steps: [{ request: "POST /login" }, ...KEYS] },
+  cookie: { steps: [{ request: "POST /login" }, ...KEYS], until: "10s" },
   cursor: { steps: NOTES },
   link: { steps: NOTES },
   "json-rpc": {
@@ -82,6 +82,24 @@ it("never passes a store that fails, whatever further bugs and whatever style it
   await fc.assert(property, { numRuns: 6 });
 });
 
+it("finds an entry that a list has twice", async () => {
+  const { text } = await run("link", ["doubles"], { promises: { within: "30s", agree: false } });
+  expect(text).toMatch(
+    /additions-count-once violated: n\d shows 7\d{6} twice for GET \/notes, although POST \/notes sent it once/,
+  );
+});
+
+it("judges a second workload, which reads what the first one writes", async () => {
+  const workload = KEYS.map((step) => ({
+    kind: "http",
+    target: "http://n:8000",
+    rate: "2/s",
+    until: "8s",
+    steps: [step],
+  }));
+  expect((await run("envelope", ["no-retry"], { workload })).text).toContain("members-agree violated");
+});
+
 describe("a run without the key promises", () => {
   it("is judged too, also beyond its duration", async () => {
     const more = { promises: undefined, duration: "8s" };
@@ -108,6 +126,12 @@ describe("missing evidence", () => {
     const setup = [{ request: "POST /login/{key}", keep: { token: "json.token" } }];
     const { exitCode, text } = await run("token", ["no-retry"], withLoad({ setup, steps }));
     expect(text).toMatch(/inconclusive: the last read of GET \/kv\/k\d+ at n\d got the error 401/);
+    expect(exitCode).toBe(3);
+  });
+
+  it("is inconclusive if only a page of a list shows the writes", async () => {
+    const { exitCode, text } = await run("newest" as Style, [], withLoad({ steps: NOTES }));
+    expect(text).toContain("GET /notes shows only a page of 10 entries");
     expect(exitCode).toBe(3);
   });
 

@@ -32,6 +32,8 @@ export type SampledValue = string | number | boolean | null | undefined | typeof
 export type ChangeListener = (path: PathStep, value: SampledValue, site: WriteSite | undefined) => void;
 
 export interface VariableSource {
+  /** Of those that `observe` names. */
+  readonly loadedPackages: ReadonlySet<string>;
   /** The literal texts and numbers of each file that it has loaded. */
   readonly literals: readonly ReadonlySet<string>[];
   /** Reports the changes of all variables after each event. */

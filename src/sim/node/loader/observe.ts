@@ -225,7 +225,7 @@ function patternProblem(name: string, pattern: LinePattern): string | undefined 
     if (typeof groups === "string") return `a regular expression: ${groups}`;
     if (new RegExp(one).test("")) return "a pattern that does not match every line";
     if (value === undefined && groups === 0)
-      return `a group that holds the value, such as "is (leader|follower)", or "${key}=VALUE" as its name`;
+      return `a group that holds the value, such as "is (leader|follower)", or "${key}=VALUE" as its name${typeof one === "string" && PATH.test(one) ? `. For a variable, write { variable: ${one} }` : ""}`;
   }
   return undefined;
 }

@@ -61,6 +61,8 @@ export class Roots implements Probes {
   readonly literals: ReadonlySet<string>[] = [];
   /** The writes of the current event, in order. */
   marks: WriteSite[] = [];
+  /** Those of the named packages of which a file was loaded. */
+  readonly loadedPackages = new Set<string>();
   readonly #packages: readonly string[];
   readonly #hasMarks: boolean;
   readonly #byPath = new Map<string, Root>();
@@ -81,6 +83,7 @@ export class Roots implements Probes {
       ? "faultline"
       : /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(path)?.[1]?.replace("\\", "/");
     if (owner !== undefined && !this.#packages.includes(owner)) return { text };
+    if (owner !== undefined) this.loadedPackages.add(owner);
     const cache = sandbox.cached(createProbeCache);
     const key = `${this.#hasMarks} ${type} ${path}`;
     if (cache.get(key)?.source !== text)

@@ -215,7 +215,8 @@ export class Sampler {
 
 function toSampled(value: unknown): SampledValue {
   if (typeof value === "function" || typeof value === "symbol") return AN_OBJECT;
-  return typeof value === "bigint" ? Number(value) : (value as SampledValue);
+  if (typeof value !== "bigint") return value as SampledValue;
+  return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
 }
 
 function isInCycle({ parent, object }: Cell): boolean {

@@ -22,6 +22,7 @@ export function watchVariables(process: NodeProcess, observe: Observe): void {
   const samplers: Sampler[] = [];
   const source: VariableSource = {
     literals: roots.literals,
+    loadedPackages: roots.loadedPackages,
     follow: (listener) => void samplers.push(new Sampler(roots, listener)),
     findMissing(name) {
       const path = states?.missing.get(name);

@@ -315,3 +315,29 @@ export const match = defineInvariant("copies-match", "Copies match.", ([first, .
     expect(result.account!.beliefs!.rows[0]).toEqual({ name: "copy.items.6.0", values: ["a", "a", "z"], odd: ["n3"] });
   });
 });
+
+describe("nodes-converge on a variable that differs between the nodes", () => {
+  const run = async (value: string, more = "") => {
+    const observe = `observe: { data: { variable: data${more} } }`;
+    const yaml = `nodes: [{ name: n, count: 2, run: ./n.mjs, env: { ID: "{id}" }, ${observe} }]
+checks: [{ nodes-converge: { state: data, within: 1s } }]
+duration: 2s`;
+    const program = `const own = Number(process.env.ID.slice(1)); const data = ${value}; setTimeout(() => data, 9_000);`;
+    const folder = writeFiles({ "case.yaml": yaml, "n.mjs": program });
+    return (await runFile(join(folder, "case.yaml"))).result;
+  };
+
+  it.each([
+    ["a large Map", "new Map(Array.from({ length: 11_000 }, (_, key) => [key, key === 0 ? own : 0]))", 1],
+    ["a typed array", "Uint32Array.of(own)", 1],
+    ["a Proxy", "new Proxy({ own }, {})", 3],
+    ["an object with a Proxy", "{ inner: new Proxy({ own }, {}) }", 3],
+  ])("does not pass for %s", async (_, value, exitCode) => {
+    expect((await run(value)).exitCode).toBe(exitCode);
+  });
+
+  it("warns of a package that the nodes never load", async () => {
+    const { warnings } = await run("1", ", package: nope");
+    expect(warnings?.map(({ text }) => text).join()).toContain('names the package "nope"');
+  });
+});
