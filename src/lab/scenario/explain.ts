@@ -49,7 +49,7 @@ function explainIssue(issue: Issue, base: Path, explained: Required<Explained>):
       const known = fieldsAt(schema, path, input);
       return issue.keys.map((key): Problem => {
         if (known.includes(key)) {
-          const others = Object.keys(Object(value)).filter((other) => !issue.keys.includes(other));
+          const others = Object.keys(value as object).filter((other) => !issue.keys.includes(other));
           const message = `${name} cannot have "${key}" beside ${others.map((other) => `"${other}"`).join(" and ")}.`;
           return { code: "SCENARIO_UNKNOWN_KEY", path: [...path, key], message, expected: "only one of them" };
         }
