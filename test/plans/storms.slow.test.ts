@@ -8,10 +8,15 @@ import type { RunResult } from "../../src/results/result.ts";
 import { isUnguessedStorm, RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
 import { createStrategy } from "../../src/search/strategies/strategies.ts";
 import { project } from "../lab/stack/project.ts";
+import { isAtCall } from "../../src/sim/faults/trigger.ts";
+import { parseDuration } from "../../src/text/units.ts";
 
 type Fault = LoadedScenario["scenario"]["faults"][number];
 
 const SECOND = 1_000_000;
+
+/** A fault that waits for a step of its victim may begin from `since` on. */
+const findStart = (at: unknown) => (isAtCall(at) ? parseDuration(at.since!)! : Number(at));
 
 const { load } = project({
   // Reports a peer that has been silent for TIMEOUT_MS. No timer has that length.
@@ -62,8 +67,8 @@ const listNodes = (fault: Fault): string[] => {
 };
 
 function countDownAtOnce(faults: readonly Fault[]): number {
-  const listDown = (time: number) => faults.filter(({ at, until = 0 }) => Number(at) <= time && time < until);
-  return Math.max(...faults.map(({ at }) => listDown(Number(at)).flatMap(listNodes).length));
+  const listDown = (time: number) => faults.filter(({ at, until = 0 }) => findStart(at) <= time && time < until);
+  return Math.max(...faults.map(({ at }) => listDown(findStart(at)).flatMap(listNodes).length));
 }
 
 describe("a storm", () => {
@@ -110,7 +115,7 @@ describe("a storm", () => {
 
   it("keeps to `window`", async () => {
     const faults = (await drawStorms("{ window: [5s, 20s] }")).flat();
-    expect(Math.min(...faults.map(({ at }) => Number(at)))).toBe(5 * SECOND);
+    expect(Math.min(...faults.map(({ at }) => findStart(at)))).toBe(5 * SECOND);
     expect(Math.max(...faults.map(({ until = 0 }) => until))).toBe(20 * SECOND);
   });
 
