@@ -81,7 +81,9 @@ describe("the table of a cluster without a leader", () => {
   it("names the write, its member and the last answers, with ids that the server chooses and a header", () => {
     const steps = NOTES.map((step) => ({ ...step, headers: { authorization: "letmein" } }));
     const folder = open();
-    expect(folder.run({ steps, env: { TOKEN: "letmein" } }, 0)).toContain("acknowledged writes stay; data survives");
+    expect(folder.run({ steps, env: { TOKEN: "letmein" } }, 0)).toContain(
+      "acknowledged writes stay; additions count once; data survives",
+    );
     expect(folder.run({ steps, env: { TOKEN: "letmein", BUG: "no-repair" } }, 1)).toMatch(
       /n\d shows nothing for GET \/notes\S*, although n\d acknowledged POST \/notes with \S+ at [\d.]+ s\. In the end, n\d.* nothing/,
     );
@@ -152,7 +154,7 @@ describe("a promise", () => {
     expect(folder.run(forgetful, 1, "run s.yaml --seed control.restart")).toContain(write);
     folder.run(forgetful, 0, "run s.yaml --update");
     folder.run(forgetful, 0);
-    expect(folder.run({ only }, 0)).toMatch(/control run with a restart of all members +survived +better/);
+    expect(folder.run({ only }, 0)).toContain("control run with a restart of all members got better");
   });
 
   it("only warns beside the accepted results of 0.12.0, like a new row", () => {
