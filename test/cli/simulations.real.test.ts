@@ -129,7 +129,7 @@ describe("a cluster", () => {
       [
         "discovery 23",
         "failover probe 43",
-        "reaction probe 53",
+        "reaction probe 77",
       ]
     `);
   });
