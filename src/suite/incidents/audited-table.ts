@@ -73,7 +73,7 @@ export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | u
     return { promises, held, isUnjudged, notes: [line, ...notes] };
   }
   const leftOut = [...(advice === undefined ? [] : [advice]), ...new Set(choice.leftOut)];
-  const notes = [line, ...leftOut.map((text) => `Not judged: ${text}`), ...pointToStrongerJudge(lesson, held)];
+  const notes = [line, ...leftOut.map((text) => `Not judged: ${text}`), ...pointToStrongerJudge(base, held)];
   return { promises, held, isUnjudged: false, notes };
 }
 
@@ -89,20 +89,13 @@ function describePromises(
   return lacking.length === 0 ? promised : `${promised} Not judged: ${lacking.join("; ")}.`;
 }
 
-/** The auditor sees only which values are there in the end. Says what else could be wrong, and which workload sees that. */
-function pointToStrongerJudge({ steps, registers }: Lesson, held: readonly PromiseName[]): string[] {
-  if (steps.every(({ members }) => members.length < 2) && registers.every(({ cell, scope }) => cell === scope))
-    return [];
-  if (registers.some(({ cell, scope }) => cell !== scope))
-    return [
-      "Plain requests cannot judge the order of a list, or an entry that was read and then lost. For a log or a queue, the workloads log and queue do, with a client of a few lines: docs/guides/clients.md.",
-    ];
-  const isLinearizable = registers.length > 0 && held.includes("fresh");
-  return isLinearizable
-    ? [
-        "Plain requests cannot judge a value that was read and then taken back. The workload register does, also with as on these steps: docs/guides/clients.md.",
-      ]
-    : [];
+/** The auditor sees only which values are there in the end. A cluster can do more wrong than that. */
+function pointToStrongerJudge({ survey: { cluster } }: IncidentBase, held: readonly PromiseName[]): string[] {
+  if ((cluster?.peers.length ?? 0) < 2) return [];
+  const workloads = held.includes("fresh") ? "log, queue and register" : "log and queue";
+  return [
+    `Plain requests cannot judge the order of entries, or one that was read and then lost. The workloads ${workloads} can, with a client of a few lines: docs/guides/clients.md.`,
+  ];
 }
 
 function adviseOnUnreadSteps(lesson: Lesson): string | undefined {

@@ -104,7 +104,9 @@ describe("the table of a cluster without a leader", () => {
   });
 
   it("does not take a store for fresh that waits for its copies only briefly", () => {
-    expect(open().run({ env: { MODE: "best-effort" } }, 0)).toContain("Not judged: reads are fresh");
+    const text = open().run({ env: { MODE: "best-effort" } }, 0);
+    expect(text).toContain("Not judged: reads are fresh");
+    expect(text).toContain("The workloads log and queue can");
   });
 });
 
