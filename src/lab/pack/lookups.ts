@@ -79,19 +79,20 @@ export function findWorkload(scenario: Scenario, name: string): Workload {
   return found as Workload;
 }
 
-/** True if a scenario names a program, workload or rule that the project defines in code. */
-function namesProjectCode(scenario: Scenario): boolean {
+/** True if a node may run code that the project gives as an object. Unlike a file, that can share variables with a test. */
+export function runsSharedCode({ nodes, workload, catalog: { code } }: Scenario): boolean {
   return (
-    scenario.nodes.some(({ program }) => scenario.catalog.code.program.has(program)) ||
-    scenario.workload.some(({ kind }) => scenario.catalog.code.workload.has(kind)) ||
-    listedRules(scenario).some((name) => scenario.catalog.code.checker.has(name))
+    nodes.some(({ program }) => code.program.has(program)) ||
+    workload.some(({ kind }) => code.workload.has(kind)) ||
+    code.pack.size > 0
   );
 }
 
 /** True if code from outside this package writes or reads records itself. The file of a program does neither: its process does. */
 export function sharesRecordsWithProject(scenario: Scenario): boolean {
   const hasClient = scenario.workload.some(({ client }) => client !== undefined);
-  return hasClient || namesProjectCode(scenario) || scenario.catalog.code.pack.size > 0;
+  const hasRule = listedRules(scenario).some((name) => scenario.catalog.code.checker.has(name));
+  return hasClient || hasRule || runsSharedCode(scenario);
 }
 
 /** True if code from outside this package takes part in the runs of a scenario. */

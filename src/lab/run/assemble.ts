@@ -14,7 +14,7 @@ import { createCluster, shimsFor } from "./create-cluster.ts";
 import { restoreStores, withoutSetUp, type Snapshot } from "./snapshot/snapshot.ts";
 import { Expectations } from "./expectations.ts";
 import { OutcomeCounter } from "./outcome.ts";
-import { sharesRecordsWithProject } from "../pack/lookups.ts";
+import { runsSharedCode, sharesRecordsWithProject } from "../pack/lookups.ts";
 import { RunFiles } from "./files-of-run.ts";
 import { createStory, type Story } from "./story.ts";
 import { loadMachines, type Machines } from "./machines.ts";
@@ -189,7 +189,8 @@ export async function assemble(
   const watchers = trace.listAddedBy(() => {
     for (const hook of extending) hook.connect?.(steering);
   });
-  const mayGoOn = !sharesRecordsWithProject(scenario) && options.pacer === undefined;
+  // The module of a client is a file like any program, and a rule of the project gets no record after the verdicts.
+  const mayGoOn = !runsSharedCode(scenario) && options.pacer === undefined;
   const stopJudging = (): void => {
     code?.stop();
     trace.stopKeeping();

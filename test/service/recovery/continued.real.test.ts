@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { simulate } from "../../../src/index.ts";
-import { watchSimulations } from "../../../src/lab/run/simulations.ts";
+import { runScenario, simulate } from "../../../src/index.ts";
+import { watchSimulations, type EndedSimulation } from "../../../src/lab/run/simulations.ts";
 import { run } from "../../e2e/npm.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 
@@ -67,6 +67,33 @@ it("makes one simulation for each seed of a sweep, and of the search of a cluste
       "run": 6,
     }
   `);
+});
+
+it("continues the run of a workload with a client module", async () => {
+  folder.write(
+    "beat.mjs",
+    `setInterval(() => fetch("http://bank/rates").then((answer) => answer.text(), () => {}), 1000);`,
+  );
+  const client = join(folder.path, "ids.mjs");
+  folder.write("ids.mjs", `export const generate = async () => crypto.randomUUID();`);
+  const made: EndedSimulation[] = [];
+  onTestFinished(watchSimulations({ onEnd: (simulation) => made.push(simulation) }));
+  const { result } = await runScenario(
+    {
+      name: "ids",
+      nodes: [
+        { name: "worker", run: join(folder.path, "beat.mjs") },
+        { name: "bank", program: "http-stub", config: { routes: { "GET /rates": { status: 200 } } } },
+      ],
+      workload: [{ kind: "unique-ids", client, target: "bank", until: "8s" }],
+      faults: [{ kind: "crash", node: "bank", at: "7s", for: "2s" }],
+      duration: "10s",
+    },
+    { seed: 1 },
+  );
+  expect(result.exitCode).toBe(0);
+  expect(made.map(({ purpose }) => purpose)).not.toContain("long run");
+  expect(made.at(-1)).toMatchObject({ purpose: "run", isContinued: true });
 });
 
 it("explains the failure of a sweep as often for six seeds as for one", () => {
