@@ -25,10 +25,12 @@ const seedOfScenario = {
 /** The flags of the present command. Each one that it leaves out is taken from the failed run. */
 type Judging = JudgingFlags;
 
+const rowNames = z.array(z.string()).optional();
+
 /** `last-run.json`: runs of the last `run` into a reports folder, and their outcomes. Only a suite has `rows`, and none stands for all. */
 const lastRunSchema = z.strictObject({
   schema: z.literal(1),
-  runs: z.array(z.strictObject({ ...seedOfScenario, exitCode: z.int(), rows: z.array(z.string()).optional() })),
+  runs: z.array(z.strictObject({ ...seedOfScenario, exitCode: z.int(), rows: rowNames, failedRows: rowNames })),
 });
 
 /** `last-sweep.json`: failures of the last sweep into a reports folder. */
@@ -40,8 +42,9 @@ const lastSweepSchema = z.strictObject({
 type LastSweep = z.infer<typeof lastSweepSchema>;
 
 export async function writeLastRun(reports: string, finished: readonly FinishedTest[]): Promise<void> {
-  const runs = finished.map(({ run: { source, scenario, scenarioName, seed }, exitCode, rows }) => ({
+  const runs = finished.map(({ run: { source, scenario, scenarioName, seed }, exitCode, rows, failedRows }) => ({
     rows: rows === "all" ? [] : rows && [...rows],
+    failedRows: failedRows.length === 0 ? undefined : [...failedRows],
     path: source?.path ?? "",
     scenario: scenarioName,
     seed,
@@ -91,6 +94,17 @@ export async function lastFailedRuns(
       expected: "the scenarios that failed in the last run",
     });
   });
+}
+
+/** They only decide the order of a table, so a missing or invalid record is no error. */
+export function listLastFailedRows(reports: string, { source, scenario }: LoadedScenario): readonly string[] {
+  try {
+    const { runs } = read(reports, "run", lastRunSchema);
+    return runs.find((run) => run.path === source?.path && run.scenario === scenario.name)?.failedRows ?? [];
+  } catch (error) {
+    if (error instanceof ScenarioError) return [];
+    throw error;
+  }
 }
 
 /** Scenarios of a sweep, its seeds as `--seeds` writes them, and the source of its faults. */

@@ -10,6 +10,8 @@ const JOB_CORES = 2;
 const NOTABLE_MS = 30_000;
 /** Further jobs must gain at least this share of the time, since each repeats the checkout and the installation. */
 const GAIN_MIN = 0.1;
+/** The timings from which the rows that have had none are estimated. */
+const SAMPLE_MIN = 3;
 
 type TimedRow = Pick<RowRun, "needed" | "outcomes" | "wallTimesMs">;
 
@@ -22,16 +24,18 @@ export interface Table {
   readonly planMs: number;
 }
 
-/** @returns `undefined` until every row has had its first timing. */
+/** @returns `undefined` until every row has had a timing, or a few timings show their usual time. */
 export function estimateTimeLeft(rows: readonly TimedRow[], workers: number): number | undefined {
+  if (!haveAllBegun(rows) && sum(rows.map(({ wallTimesMs }) => wallTimesMs.length)) < SAMPLE_MIN) return undefined;
   const times = listTimesLeft(rows);
   // The timings of one row follow each other.
-  return times && Math.max(sum(times) / workers, ...times);
+  return Math.max(sum(times) / workers, ...times);
 }
 
 /** @returns `undefined` if there is no estimate yet, or the rows will end soon. */
 export function describeEstimate({ rows, workers }: Table): string | undefined {
-  const leftMs = estimateTimeLeft(rows, workers);
+  // It is said only once, so it waits until it needs no guess about any row.
+  const leftMs = haveAllBegun(rows) ? estimateTimeLeft(rows, workers) : undefined;
   if (leftMs === undefined || leftMs < NOTABLE_MS) return undefined;
   return `The remaining timings will take about ${formatWait(leftMs)} on ${plural(workers, "worker")}.`;
 }
@@ -55,8 +59,8 @@ export function formatWait(ms: number): string {
 
 /** The time of the slowest job, for one job, two jobs and so on. */
 function listJobTimes({ rows, weights, planMs }: Table): number[] | undefined {
+  if (!haveAllBegun(rows) || rows.length === 0) return undefined;
   const left = listTimesLeft(rows);
-  if (left === undefined || rows.length === 0) return undefined;
   const totals = rows.map(({ wallTimesMs }, i) => sum(wallTimesMs) + (left[i] ?? 0));
   // The first timing of each worker makes the runs without faults that all timings share.
   const warmUpMs = Math.max(0, (rows[0]?.wallTimesMs[0] ?? 0) - findFirstTimingMs(rows));
@@ -70,21 +74,29 @@ function listJobTimes({ rows, weights, planMs }: Table): number[] | undefined {
 
 /**
  * A first timing is slower than the later ones, since it warms up the worker and proves the row's failure. So it counts for at most
- * the median of all first timings, and not at all once the row has a second timing.
+ * the median of all first timings, and not at all once the row has a second timing. A row without a timing counts as the median row.
  */
-function listTimesLeft(rows: readonly TimedRow[]): number[] | undefined {
-  if (rows.some(({ needed, wallTimesMs }) => needed > 0 && wallTimesMs.length === 0)) return undefined;
+function listTimesLeft(rows: readonly TimedRow[]): number[] {
   const medianMs = findFirstTimingMs(rows);
-  return rows.map(({ needed, outcomes, wallTimesMs: [firstMs = 0, ...later] }) => {
-    const timingMs = later.length === 0 ? Math.min(firstMs, medianMs) : sum(later) / later.length;
-    return (needed - outcomes.length) * timingMs;
+  const timingsMs = rows.map(({ wallTimesMs: [firstMs, ...later] }) => {
+    if (firstMs === undefined) return undefined;
+    return later.length === 0 ? Math.min(firstMs, medianMs) : sum(later) / later.length;
   });
+  const usualMs = findMedian(timingsMs.filter((ms) => ms !== undefined));
+  return rows.map(({ needed, outcomes }, i) => (needed - outcomes.length) * (timingsMs[i] ?? usualMs));
+}
+
+function haveAllBegun(rows: readonly TimedRow[]): boolean {
+  return rows.every(({ needed, wallTimesMs }) => needed === 0 || wallTimesMs.length > 0);
 }
 
 /** The median of the first timings. */
 function findFirstTimingMs(rows: readonly TimedRow[]): number {
-  const firsts = rows.flatMap(({ wallTimesMs }) => wallTimesMs.slice(0, 1)).sort((a, b) => a - b);
-  return firsts[Math.floor((firsts.length - 1) / 2)] ?? 0;
+  return findMedian(rows.flatMap(({ wallTimesMs }) => wallTimesMs.slice(0, 1)));
+}
+
+function findMedian(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 }
 
 function sum(values: readonly number[]): number {

@@ -16,6 +16,7 @@ import { nameTest } from "../suite/suite.ts";
 import type { SuiteTest } from "../suite/tests.ts";
 import { formatCount } from "../text/words.ts";
 import { onSignals } from "./ending.ts";
+import { listLastFailedRows } from "./last-failed.ts";
 import { adviseOnSetUp, adviseOnSnapshot } from "./snapshot-advice.ts";
 import { adviseOnShards, describeEstimate, estimateTimeLeft, formatWait, type Table } from "./suite-estimate.ts";
 import { concludeSuite, type SuiteSettings } from "./suite-files.ts";
@@ -89,6 +90,7 @@ export function openSuiteSession(tests: readonly SuiteTest[], settings: SuiteSet
         for (const notice of [describeBusyLoad(loaded.scenario), advice ?? []].flat()) line.say(notice);
       }
     },
+    listFailedLast: ({ loaded }) => listLastFailedRows(reports, loaded),
     onRowNews({ loaded, accepted }, name, row) {
       // Beside accepted results, only a row that fails is worth a line.
       const isNews = accepted === undefined || row.state === "failed";

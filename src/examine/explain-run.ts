@@ -17,6 +17,7 @@ import { type RelatedRuns, openRelatedRuns } from "./runs/related-runs.ts";
 import { addAccount } from "../explain/add-account.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
+import { EXPLANATION_CPU_MS, withCpuLimit } from "./cpu-limit.ts";
 import { startRun } from "./runs/runs.ts";
 import { failsWithout, type FailedScenario, recordWithoutFaults, openControlCache } from "./without.ts";
 
@@ -39,6 +40,8 @@ export interface ExplainOptions {
   /** Also repeat a run that passes, for the requests of its page, and a failed run of programs on ports, for its lines of code. */
   readonly isForPage?: boolean;
   readonly signal?: AbortSignal;
+  /** @internal Limit on the CPU time of the further runs. */
+  readonly cpuMsMax?: number;
 }
 
 /**
@@ -48,7 +51,13 @@ export interface ExplainOptions {
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
   // A run may be explained again, as when a finding has been shrunk further.
   const { account: _, ...unexplained } = run.result;
-  return { ...run, result: addAccount(await addExplanations({ ...run, result: unexplained }, options)).result };
+  const { cpuMsMax: limitMs = EXPLANATION_CPU_MS } = options;
+  const { value, isReached } = await withCpuLimit({ limitMs, signal: options.signal }, (signal) =>
+    addExplanations({ ...run, result: unexplained }, { ...options, signal }),
+  );
+  const { result } = addAccount(value);
+  const note = `The explanation lacks details, because its further runs reached their limit of ${limitMs / 1_000} CPU seconds.`;
+  return { ...run, result: isReached ? { ...result, notes: [...(result.notes ?? []), note] } : result };
 }
 
 async function addExplanations(run: FinishedRun, options: ExplainOptions): Promise<FinishedRun> {

@@ -86,7 +86,7 @@ export class RowRun {
 
   /** @returns false after an interruption. */
   async runNext(): Promise<boolean> {
-    const { survey, accepted } = this.#settings;
+    const { survey, accepted, isUpdate } = this.#settings;
     const startedAtMs = performance.now();
     const played = await this.#doJob("timing", {
       row: this.planned,
@@ -95,6 +95,7 @@ export class RowRun {
       known: this.known,
       promises: this.#declaredPromises,
       isAccepted: accepted?.has(this.planned.name) === true,
+      mayLackIds: !isUpdate && this.known.length === 0,
       confirmed: this.outcomes.flatMap(({ failures }) => failures),
       confirmedCounts: this.outcomes.flatMap(({ workCounts = [] }) => workCounts),
       identified: this.played.flatMap(({ failureKey: key, outcome: { failures } }) =>
@@ -155,6 +156,8 @@ export class RowRun {
 
 export interface RunRowsOptions {
   readonly workers: number;
+  /** The rows that failed in the last command, and so are likely to fail again. */
+  readonly failedLast?: ReadonlySet<RowRun>;
   /** Called after each timing. @returns false to start no further timing. */
   readonly onTiming?: (row: RowRun) => boolean;
   /** Called for each row that has ended, so that a failure has its timeline even if the user interrupts the table. */
@@ -162,11 +165,13 @@ export interface RunRowsOptions {
 }
 
 /**
- * All storms come first, since each is new. Then comes the first timing of every other row, where most of their failures show. Timelines
- * come next, and then the other timings.
+ * The likely failure comes first: all timings of the rows that failed last, and then all storms, since each is new. Then comes the first
+ * timing of every other row, where most of their failures show. Timelines come next, and then the other timings.
  */
-export async function runRows(rows: readonly RowRun[], { workers, onTiming, explain }: RunRowsOptions): Promise<void> {
-  const fresh = rows.filter((row) => !row.isDone);
+export async function runRows(rows: readonly RowRun[], options: RunRowsOptions): Promise<void> {
+  const { workers, failedLast = new Set(), onTiming, explain } = options;
+  const open = rows.filter((row) => !row.isDone);
+  const fresh = [...open.filter((row) => failedLast.has(row)), ...open.filter((row) => !failedLast.has(row))];
   const ended: RowRun[] = [];
   const begun: RowRun[] = [];
   let isOver = false;
@@ -178,9 +183,9 @@ export async function runRows(rows: readonly RowRun[], { workers, onTiming, expl
       await explain?.(unexplained);
       return true;
     }
-    const storms = begun.findIndex(({ planned }) => planned.isStorm);
-    const isFirstTiming = storms < 0 && fresh.length > 0;
-    const row = storms < 0 ? (fresh.shift() ?? begun.shift()) : begun.splice(storms, 1)[0];
+    const urgent = begun.findIndex((row) => row.planned.isStorm === true || failedLast.has(row));
+    const isFirstTiming = urgent < 0 && fresh.length > 0;
+    const row = urgent < 0 ? (fresh.shift() ?? begun.shift()) : begun.splice(urgent, 1)[0];
     if (row === undefined || !(await row.runNext())) return false;
     if (onTiming?.(row) === false) isOver = true;
     if (row.isDone) ended.push(row);

@@ -17,6 +17,8 @@ export interface SuiteSession {
   readonly signal: AbortSignal;
   optionsOf(test: SuiteTest): SuiteOptions;
   onChosen(suites: readonly SuiteRun[]): void;
+  /** The names of its rows that failed in the last command. */
+  listFailedLast(suite: SuiteRun): readonly string[];
   /** A row has news: its first timing has ended, or its state has changed. */
   onRowNews(suite: SuiteRun, name: string, row: SuiteIncident): void;
   /** Runs the rows that an upgrade has left undecided on the base, if the command has one. */
@@ -107,5 +109,11 @@ function playRows(suites: readonly SuiteRun[], session: SuiteSession, bail: numb
     return bail === 0 || failed.size < bail;
   };
   const explain = (run: RowRun): Promise<void> => (owners.get(run) as SuiteRun).explainFailure(run);
-  return runRows([...owners.keys()], { workers: session.workers, onTiming, explain });
+  const failedLast = new Set(
+    suites.flatMap((suite) => {
+      const names = session.listFailedLast(suite);
+      return suite.chosen.filter(({ planned }) => names.includes(planned.name));
+    }),
+  );
+  return runRows([...owners.keys()], { workers: session.workers, failedLast, onTiming, explain });
 }

@@ -3,7 +3,7 @@
 // 1. `choose-tests.ts` applies `--grep` and `--shard`.
 // 2. `run-suites.ts` runs the rows of all suites, on all workers.
 // 3. The tests are finished one after another, first the suites that do not pass. `--bail` or a signal ends that early.
-import { worstExitCode } from "../lab/run/outcome.ts";
+import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import type { RunResult } from "../results/result.ts";
 import { chooseTests, type TestChoice } from "./choose-tests.ts";
 import type { OpenSession, PreparedTests } from "./run-suites.ts";
@@ -39,6 +39,8 @@ export interface TestEnd {
 export interface FinishedTest extends TestEnd {
   /** Of a suite: the rows that `--last-failed` is to run. */
   readonly rows: RowChoice | undefined;
+  /** Those of them that have failed, and were not merely left unfinished. */
+  readonly failedRows: readonly string[];
 }
 
 export interface TestsEnd {
@@ -62,7 +64,7 @@ export async function runTests(
   let failedCount = 0;
   for (const test of remaining) {
     const end = await command.finish(test);
-    finished.push({ ...end, rows: listRowsToRepeat(test) });
+    finished.push({ ...end, rows: listRowsToRepeat(test), failedRows: listFailedRows(test) });
     if (end.isCut === true) break;
     if (end.exitCode !== 0 && ++failedCount === options.bail) break;
   }
@@ -82,6 +84,11 @@ async function prepareTests(
   }
   const { tests, split } = chooseTests(planned, new Map(), options);
   return { ready: tests.filter((test) => test.kind !== "suite"), split, signalExitCode: 0 };
+}
+
+function listFailedRows(test: ReadyTest): string[] {
+  if (test.kind !== "suite") return [];
+  return test.result.rows.flatMap(({ name, exitCode }) => (exitCode === exitCodeOf("violated") ? name : []));
 }
 
 function listRowsToRepeat(test: ReadyTest): RowChoice | undefined {

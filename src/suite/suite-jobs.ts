@@ -32,6 +32,7 @@ import type { PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming, type ShrinkStorm } from "./timeline-jobs.ts";
 import { exportSharedRuns, importSharedRuns } from "../examine/runs/run-cache.ts";
 import { COVERAGE_VARIABLE } from "./coverage/coverage.ts";
+import { EXPLANATION_CPU_MS } from "../examine/cpu-limit.ts";
 import { failsWithout } from "../examine/without.ts";
 
 export interface TimingJob {
@@ -46,6 +47,8 @@ export interface TimingJob {
   readonly promises?: PlannedRow["promises"];
   /** True if the row has an accepted result. A failure is then no reason to leave it out. */
   readonly isAccepted?: boolean;
+  /** True if the ids of its failures are only shown, so that finding them may have a limit on its CPU time. */
+  readonly mayLackIds?: boolean;
   /** See {@link Incident.onlyBreaks}. */
   readonly onlyBreaks?: readonly string[];
   /** The failures of the row's earlier timings, which need no second proof. */
@@ -218,9 +221,10 @@ async function runPart(
   if (result.outcome !== "violated") return finish({ exitCode: result.exitCode });
 
   const failureKey = nameFailedCalls(result);
+  const cpuMsMax = job.mayLackIds === true ? EXPLANATION_CPU_MS : undefined;
   const failures =
     identified.find(({ key }) => key === failureKey)?.failures ??
-    (await identifyFailures(run.trial, { written, known, signal, isAimed: incident?.ways !== undefined }));
+    (await identifyFailures(run.trial, { written, known, signal, cpuMsMax, isAimed: incident?.ways !== undefined }));
   const failed = { ...finish({ failures }), failureKey };
   if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
   if (result.verdicts.some(({ violation }) => violation?.facts?.isProvisional === true))

@@ -7,10 +7,16 @@ const row = (...seconds: number[]) => ({
   wallTimesMs: seconds.map((time) => time * 1_000),
 });
 
-it("waits for the first timing of each row, and does not extrapolate a slow first timing", () => {
+it("does not estimate from one timing, and does not extrapolate a slow first timing", () => {
   expect(estimateTimeLeft([row(1), row()], 1)).toBeUndefined();
   expect(estimateTimeLeft([row(20), row(1), row(1)], 1)).toBe(21_000);
   expect(estimateTimeLeft([row(20, 2)], 4)).toBe(12_000);
+});
+
+it("estimates the rows that have had no timing from a few timings of others, but does not announce that", () => {
+  const rows = [row(20, 2, 2), row(), row()];
+  expect(estimateTimeLeft(rows, 1)).toBe((5 + 8 + 8) * 2_000);
+  expect(describeEstimate({ rows, weights: [1, 1, 1], workers: 1, planMs: 0 })).toBeUndefined();
 });
 
 const table = (seconds: number[]) => ({

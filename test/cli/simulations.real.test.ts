@@ -1,4 +1,5 @@
 // Pins the simulations of common commands. Unlike CPU time, their number and their simulated time are exact.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
@@ -192,6 +193,20 @@ describe("a service", () => {
         "trial without a fault 42",
       ]
     `);
+  });
+
+  it("begins with the row that failed last", () => {
+    const add =
+      "{ name: slow, faults: [{ kind: delay, by: 5ms, for: 2s }] }, { name: down, faults: [{ kind: stub-errors, for: 2s }] }";
+    writeShop("order", { env: "{}" });
+    folder.write(
+      "order.yaml",
+      readFileSync(join(folder.path, "order.yaml"), "utf8").replace(/add: .*/, `add: [${add}] }`),
+    );
+    const findFirstRow = (): string | undefined =>
+      /order › (\w+)/.exec(faultline(folder.path, ["run", "order.yaml", "--bail", "--workers", "1"]).stderr)?.[1];
+    expect(findFirstRow()).toBe("slow");
+    expect(findFirstRow()).toBe("down");
   });
 
   it("waits in every timing if some work has come late", () => {

@@ -41,6 +41,15 @@ describe("late writes", () => {
     expect(verdict.warnings).toBeUndefined();
   });
 
+  it("keeps the verdict and an account if the explanation reaches its limit of CPU time", async () => {
+    const run = await runScenario(createScenario("batch"), { seed: 1, keepTrace: true });
+    const { result } = await explainRun(run, { cpuMsMax: 0 });
+    expect(result).toMatchObject({ outcome: "violated", exitCode: 1, verdicts: run.result.verdicts });
+    expect(result.account).toBeDefined();
+    expect(result.clusterExplanation).toBeUndefined();
+    expect(result.notes).toContainEqual(expect.stringContaining("reached their limit of 0 CPU seconds"));
+  });
+
   it("tells the story of a batch, with the fault as its cause", async () => {
     expect(await summarize(createScenario("batch"))).toEqual({
       headline: 'w kept writing after it had lost the lock "job"',

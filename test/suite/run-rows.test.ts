@@ -32,6 +32,13 @@ it("runs all storms before any other row", async () => {
   expect(log).toEqual(["storm1", "storm2", "storm3", "a1"]);
 });
 
+it("runs all timings of the rows that failed last before the storms", async () => {
+  const log: string[] = [];
+  const { rows } = createRows({ storm: 2, a: 2, b: 2 }, log);
+  await runRows(rows, { workers: 1, failedLast: new Set([rows[2]]) });
+  expect(log).toEqual(["b1", "b2", "storm1", "storm2", "a1", "a2"]);
+});
+
 it("starts no further timing when it is told to stop", async () => {
   const log: string[] = [];
   await runRows(createRows({ a: 2, b: 2, c: 2 }, log).rows, { workers: 1, onTiming: () => log.length < 2 });

@@ -16,6 +16,7 @@ import { maskSecrets } from "../../text/secrets/masks.ts";
 import { FOLLOWED_RECORDS_MAX } from "../../trace/tasks/steps.ts";
 import { writtenExpect } from "./failure.ts";
 import { FailureSubjects, type Subject } from "./failure-subjects.ts";
+import { withCpuLimit } from "../cpu-limit.ts";
 import { startRun } from "../runs/runs.ts";
 
 const SUBJECT_MAX = 120;
@@ -42,6 +43,8 @@ export interface IdentifyOptions {
   /** True if the run has broken each call on purpose. A failure at one call is then no failure at another call of its task. */
   readonly isAimed?: boolean;
   readonly signal?: AbortSignal | undefined;
+  /** Limit on the CPU time for calls and lines, beyond which an id lacks them. Only for ids that nobody compares or stores. */
+  readonly cpuMsMax?: number | undefined;
 }
 
 /** The failures of a run. One of Node.js files is repeated for its calls and lines, unless it has its origins. */
@@ -104,15 +107,16 @@ export function nameFailedCalls({ verdicts, expects }: RunResult): string | unde
 
 async function followCode(
   { result, trace }: FinishedRun,
-  { written, signal }: IdentifyOptions,
+  { written, signal, cpuMsMax: limitMs = Infinity }: IdentifyOptions,
 ): Promise<FinishedRun["trace"]> {
   const hasCode = written.scenario.nodes.some(({ run }) => run !== undefined);
   if (!hasCode || result.counts.records > FOLLOWED_RECORDS_MAX) return undefined;
   if (trace?.origins !== undefined) return trace;
   const detail = { keepTrace: true, notesOrigins: true, createOtherRuns: undefined, strict: false };
-  return (
-    await startRun(written, { ...detail, purpose: "trace of tasks", seed: result.seed, ...(signal && { signal }) })
-  ).trace;
+  const { value, isReached } = await withCpuLimit({ limitMs, signal }, (limited) =>
+    startRun(written, { ...detail, purpose: "trace of tasks", seed: result.seed, signal: limited }),
+  );
+  return isReached ? undefined : value.trace;
 }
 
 function findFamily(id: string): string {

@@ -115,7 +115,8 @@ export async function withTally<Value>(
   }
 }
 
-function readCpuMs(): number {
+/** The CPU time of this process and of the real processes of its simulations. */
+export function readCpuMs(): number {
   const { user, system } = readCpuUsage();
   return [...readCpuByNode().values()].reduce((sum, ms) => sum + ms, (user + system) / 1_000);
 }
