@@ -8,10 +8,8 @@ const onNodes =
 
 export const kill = onNodes({ kind: "kill" });
 export const crash = onNodes({ kind: "crash" });
-export const pause = onNodes({ kind: "pause" });
 export const isolate = onNodes({ kind: "partition", shape: "isolate" });
 export const deaf = onNodes({ kind: "partition", shape: "deaf" });
-export const mute = onNodes({ kind: "partition", shape: "mute" });
 
 /** @param sides  Such as "n1 | n2 n3". */
 export function split(sides, ...times) {

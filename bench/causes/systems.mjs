@@ -4,6 +4,13 @@ import { join } from "node:path";
 
 const PUT = { request: "PUT /kv/{key}", json: { value: "{n}" } };
 const GET = { request: "GET /kv/{key}" };
+const BOOKINGS = {
+  kind: "http",
+  target: "http://n:8000",
+  clients: 3,
+  rate: "6/s",
+  steps: [{ request: "POST /bookings" }],
+};
 const PEERS = { ID: "{id}", PEERS: "{peers}" };
 
 /** Plain requests to a group of nodes, which the promises judge. */
@@ -18,6 +25,8 @@ export const clients = (kind, options) => ({ workload: [{ kind, client: "./clien
 export const peers = (env, count = 3) => ({
   nodes: [{ name: "n", count, run: "./elected.mjs", env: { ...PEERS, STANDBY: "refuse", TRANSPORT: "udp", ...env } }],
 });
+
+export const inSystem = (system, mistakes) => mistakes.map((mistake) => ({ system, ...mistake }));
 
 const own = (name, sources, scenario) => ({
   folder: join(import.meta.dirname, "systems", name),
@@ -46,9 +55,7 @@ const BROKER_SOURCES = ["{broker,common,controller}/*.ts", "sdk/client.ts"];
 export const SYSTEMS = {
   election: own("election", ["peer.mjs"], {
     nodes: [{ name: "n", count: 3, run: "./peer.mjs", env: PEERS }],
-    workload: [
-      { kind: "http", target: "http://n:8000", clients: 3, rate: "6/s", steps: [{ request: "POST /bookings" }] },
-    ],
+    workload: [BOOKINGS],
     duration: "20s",
   }),
   store: own("store", ["replica.mjs"], {
