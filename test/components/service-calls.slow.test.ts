@@ -216,11 +216,13 @@ describe("work that stops", () => {
   });
 });
 
-it("a search, its finding and the shrunk case have one baseline", () => {
-  const written = createScenario("pool");
-  const nodes = written.nodes.map((group) => (group.run === undefined ? group : { ...group, restart: "and-report" }));
+it("a storm, the other runs of a search and a shrunk case have one baseline", () => {
+  const supervise = (restart: string) =>
+    createScenario("pool").nodes.map((group) => (group.run === undefined ? group : { ...group, restart }));
+  const storm = createScenario("pool", { nodes: supervise("on-failure") });
+  const nodes = supervise("and-report");
   const searched = createScenario("pool", { name: "found", nodes, faults: [ERRORS], duration: "7300ms" });
-  expect(createBaselineInput(toLoadedScenario(searched))).toEqual(createBaselineInput(toLoadedScenario(written)));
+  expect(createBaselineInput(toLoadedScenario(searched))).toEqual(createBaselineInput(toLoadedScenario(storm)));
 });
 
 describe("a protection that only another replica's silence suggests", () => {
