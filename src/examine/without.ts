@@ -95,6 +95,15 @@ export async function blameClients(
   return waited !== undefined && hasPassed(waited) ? waited : undefined;
 }
 
+/** True unless a control passes at this seed. Failed runs of any seed share it. */
+export async function failsAsControl(
+  control: LoadedScenario,
+  { written, result }: FailedScenario,
+  { seed, signal }: { readonly seed: string; readonly signal: AbortSignal | undefined },
+): Promise<boolean> {
+  return !hasPassed(await judgeControl(control, { written, result: { ...result, seed } }, { signal }));
+}
+
 function judgeControl(control: LoadedScenario, failed: FailedScenario, options: ControlOptions): Promise<RunResult> {
   const { signal, cache = openControlCache(failed, signal), ...own } = options;
   const start = async (): Promise<RunResult> =>

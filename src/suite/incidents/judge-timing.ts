@@ -23,7 +23,8 @@ import { isLeaderless } from "../../survey/survey.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
-import { blameClients } from "../../examine/without.ts";
+import { blameClients, hasAnomaly } from "../../examine/without.ts";
+import { mayFailByLoad } from "./load-control.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -152,7 +153,9 @@ export async function judgeLoad(
 ): Promise<Judged | undefined> {
   // A promise holds under any load.
   if (result.outcome !== "violated" || findReason(result).what.every(isPromiseRule)) return undefined;
-  const control = await blameClients({ written: written(), result }, base, { signal });
+  const failed = { written: written(), result };
+  if (hasAnomaly(result) || !(await mayFailByLoad(failed, base, signal))) return undefined;
+  const control = await blameClients(failed, base, { signal });
   if (control === undefined || !showsBug(control)) return undefined;
   const reason = `with more requests, the scenario fails even without faults: ${quoteFailure(control)}`;
   return { verdict: "inconclusive", reason };
