@@ -3,10 +3,16 @@ import type { RngStream } from "../sim/kernel/rng.ts";
 import type { Micros } from "../trace/record.ts";
 import { formatDuration } from "../text/units.ts";
 import { findWorkload } from "../lab/pack/lookups.ts";
-import type { FaultInput, LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { chooseAuditedLoads } from "../lab/run/audited-load.ts";
 import type { WorkloadSpec } from "../lab/scenario/nodes.ts";
-import { endsWithWorkloads, hasGenerator, judgesLateEffects, workloadUntil } from "../lab/scenario/timeline.ts";
+import {
+  endsWithWorkloads,
+  hasGenerator,
+  judgesLateEffects,
+  workloadsEnd,
+  workloadUntil,
+} from "../lab/scenario/timeline.ts";
 import { withAuditor } from "./assumed-promises.ts";
 import { recheck, withoutPlan } from "./generate-plan.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
@@ -57,6 +63,12 @@ export function withMoreLoad(
   const outlastsClients = survey.outlastsClients && !(survey.cluster?.standing === "subject" && canEndLoad(scenario));
   const waitsForWindow = endsWithWorkloads(scenario) && (scenario.workload.length === 0 || outlastsClients);
   return waitsForWindow && !survey.isHealingFixed ? withWindow(longer, [from, to + more]) : longer;
+}
+
+/** Lets a run with a longer load share the baseline of its scenario, and not make one that is as long as that load. */
+export function withUsualBaseline(input: ScenarioInput, scenario: Scenario): ScenarioInput {
+  const baseline = formatDuration(scenario.isOpenEnded ? workloadsEnd(scenario) : scenario.duration);
+  return { ...input, explore: { baseline, ...input.explore } };
 }
 
 export function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): ScenarioInput {

@@ -9,7 +9,7 @@ import type { Survey } from "../survey/survey.ts";
 import { formatDuration } from "../text/units.ts";
 import type { Micros } from "../trace/record.ts";
 import { countVoters, fitsBudget, minorityBudget, type Budget } from "./budget.ts";
-import { canProlong, withMoreLoad } from "./cluster-load.ts";
+import { canProlong, withMoreLoad, withUsualBaseline } from "./cluster-load.ts";
 import { incidentArbitrary } from "./incidents.ts";
 import { pick } from "./pick.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
@@ -77,7 +77,6 @@ function findWindow(
   return { from: survey.window[0], to: Math.min(survey.window[1], survey.healedBy ?? Infinity) };
 }
 
-/** All storms of a scenario share its baseline, however long they last. */
 function withLoadForStorm(
   loaded: LoadedScenario,
   survey: Survey,
@@ -88,8 +87,7 @@ function withLoadForStorm(
   const loadEnd =
     scenario.workload.length > 0 && endsWithWorkloads(scenario) ? workloadsEnd(scenario) : survey.window[1];
   const input = withMoreLoad(loaded, survey, { more: Math.max(0, Math.ceil((end - loadEnd) / MS) * MS), outage });
-  const baseline = formatDuration(scenario.isOpenEnded ? workloadsEnd(scenario) : scenario.duration);
-  return { ...input, explore: { baseline, ...input.explore } };
+  return withUsualBaseline(input, scenario);
 }
 
 function addIncidents(

@@ -31,6 +31,7 @@ import {
   withFaults,
   withFaultsAndMoreLoad,
   withMoreLoad,
+  withUsualBaseline,
 } from "../../../plans/cluster-load.ts";
 import type { RunResult } from "../../../results/result.ts";
 import { examine } from "../../../examine/examine.ts";
@@ -255,7 +256,8 @@ export class ClusterSearch implements SearchStrategy {
     const more = isFree && lacking > 0 ? roundUp(lacking) : 0;
     const outage = roundUp(Math.max(0, ...episodes.slice(0, 4).map(({ span }) => Math.min(span, to - from + more))));
     const endsLoad = isFree && cluster.standing === "subject" && canEndLoad(base.scenario);
-    const input = withMoreLoad(base, survey, { more: more + (endsLoad ? LOAD_RESERVE : 0), outage });
+    const longer = withMoreLoad(base, survey, { more: more + (endsLoad ? LOAD_RESERVE : 0), outage });
+    const input = endsLoad ? withUsualBaseline(longer, base.scenario) : longer;
     const members = new Members(base.scenario, survey, cluster);
     const isOneGroup = members.peers.every((node) => members.listGroup(node).length === members.peers.length);
     const checksRecovery = findRecoveryRule(base.scenario) !== undefined;
