@@ -1,4 +1,4 @@
-// Makes the run without faults in the first worker of a search, whose next run then finds the programs' code loaded and optimized.
+// Makes the run without faults and the probes in the first worker of a search. Its next run then finds the programs' code loaded and optimized.
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { adoptSurvey, surveyScenario } from "../examine/discovery.ts";
 import { createSweepPlan } from "../search/sweep/plan.ts";
@@ -17,6 +17,15 @@ export async function surveyHere(loaded: LoadedScenario): Promise<TimedSurvey> {
   return { ...surveyed, slowness: describeSlowRun(readCpu(), surveyed.result) };
 }
 
+/** The parent would load and optimize all code once more for the probes. */
+export async function surveyAndProbe(loaded: LoadedScenario): Promise<TimedSurvey> {
+  const surveyed = await surveyHere(loaded);
+  const { findSearchProblem } = await import("../search/strategies/sites/site-search.ts");
+  if (findSearchProblem(loaded, surveyed) !== undefined) return surveyed;
+  const { probeSurvey } = await import("../search/strategies/probed-survey.ts");
+  return { ...surveyed, probed: await probeSurvey(loaded, surveyed.survey) };
+}
+
 export class SurveyWorker {
   worker: Worker | undefined;
 
@@ -26,7 +35,9 @@ export class SurveyWorker {
     worker.send({ type: "plan", plan: createSweepPlan([loaded], { seeds: "1", plans: "written" }) });
     const outcome = await worker.work({ type: "survey" }, () => undefined);
     if ("surveyed" in outcome) {
+      const { survey, probed } = outcome.surveyed;
       adoptSurvey(loaded, outcome.surveyed);
+      if (probed !== undefined) (await import("../search/strategies/probed-survey.ts")).adoptProbes(survey, probed);
       return outcome.surveyed;
     }
     await this.close();

@@ -7,7 +7,7 @@ import { encodeTrace } from "../trace/codec.ts";
 import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
-import { surveyHere } from "./survey-worker.ts";
+import { surveyAndProbe } from "./survey-worker.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { SweepSource } from "../search/sweep/run-batch.ts";
 import type { SentJob } from "./suite-workers.ts";
@@ -19,7 +19,7 @@ import { shrinkStorm } from "../search/shrink/shrink-storm.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
-if (task === undefined) serveBatches(sweepSource, surveyHere, doSuiteJob);
+if (task === undefined) serveBatches(sweepSource, surveyAndProbe, doSuiteJob);
 else await runTask(JSON.parse(task) as RunTask);
 
 async function doSuiteJob(

@@ -26,8 +26,6 @@ import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
 import { listVariants } from "../../plans/matrix-variants.ts";
-import { measureScale } from "../../examine/reactions.ts";
-import { hasProjectNodes } from "../../survey/fault-permissions.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -138,7 +136,7 @@ async function prepareSearches(
   const sharesTime = parseSeeds(seeds).count >= UNLIMITED_RUNS;
   const { findIncidentBase, withIncidentSurvey } = await import("../../suite/incidents/incident-base.ts");
   const { SiteSearch } = await import("../strategies/sites/site-search.ts");
-  const { measureFailover } = await import("../../runner/faults/failover.ts");
+  const { probeSurvey } = await import("../strategies/probed-survey.ts");
   const { planIncidents } = await import("../strategies/incidents/incident-seeds.ts");
   const { countOpeningRuns } = await import("../strategies/search-table.ts");
   const searches = [];
@@ -147,9 +145,7 @@ async function prepareSearches(
   for (const [index, loaded] of scenarios.entries()) {
     const { known = [], lengths } = accepted[index] ?? {};
     const { survey: faultless, unsited, result } = await surveyScenario(loaded);
-    let survey = await measureFailover(loaded, faultless);
-    const hasStorms = survey.cluster?.standing === "subject" || loaded.scenario.plan !== undefined;
-    if (hasStorms && hasProjectNodes(loaded.scenario)) survey = await measureScale(loaded, survey);
+    let survey = await probeSurvey(loaded, faultless);
     if (seeds.includes("incident")) survey = await withIncidentSurvey(loaded, survey);
     lists.push(await findListSurvey(loaded));
     costs.push(START_COST + result.counts.records);

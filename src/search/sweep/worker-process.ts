@@ -10,6 +10,7 @@ import type { Failure, RunNumber } from "../../examine/failure/failure.ts";
 import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.ts";
 import type { ShrinkStep } from "../shrink/shrink.ts";
 import type { Surveyed } from "../../examine/discovery.ts";
+import type { Survey } from "../../survey/survey.ts";
 import { assert } from "../../ports/errors.ts";
 import { watchSimulations, type EndedSimulation, type Simulation } from "../../lab/run/simulations.ts";
 
@@ -30,8 +31,8 @@ export interface SentFinding extends Omit<SearchFinding, "run"> {
   readonly origins: Origins | undefined;
 }
 
-/** A run without faults, with the note for one that was slow. */
-export type TimedSurvey = Surveyed & { readonly slowness: string | undefined };
+/** A run without faults, with the note for one that was slow, and with its survey after the probes if those were made too. */
+export type TimedSurvey = Surveyed & { readonly slowness: string | undefined; readonly probed?: Survey };
 
 /** Messages to a worker process. It ends when the channel closes. */
 export type ToWorker =
