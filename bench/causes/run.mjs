@@ -73,7 +73,7 @@ function plant(folder, { file, from, to, also = [], place }) {
 function run(folder, { system, name, seed = 1 }) {
   const before = readProcessorSeconds();
   const flags = ["--seed", String(seed), "--json", "--no-report", "--workers", "1"];
-  const { status, signal, stdout, stderr } = spawnSync(
+  const { status, signal, error, stdout, stderr } = spawnSync(
     process.execPath,
     [join(checkout, "dist/cli/start.js"), "run", "case.yaml", ...flags],
     { cwd: folder, encoding: "utf8", maxBuffer: Infinity, timeout: RUN_TIMEOUT_MS },
@@ -84,7 +84,9 @@ function run(folder, { system, name, seed = 1 }) {
     mkdirSync(values.screens, { recursive: true });
     writeFileSync(join(values.screens, `${system}-${name}${values.correct ? "-correct" : ""}.txt`), stderr);
   }
-  const outcome = OUTCOMES[status] ?? `ends with ${signal ?? `exit code ${status}`}`;
+  // A crash of Faultline itself exits with 1 too, but prints no result.
+  const isComplete = error === undefined && stdout !== "" && status in OUTCOMES;
+  const outcome = isComplete ? OUTCOMES[status] : `ends with ${error?.code ?? signal ?? `exit code ${status}`}`;
   return { outcome, seconds, result: outcome === "fails" ? JSON.parse(stdout) : undefined };
 }
 
