@@ -335,15 +335,20 @@ export interface PackKeys {
   readonly finally: z.ZodRawShape;
 }
 
+export type PackKeyNames = Readonly<Record<keyof PackKeys, readonly string[]>>;
+
 const NO_KEYS: PackKeys = { workload: {}, finally: {} };
 
 const parsers = new WeakMap<FaultKinds, Map<string, typeof scenarioSchema>>();
 
 /** {@link scenarioSchema} with these kinds of faults. Keys of packs take any value. */
-export function findScenarioSchema(kinds: FaultKinds, keys = NO_KEYS): typeof scenarioSchema {
-  const open = (shape: z.ZodRawShape): z.ZodRawShape =>
-    Object.fromEntries(Object.keys(shape).map((key) => [key, z.unknown().optional()]));
-  const name = `${Object.keys(keys.workload).join()} ${Object.keys(keys.finally).join()}`;
+export function findScenarioSchema(
+  kinds: FaultKinds,
+  keys: PackKeyNames = { workload: [], finally: [] },
+): typeof scenarioSchema {
+  const open = (names: readonly string[]): z.ZodRawShape =>
+    Object.fromEntries(names.map((key) => [key, z.unknown().optional()]));
+  const name = `${keys.workload.join()} ${keys.finally.join()}`;
   const known = parsers.get(kinds) ?? new Map<string, typeof scenarioSchema>();
   const schema =
     known.get(name) ?? scenarioSchemaOf(kinds, { workload: open(keys.workload), finally: open(keys.finally) });

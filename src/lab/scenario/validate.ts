@@ -14,6 +14,7 @@ import {
   type LoadedScenario,
   type Scenario,
   type ScenarioInput,
+  type PackKeyNames,
   type PackKeys,
 } from "./model.ts";
 import { observedStates } from "./observe-schema.ts";
@@ -182,6 +183,14 @@ export function packKeys({ workloads, finals = new Map() }: KnownNames): PackKey
   return { workload: merge(workloads), finally: merge(finals) };
 }
 
+/** Only the names of {@link packKeys}, whose schemas each validation would otherwise create anew. */
+function listPackKeys({ workloads, finals = new Map() }: KnownNames): PackKeyNames {
+  const list = (all: ReadonlyMap<string, KnownFields>): string[] => [
+    ...new Set(all.values().flatMap(({ fields }) => Object.keys(fields?.shape ?? {}))),
+  ];
+  return { workload: list(workloads), finally: list(finals) };
+}
+
 /** The bound that a rule declares. */
 export function boundKind({ takesBound }: { readonly takesBound?: boolean | "count" }): BoundKind | undefined {
   if (takesBound === undefined) return undefined;
@@ -203,7 +212,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const known = catalog.names;
   const named = withFaultIds(raw);
   const input = from === "file" ? named : withBoundsInText(named, (name) => known.checks.get(name));
-  const schema = findScenarioSchema(catalog.faultKinds, packKeys(known));
+  const schema = findScenarioSchema(catalog.faultKinds, listPackKeys(known));
   // zod reads `navigator` once, in some later parse. Within an event of a node, that would count as a call of the node.
   Reflect.get(util.allowsEval, "value");
   // Compiling a parser for each object costs more than one parse saves.
