@@ -63,11 +63,13 @@ export interface PlanJob {
   readonly endsAtFailure?: boolean;
   /** The caller judges no data, and so needs no control runs to learn what a cluster promises. */
   readonly skipsPromises?: boolean;
+  /** The caller plays no storm, so the scale is measured only if other rows may follow from it. */
+  readonly skipsStorms?: boolean;
 }
 
 export async function planSuite(
   loaded: LoadedScenario,
-  { hasIncidents, endsAtFailure = false, skipsPromises = false }: PlanJob,
+  { hasIncidents, endsAtFailure = false, skipsPromises = false, skipsStorms = false }: PlanJob,
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<SuitePlan> {
   const withoutRows = { rows: [], renames: [], margins: findMargins(loaded.scenario), notes: [] };
@@ -79,7 +81,7 @@ export async function planSuite(
     if (failure !== undefined) return { ...withoutRows, faultless: failure.result, failedStart: failure.written };
     if (signal?.aborted === true) return withoutRows;
   }
-  const plan = await planIncidents(loaded, { skipsPromises });
+  const plan = await planIncidents(loaded, { skipsPromises, skipsStorms });
   return { ...plan, rows: [...plan.rows, ...planWrittenRow(loaded)] };
 }
 
@@ -95,12 +97,12 @@ function planWrittenRow(loaded: LoadedScenario): PlannedRow[] {
 
 async function planIncidents(
   loaded: LoadedScenario,
-  { skipsPromises }: { readonly skipsPromises: boolean },
+  { skipsPromises, skipsStorms }: Required<Pick<PlanJob, "skipsPromises" | "skipsStorms">>,
 ): Promise<SuitePlan> {
   const { scenario } = loaded;
   const surveyed = await surveyScenario(loaded);
   const measured = await measureFailover(loaded, surveyed.survey);
-  const survey = await withScale(loaded, await withIncidentSurvey(loaded, measured));
+  const survey = await withScale(loaded, await withIncidentSurvey(loaded, measured), { skipsStorms });
   const base = findIncidentBase(loaded, survey);
   // Under the key `explore`, the first survey has kept the written faults.
   const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
@@ -175,9 +177,14 @@ function describeUnreadFiles({ template: { scenario }, survey }: IncidentBase): 
 }
 
 /** Adds the scale to the survey on which the incidents build, if the length of a row of the project's programs follows from it. */
-async function withScale(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
+async function withScale(
+  loaded: LoadedScenario,
+  survey: Survey,
+  { skipsStorms }: Pick<PlanJob, "skipsStorms">,
+): Promise<Survey> {
   const base = findIncidentBase(loaded, survey);
   const lacksFailover = !hasSeenFailover(base.survey);
+  if (skipsStorms === true && !lacksFailover) return survey;
   const needsScale = chooseIncidents(base).some(
     ({ isStorm, takesTurns, leader, obstacle }) =>
       (isStorm || ((takesTurns ?? leader) && lacksFailover)) && obstacle === undefined,

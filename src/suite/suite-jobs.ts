@@ -1,7 +1,7 @@
 // The simulations of a suite. A worker does each as one job, from plain data to plain data, and keeps nothing but its caches.
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
+import { STORM_ROW, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import { nameFailedCalls, identifyFailures, type IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import { recheck } from "../plans/generate-plan.ts";
 import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
@@ -279,7 +279,9 @@ export async function writeOutTiming(
   seed: string,
   { isJudged }: { readonly isJudged: boolean },
 ): Promise<ResolvedTiming> {
-  const { rows, survey, acceptedPromises } = await planSuite(loaded, { hasIncidents: true, skipsPromises: !isJudged });
+  const skipsStorms = seed !== nameTimingSeed(STORM_ROW, parseTimingSeed(seed) ?? 1);
+  const job = { hasIncidents: true, skipsPromises: !isJudged, skipsStorms };
+  const { rows, survey, acceptedPromises } = await planSuite(loaded, job);
   const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
   const control = writeOutControl(base, seed);
   if (control !== undefined) return { loaded: control };

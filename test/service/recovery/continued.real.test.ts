@@ -51,6 +51,15 @@ it("makes one simulation for each timing of a table with a limit", () => {
   `);
 });
 
+it("measures no scale of storms for the seed of another row", () => {
+  const made = count("run --no-report --seed incident.the-leader-of-n-is-killed.1", {
+    ...createPeers(),
+    incidents: "all",
+  });
+  expect(made).toMatchObject({ code: 0, discovery: 1 });
+  expect(made).not.toHaveProperty("reaction probe");
+});
+
 it("makes one simulation for each seed of a sweep, and of the search of a cluster", () => {
   expect(count("sweep --seeds 1..4 --workers 1", { ...createPeers(), ...CUT })).toEqual({
     code: 0,
