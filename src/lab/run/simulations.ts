@@ -37,6 +37,8 @@ export interface Simulation {
 export interface EndedSimulation extends Simulation {
   /** With its real processes, and without the simulations that it has asked for. */
   readonly cpuMs: number;
+  /** The events of its kernel. Unlike the CPU time, they do not depend on the machine. */
+  readonly events: number;
 }
 
 export interface SimulationWatcher {
@@ -48,7 +50,7 @@ export interface SimulationWatcher {
 /** The progress and the CPU time of one simulation. */
 export class Tally {
   /** The kernel of the simulation, once it has one. */
-  clock: { readonly now: Micros } = { now: 0 };
+  clock: { readonly now: Micros; readonly events: number } = { now: 0, events: 0 };
   nestedCpuMs = 0;
   /** The time at which it was judged. */
   endTime: Micros = Infinity;
@@ -108,7 +110,7 @@ export async function withTally<Value>(
   } finally {
     const cpuMs = readCpuMs() - cpuMsBefore;
     open.splice(open.indexOf(tally), 1);
-    announceEnd({ ...tally.simulation, cpuMs: cpuMs - tally.nestedCpuMs });
+    announceEnd({ ...tally.simulation, cpuMs: cpuMs - tally.nestedCpuMs, events: tally.clock.events });
     const outer = open.at(-1);
     if (outer !== undefined) outer.nestedCpuMs += cpuMs;
     outer?.reportProgress();
