@@ -9,6 +9,8 @@ import { runRealProcesses } from "./election/real-processes.mjs";
 import { openCommand } from "./loads.mjs";
 
 const seeds = Number(parseArgs({ options: { seeds: { type: "string", default: "100" } } }).values.seeds);
+/** The requests of one run. */
+const EXCHANGES = 846;
 const findFile = (name) => join(import.meta.dirname, "election", name);
 
 function createScenario(wire) {
@@ -39,11 +41,21 @@ function measureSweep(wire) {
   return cpuMs / 1_000 / seeds;
 }
 
+/** The exchanges of the same number of runs, in one process and without any simulator. */
+function measureLimit(wire) {
+  // limit.mjs measures ten parts, each with rounds of four exchanges.
+  const count = 40 * Math.ceil((seeds * EXCHANGES) / 40);
+  const { all } = JSON.parse(execFileSync(process.execPath, [findFile("limit.mjs"), wire, String(count)]));
+  return (all * EXCHANGES) / 1e6;
+}
+
 const fake = Number(execFileSync(process.execPath, [findFile("fake-timers.mjs"), String(seeds)])) / seeds;
 console.log(`CPU seconds for one run, on Node ${process.version}\nfake timers: ${fake.toFixed(4)}`);
 for (const wire of ["fetch", "http", "tcp"]) {
   const real = await runRealProcesses(wire);
   const own = measureSweep(wire);
+  const limit = measureLimit(wire);
   const ratios = `${(real / own).toFixed(1)} times less than real processes, ${(own / fake).toFixed(1)} times more than fake timers`;
   console.log(`${wire}: real processes ${real.toFixed(2)}, Faultline ${own.toFixed(3)}; ${ratios}`);
+  console.log(`  Node's own stack alone ${limit.toFixed(3)}; Faultline needs ${(own / limit).toFixed(2)} times that`);
 }
