@@ -6,6 +6,7 @@ import type { Explanation } from "../results/explanation.ts";
 import { CRASH_RULES, isHopelessStart, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
 import type { FaultOutcome, RunResult } from "../results/result.ts";
 import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
+import type { Origins } from "../trace/origins.ts";
 import type { Trace } from "../trace/trace.ts";
 
 import type { FinishedRun } from "../lab/run/run-once.ts";
@@ -171,7 +172,7 @@ async function explainAsCluster(
   const ranked = acted.filter(({ id }) => !known.includes(id)).sort((a, b) => isContext(a) - isContext(b));
   const suspects = ranked.slice(-TRIALS_MAX).map(({ id }) => id);
   if (suspects.length * trace.count > TRIAL_RECORDS_MAX) return first;
-  const trials = await tryWithout(suspects, related);
+  const trials = await tryWithout(suspects, result, related);
   return trials === undefined ? first : explainCluster(run, result.explanation, trials);
 }
 
@@ -245,11 +246,24 @@ async function addOrigins(
   const hasOwnNode = related.loaded.scenario.nodeList.members.some(
     ({ group }) => group.run !== undefined || related.loaded.scenario.catalog.code.program.has(group.program),
   );
-  const variables = hasOwnNode ? await related.runs.readVariables() : undefined;
-  (run.trace ?? trace).origins = { ...trace.origins, ...(variables && { variables }) };
+  const own = run.trace ?? trace;
+  own.origins = trace.origins;
+  if (hasOwnNode) own.origins = { ...trace.origins, ...(await readCode({ result, trace: own }, related)) };
   const explanation =
     result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, related) : undefined;
   return { ...run, trace: run.trace ?? trace, result: explanation === undefined ? result : { ...result, explanation } };
+}
+
+/** The variables of the project's programs, and for a failure what their steps say about its cause. */
+async function readCode(
+  run: { readonly result: RunResult; readonly trace: Trace },
+  { runs }: Related,
+): Promise<Pick<Origins, "variables" | "facts">> {
+  const { findSubject, listFacts } = await import("../explain/causes/list-facts.ts");
+  const subject = findSubject(run);
+  const { variables, steps } = (await runs.readCode(subject)) ?? {};
+  const facts = subject && steps ? listFacts(subject, steps) : [];
+  return { ...(variables && { variables }), ...(facts.length > 0 && { facts }) };
 }
 
 function load(input: unknown, catalog: Catalog): LoadedScenario | undefined {
@@ -277,7 +291,7 @@ async function explain(
   const untried = explainViolation({ result, log, origins }, SHOWN);
   const contrast = needsContrast(untried) ? findPassingRun(related) : undefined;
   await contrast;
-  const trials = await tryWithout(suspects, related);
+  const trials = await tryWithout(suspects, result, related);
   const first = trials === undefined ? untried : explainViolation({ result, log, origins, trials }, SHOWN);
   const passing = needsContrast(first) ? await (contrast ?? findPassingRun(related)) : undefined;
   if (first === undefined || passing === undefined) return first;
@@ -294,10 +308,17 @@ async function explain(
 }
 
 /** Repeats a failed run without each of these faults in turn. */
-async function tryWithout(ids: readonly string[], { failed, cache, signal }: Related): Promise<Explanation["trials"]> {
+/** Faults that began after the violation are left out too, since one of them could bring about the same failure later. */
+async function tryWithout(
+  ids: readonly string[],
+  result: RunResult,
+  { failed, cache, signal }: Related,
+): Promise<Explanation["trials"]> {
+  const { time = Infinity } = readAccount(result)?.main.violation ?? {};
+  const later = result.faults.flatMap(({ id, startedAt }) => (startedAt > time ? id : []));
   const trials: Record<string, "needed" | "unneeded"> = {};
   for (const id of ids) {
-    const necessity = await failsWithout(failed, [id], { signal, cache });
+    const necessity = await failsWithout(failed, [...new Set([id, ...later])], { signal, cache });
     if (signal?.aborted === true) break;
     if (necessity !== "unknown") trials[id] = necessity === "fails too" ? "unneeded" : "needed";
   }

@@ -116,6 +116,8 @@ export interface CodeLine extends SourceLine {
   /** Such as `n1 acknowledges the write`. */
   readonly role: string;
   readonly code: string;
+  /** Set if it reads a clock that a fault has made wrong. */
+  readonly isClock?: true;
 }
 
 /** A fault or a lost file that came before the violation, although nothing shows that it led to it. */

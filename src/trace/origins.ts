@@ -113,6 +113,21 @@ export interface ClockRead extends Pick<Origin, "stack"> {
   readonly time: Micros;
 }
 
+/** A sentence about a failure that the steps prove, with its line. */
+export interface CodeFact {
+  readonly time: Micros;
+  readonly record: RecordId;
+  readonly node: string;
+  /** Without the name of the node and the last period: `sets isLeader in elect()`. */
+  readonly text: string;
+  /** Its `role` is the beginning of the text. */
+  readonly place?: SourceLine & { readonly code: string; readonly role: string };
+  /** A variable that it names. */
+  readonly path?: string;
+  /** A message that did not arrive. Its record is −1 if its connection never opened. */
+  readonly message?: { readonly to: string; readonly record: RecordId; readonly value: string };
+}
+
 export interface Origins {
   readonly schema: typeof ORIGINS_VERSION;
   /** Of the run that they belong to. */
@@ -133,6 +148,8 @@ export interface Origins {
   readonly clockReads?: readonly ClockRead[];
   /** Of a run with a page or a failure. Absent before version 0.13. */
   readonly variables?: VariableLog;
+  /** Of a failure: what the steps of the code say about it, the most telling first. Absent before version 0.14. */
+  readonly facts?: readonly CodeFact[];
   /** The text of each file that a stack names. */
   readonly sources: Readonly<Record<string, string>>;
 }

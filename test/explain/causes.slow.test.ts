@@ -1,186 +1,172 @@
-// Small clusters with a known cause, whose explanations must name that cause and no other.
-import { describe, expect, it } from "vitest";
-import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
-import { runStack } from "../packs/http/stack.ts";
-import { findAnomaly, findVerdict } from "../packs/workloads/run.ts";
-import { listMarks } from "./first-screen.ts";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { explainRun } from "../../src/examine/explain-run.ts";
+import { runFile } from "../packs/http/stack.ts";
+import { formatAccount } from "./screen.ts";
 
-const CLIENT = `let url;
-async function call(method, path) {
-  const response = await fetch(url + path, { method });
-  if (!response.ok) throw Object.assign(new Error(await response.text()), { definite: response.status === 409 });
-  return response.json();
+async function explain(yaml: string, program: string) {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-causes-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "a.mjs"), program);
+  writeFileSync(join(folder, "case.yaml"), yaml);
+  const { result } = await explainRun(await runFile(join(folder, "case.yaml")));
+  const text = result.outcome === "violated" ? formatAccount(result) : "";
+  return { result, text, lines: result.account?.code.map(({ line }) => line) };
 }
-export const open = (node) => void (url = "http://" + node + ":8000/");
-export const read = (key) => call("GET", key);
-export const write = (key, value) => call("PUT", key + "/" + value);`;
 
-/** `store` answers from this node's own data, and `ask` passes the request to another node. */
-const createServer = (answer: string, start = ""): string => `import fs from "node:fs";
-import { createServer } from "node:http";
-import { hostname } from "node:os";
-const [me, data] = [hostname(), new Map()];
-${start}
-const store = ({ method, url }) => {
-  const [, key, value] = url.split("/");
-  if (method === "PUT") data.set(key, value);
-  return JSON.stringify(data.get(key) ?? null);
-};
-const ask = async (node, { method, url }) => (await fetch("http://" + node + ":7000" + url, { method })).text();
-createServer((request, response) => response.end(store(request))).listen(7000);
+const STORE = `import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { open, readFile } from "node:fs/promises";
+const entries = new Map();
+function merge({ key, value, at }) {
+  if (at < entries.get(key)?.at) return;
+  entries.set(key, { value, at });
+}
+async function send(peer, change) {
+  const options = { method: "POST", body: JSON.stringify(change), signal: AbortSignal.timeout(500) };
+  await fetch("http://" + peer + ":8000/sync", options).catch(() => setTimeout(send, 500, peer, change));
+}
+async function save(change) {
+  await file.write(JSON.stringify(change) + "\\n");
+  await file.sync();
+}
+const file = await open("log", "a+");
+await (await open(".")).sync();
+for (const line of (await readFile("log", "utf8")).split("\\n").slice(0, -1)) merge(JSON.parse(line));
 createServer(async (request, response) => {
-  const refuse = (text) => void response.writeHead(409).end(text);
-  const [, key] = request.url.split("/");
-  const text = await (async () => { ${answer} })();
-  if (text !== undefined) response.end(text);
+  const key = request.url.split("/")[2];
+  if (request.method !== "GET") {
+    const body = await json(request);
+    const change = request.method === "POST" ? body : { key, value: body.value, at: Date.now() };
+    await save(change);
+    merge(change);
+    if (request.method === "PUT") for (const peer of process.env.PEERS.split(",")) send(peer, change);
+  }
+  response.setHeader("content-type", "application/json").end(JSON.stringify({ value: entries.get(key)?.value }));
 }).listen(8000);`;
 
-async function explain(server: string, { rest = "", nodes = "", count = 3, keys = "until: 2s, settle: 1s" } = {}) {
-  const run = await runStack(
-    `nodes: [{ name: n, count: ${count}, run: ./server.mjs }${nodes}]
-workload: [{ kind: register, client: ./client.mjs, target: n, ${keys} }]
-${rest}`,
-    { "server.mjs": server, "client.mjs": CLIENT, "once.mjs": "" },
+const runStore = (fault: string, program: string, promises = "{ fresh: false, within: 5s }") =>
+  explain(
+    `nodes: [{ name: r, count: 2, run: a.mjs, env: { PEERS: "{peers}" } }]
+workload:
+  - kind: http
+    target: "http://r:8000"
+    clients: 2
+    rate: 4/s
+    until: 8s
+    steps: [{ request: "PUT /kv/{key}", json: { value: "{n}" } }, { request: "GET /kv/{key}" }]
+promises: ${promises}
+faults: [${fault}]`,
+    program,
   );
-  const explanation = explainCluster(run)!;
-  return { run, explanation, text: explanation.steps.map((step) => step.text).join("\n") };
+
+describe("the trail of a value", () => {
+  const PARTITION = "{ kind: partition, shape: isolate, node: r1, at: 2s, for: 5s }";
+
+  it("ends at a message that was lost, which is a step with an arrow. The fix passes.", async () => {
+    const { result, text } = await runStore(PARTITION, STORE.replace("setTimeout(send, 500, peer, change)", "{}"));
+    const step = result.account!.steps.find(({ marks }) => marks.some(({ type }) => type === "message"));
+    expect(step!.text).toMatch(
+      /^r(\d) (sends|tries to send) 7\d{6} in send\(\)\. It does not reach r(?!\1)\d in time\.$/,
+    );
+    expect(text).toMatch(/code +\S*a\.mjs:11 /);
+    const key = /GET \/kv\/(k\d+)/.exec(text)![1];
+    expect(result.account!.beliefs!.rows.map(({ name }) => /k\d+/.exec(name)![0])).toSatisfy(
+      (keys: string[]) => keys.length > 0 && keys.every((one) => one === key),
+    );
+    expect((await runStore(PARTITION, STORE)).result.outcome).toBe("holds");
+  });
+
+  it("ends at a restart, with the line that wrote the file", async () => {
+    const { text, lines } = await runStore(
+      '{ kind: crash, node: "random(2)", at: 5s, for: 1s }',
+      STORE.replace("await file.sync();", ""),
+    );
+    expect(text).toMatch(
+      /r\d writes 7\d{6} to a file in save\(\)\. After its restart, its code does not see it again\./,
+    );
+    expect(lines![0]).toBe(14);
+  });
+
+  it("ends at the condition that refused it, after the line that reads the wrong clock", async () => {
+    const { text, lines } = await runStore('{ kind: step, node: "random(2)", at: 4s, by: -1m }', STORE);
+    expect(text).toMatch(/has 7\d{6} in hand, and keeps it in no variable: at < entries\.get\(key\)\?\.at is true/);
+    expect(lines!.slice(0, 2)).toEqual([24, 6]);
+  });
+});
+
+describe("a broken assertion", () => {
+  const program = `import assert from "node:assert";
+const state = { committed: 0, length: 0 };
+let accessToken = 0;
+function commit() {
+  if (state.length > 2) state.committed = state.length + 1;
 }
+function renew() {
+  accessToken = 4711 * state.length;
+}
+function check() {
+  assert(state.committed <= state.length || accessToken < 0, "nothing beyond the log is committed");
+}
+setInterval(() => (state.length++, renew(), commit()), 100);
+setInterval(() => { try { check(); } catch {} }, 330);`;
 
-it("says that a write took effect twice, and shows the call that was repeated", async () => {
-  const retrying = `for (;;)
-    try { return me === "n1" ? store(request) : await ask("n1", request); }
-    catch { await new Promise((resolve) => setTimeout(resolve, 2500)); }`;
-  const { run, explanation, text } = await explain(createServer(retrying), {
-    // The fifth PUT must go to a key that is written again.
-    keys: "until: 4s, settle: 1s, writeOnceKeys: false",
-    rest: "faults: [{ kind: reset, at: { after: n2 -> n1 PUT /*/*, nth: 5 } }]",
+  it("says when and where its variables were last set, and masks a secret", async () => {
+    const { text, lines } = await explain("nodes: [{ run: a.mjs }]\nduration: 1s", program);
+    expect(text).toMatch(/0\.30\d s +n1 sets state\.committed to 4 in commit\(\), after state\.length > 2 was true\./);
+    expect(text).toMatch(/n1 sets accessToken to ‹\d+› in renew\(\)/);
+    expect(text).not.toContain("14133");
+    expect(lines![0]).toBe(5);
   });
-  expect(findAnomaly(run, "linearizable")?.kind).toBe("took-effect-twice");
-  expect(explanation.headline).toMatch(/^The write of \d+ took effect twice/);
-  expect(text).toMatch(/so the write has taken effect once[^]*n2 sends the same PUT \S+ to n1 again/);
-  expect(text).not.toMatch(/never sent|no message/);
-});
 
-it("makes no leaders of nodes that forward in turn", async () => {
-  const inTurn = `if (me !== "n" + Math.min(3, 1 + Math.floor(performance.now() / 600))) return refuse("busy");
-    const fresh = await ask("n1", request);
-    if (!cache.has(request.url)) cache.set(request.url, fresh);
-    return me === "n3" ? cache.get(request.url) : fresh;`;
-  const { explanation, text } = await explain(createServer(inTurn, "const cache = new Map();"));
-  expect(text).not.toMatch(/lead|take over/);
-  expect(explanation.lanes.flatMap(({ bands }) => bands)).toEqual([]);
-});
-
-it("lets no shard miss a key that it never holds, and gives a node that ran once no lane", async () => {
-  const sharded = `const shards = Number(key) % 2 === 0 ? ["n1", "n2"] : ["n3", "n4"];
-    if (request.method === "GET") return ask(shards[1], request);
-    await Promise.all((performance.now() < 1500 ? shards : shards.slice(0, 1)).map((shard) => ask(shard, request)));
-    return "null";`;
-  const { run, explanation } = await explain(createServer(sharded), {
-    count: 4,
-    nodes: ", { name: setup, run: ./once.mjs }",
-  });
-  const shards = Number(findAnomaly(run, "linearizable")?.key) % 2 === 0 ? ["n1", "n2"] : ["n3", "n4"];
-  for (const { node } of listMarks(explanation, "message")) expect(shards).toContain(node);
-  expect(explanation.lanes.map(({ node }) => node)).toEqual(["n1", "n2", "n3", "n4"]);
-  expect(explanation.omitted.nodes).toBe(0);
-});
-
-describe("after a power loss", () => {
-  const rest = "faults: [{ kind: crash, node: n1, at: 1s, for: 100ms }]";
-  const CREATE = `const isRestart = fs.existsSync("state");
-    const others = ["a.stats", "b.stats", "c.stats"];
-    for (const name of [...others, "state"]) fs.writeFileSync(name, "", { flag: "a", flush: true });
-    fs.fsyncSync(fs.openSync(".", "r"));`;
-
-  it("names the file that the next start complains about, counts all bytes, and quotes the root of the error", async () => {
-    const start = `${CREATE}
-      if (isRestart) {
-        console.error("[main] ERROR org.example.Store - Caused by: java.io.IOException: state is empty");
-        console.error("[main] ERROR org.example.Utils - Exiting JVM with code 1");
-        process.exit(1);
-      }
-      for (const name of others) fs.appendFileSync(name, "x".repeat(3000));
-      fs.appendFileSync("state", "x".repeat(50));`;
-    const { run, explanation, text } = await explain(createServer('return ask("n2", request);', start), { rest });
-    expect(explanation.headline).toBe('n1 exited with code 1: "state is empty"');
-    const losses = [...run.trace].flatMap((one) =>
-      one.kind === "point" && one.name === "disk.lost" ? Number(one.fields["bytes"]) : [],
+  it("keeps its facts if Node.js quotes its source", async () => {
+    const quoted = program.replace(/, "nothing.*"/, "");
+    expect((await explain("nodes: [{ run: a.mjs }]\nduration: 1s", quoted)).text).toMatch(
+      /falsy value: assert\(state\.committed <= .*sets state\.committed to 4/s,
     );
-    const [, ofState = "", ofOthers = ""] =
-      /loses (\d+) unsynced bytes of state \(and ([\d,]+) bytes of other files\)/.exec(text) ?? [];
-    expect(Number(ofState) + Number(ofOthers.replace(",", "")), text).toBe(losses.reduce((a, b) => a + b));
   });
 
-  it("blames no file for a routine line, and the power loss for a start that only refused segments", async () => {
-    const start = `${CREATE}
-      if (isRestart) {
-        console.error("[main] INFO org.example.Store - The digest is empty in state");
-        await new Promise((resolve) => setTimeout(resolve, 1000));
-        throw new Error("unexpected end of file");
-      }
-      for (const name of [...others, "state"]) fs.appendFileSync(name, "x".repeat(50));`;
-    const { explanation, text } = await explain(createServer('return ask("n2", request);', start), { rest });
-    expect(listMarks(explanation, "fault").map(({ kind }) => kind)).toEqual(["crash"]);
-    expect(text).not.toContain("bytes of state");
-  });
-
-  it("names the file whose sync has failed, and not a larger one", async () => {
-    const start = `${CREATE}
-      const log = fs.openSync("state", "a");
-      function save() {
-        fs.appendFileSync("a.stats", "x".repeat(20000));
-        fs.appendFileSync(log, "x".repeat(9000));
-        try { fs.fsyncSync(log); } catch {}
-      }`;
-    const { text } = await explain(createServer("save(); return store(request);", start), {
-      count: 1,
-      rest: `disk: { model: ext4 }
-faults: [{ kind: disk-fsync-fails, node: n, at: 500ms, for: 200ms }, { kind: crash, node: n, at: 1s, for: 100ms }]`,
-    });
-    expect(text).toMatch(/unsynced bytes of state .*after its sync had failed/);
-  });
-
-  it("counts the writes that cannot be read, and quotes the clients' error", async () => {
-    const server = createServer('return isRestart ? refuse("the bucket does not exist") : store(request);', CREATE);
-    const { run, explanation } = await explain(server, {
-      count: 1,
-      rest: "faults: [{ kind: crash, node: n, at: 4s, for: 100ms }]",
-      keys: "rate: 5/s, until: 36s, settle: 1s",
-    });
-    expect(explanation.headline).toMatch(
-      /^\d acknowledged writes? cannot be read: the clients get ".*the bucket does not exist"$/,
+  it("says so if its steps do not fit into the log", async () => {
+    const busy = `import { createServer } from "node:http";
+let rounds = 0;
+async function work() {
+  for (let i = 0; i < 9_000; i++) if (rounds < 0) return;
+  if (++rounds < 30) await new Promise((resolve) => setImmediate(resolve)).then(work);
+}
+createServer((_, response) => work().then(() => response.writeHead(500).end())).listen(8000);`;
+    const { text } = await explain(
+      `nodes: [{ run: a.mjs }]
+workload: [{ kind: http, target: "http://n1:8000", clients: 1, rate: 1/s, steps: [{ request: GET /, expect: 200 }] }]
+duration: 1s`,
+      busy,
     );
-    expect(run.findings).toMatch(/\d+ acknowledged writes cannot be checked; the clients get "the bucket/);
+    expect(text).toMatch(/n1 has made more steps than the log holds\. It ends at 0\.\d+ s, and shows no cause\./);
   });
 });
 
-describe("a queue that a kill empties", () => {
-  const runQueue = (dequeue: string) =>
-    runStack(
-      `nodes: [{ name: q, run: ./queue.cjs }]
-workload: [{ kind: queue, client: ./client.mjs, until: 2s, settle: 1s }]
-faults: [{ kind: kill, node: q, at: 500ms, for: 1s }]`,
-      {
-        "queue.cjs": `const queue = [];
-require("node:http").createServer(({ method, url }, response) => {
-  if (method === "POST") queue.push(Number(url.slice(1)));
-  response.end(JSON.stringify(method === "DELETE" ? (queue.shift() ?? null) : null));
-}).listen(8000);`,
-        "client.mjs": `export const enqueue = (value) => fetch("http://q:8000/" + value, { method: "POST" });
-const take = async () => (await fetch("http://q:8000/", { method: "DELETE" })).json();
-export const dequeue = ${dequeue};`,
-      },
+describe("a stall", () => {
+  it("names the link and the function that went quiet", async () => {
+    const program = `import { createServer } from "node:http";
+let isFresh = false, seenAt = 0;
+async function beat() {
+  const answer = await fetch("http://" + process.env.PEERS + ":8000", { signal: AbortSignal.timeout(300) }).catch(() => {});
+  if (answer === undefined) return;
+  await answer.text();
+  setTimeout(beat, 200);
+}
+createServer((_, response) => { seenAt = performance.now(); response.end(); }).listen(8000);
+setTimeout(beat, 200);
+setInterval(() => { isFresh = performance.now() - seenAt < 1000; }, 100);`;
+    const yaml = `nodes: [{ name: n, count: 2, run: a.mjs, env: { PEERS: "{peers}" }, observe: { fresh: { variable: isFresh } } }]
+faults: [{ kind: partition, shape: isolate, node: n1, at: 2s, for: 2s }]
+checks: [{ eventually: { state: { fresh: true }, within: 3s } }]
+duration: 10s`;
+    const { text } = await explain(yaml, program);
+    expect(text).toMatch(
+      /n\d sends data to n\d for the last time\. Before the fault it did so at least every 2\d\d ms/,
     );
-
-  it("has lost messages, since a refused connection takes none", async () => {
-    const run = await runQueue("take");
-    expect(explainCluster(run)?.headline).toMatch(/^\d+ acknowledged writes to q are lost$/);
-  });
-
-  it("is not decided if the client hides why its dequeues failed", async () => {
-    const run = await runQueue('() => take().catch(() => Promise.reject(new Error("it failed")))');
-    expect(findVerdict(run, "queue-delivers")).toBe("inconclusive");
-    expect(run.findings).toContain("isDefinite");
+    expect(text).toMatch(/runs beat\(\) for the last time\..* This time answer === undefined is true\. +\S*a\.mjs:5/);
   });
 });

@@ -5,7 +5,8 @@
 //
 // 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
 // 2. The rule asks which tasks made those calls. A run for a page has followed them. Any other is repeated, also for its explanation.
-import type { VariableLog } from "../../trace/variables.ts";
+import type { Inquiry } from "../../trace/steps.ts";
+import type { RecordedCode } from "../../lab/run/variables/record-variables.ts";
 import type { BaselineReading, OtherRuns, Probe, ProbeResult, Reading } from "../../lab/checkers/other-runs.ts";
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
@@ -163,10 +164,10 @@ export class RelatedRuns implements OtherRuns {
     });
   }
 
-  /** @returns `undefined` if no variable has changed, or if the probes have changed the run. */
-  async readVariables(): Promise<VariableLog | undefined> {
+  /** @returns `undefined` if the probes have changed the run. */
+  async readCode(inquiry: Inquiry | undefined): Promise<RecordedCode | undefined> {
     const { VariableRecorder } = await import("../../lab/run/variables/record-variables.ts");
-    const recorder = new VariableRecorder(this.#run.loaded);
+    const recorder = new VariableRecorder(this.#run.loaded, inquiry);
     const { result } = await this.#repeat(recorder.extension, { keepTrace: false, purpose: "explanation" });
     return result.digest === this.#run.digest ? recorder.finish() : undefined;
   }

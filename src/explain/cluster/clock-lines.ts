@@ -13,7 +13,12 @@ export function listClockLines({ trace }: ClusterRun, faults: readonly ActedFaul
   const references = faults.flatMap(({ outcome: { id, spec } }) => {
     const reads = trace.origins?.clockReads?.filter(({ fault, time }) => fault === id && time <= until) ?? [];
     const error = describeError(spec as Readonly<Record<string, unknown>>);
-    return reads.map(({ node, call, stack }) => ({ record: -1, stack, role: `${node} reads ${call}, which ${error}` }));
+    return reads.map(({ node, call, stack }) => ({
+      record: -1,
+      stack,
+      isClock: true as const,
+      role: `${node} reads ${call}, which ${error}`,
+    }));
   });
   return references.slice(0, LINES_MAX);
 }

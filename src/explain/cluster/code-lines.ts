@@ -25,7 +25,7 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     )
     .map(preferProject);
   const lines: CodeLine[] = [];
-  for (const [i, { role, mayBeHelper = false, isAside = false }] of references.entries()) {
+  for (const [i, { role, mayBeHelper = false, isAside = false, isClock }] of references.entries()) {
     const stack = stacks[i] ?? [];
     const others = stacks.filter((other, j) => j !== i && !isSameStack(other, stack));
     const isShared = (frame: SourceLine, depth: number): boolean =>
@@ -37,7 +37,7 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     const [own = "", ...next] = (sources[place.file] as string).split("\n").slice(place.line - 1, place.line + 2);
     // The arguments of a long call stand on the next lines.
     const text = /\(\s*$/.test(own) ? own.trimEnd() + next.map((one) => maskSource(one.trim())).join(" ") : own;
-    const line = { ...place, role, code: shorten(maskSource(text.trim()), CODE_MAX) };
+    const line = { ...place, role, code: shorten(maskSource(text.trim()), CODE_MAX), ...(isClock && { isClock }) };
     if (same < 0) lines.push(line);
     else if (isAside) continue;
     else if (references.some((other) => other.isAside === true && other.role === lines[same]?.role)) lines[same] = line;

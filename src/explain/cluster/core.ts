@@ -7,6 +7,7 @@ import type { ContestedState } from "./roles.ts";
 
 /** A record whose line of code the explanation shows, if that is known. */
 export interface CodeReference {
+  readonly isClock?: true;
   /** True if its role only continues that of the line before it, and so is left out where the line has another. */
   readonly isAside?: boolean;
   /** A message, a printed line, or the end of a process by an error. */

@@ -101,6 +101,11 @@ function completeVerdict(verdict: Verdict, seen: readonly Property[]): Verdict[]
   const steps = violation.steps?.map((step) =>
     step.isBad ? { ...step, text: `${step.text.slice(0, -1)}, at ${place}.` } : step,
   );
-  const located = { ...violation, message: `${violation.message}, at ${place}`, ...(steps && { steps }) };
+  const located = {
+    ...violation,
+    message: `${violation.message}, at ${place}`,
+    facts: { ...violation.facts, place },
+    ...(steps && { steps }),
+  };
   return [{ ...verdict, judged: Math.max(1, judged), violation: located }];
 }

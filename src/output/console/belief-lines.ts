@@ -26,6 +26,7 @@ export function listBeliefs({ beliefs }: Pick<RunAccount, "beliefs">): Part {
     const line = place === undefined ? "" : `  ${place.file}:${place.line}`;
     return `     ${pc.dim(formatSeconds(at).padStart(width))}  ${text}${line}`;
   });
-  const lines = [pc.dim((head + legend).trimEnd()), ...table.map((row) => row.trimEnd()), ...sentences];
+  const title = rows.length === 0 ? "  in the code" : (head + legend).trimEnd();
+  const lines = [pc.dim(title), ...table.map((row) => row.trimEnd()), ...sentences];
   return { paragraph: "beliefs", rank: "beliefs", linesMin: 2, ...keepFirst(lines) };
 }

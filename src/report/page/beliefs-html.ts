@@ -26,6 +26,8 @@ export function beliefsHtml(beliefs: Beliefs | undefined, { variables }: ReportM
     return `<li><a href="#t=${at}"><time>${formatSeconds(at)}</time><span>${escapeHtml(text)}${line}</span></a></li>`;
   });
   const link = variables ? '<p><a class="link" href="#variables">All variables</a></p>' : "";
-  return `<section class="sec" id="beliefs"><header><h2>What the nodes believed at ${formatSeconds(time)}</h2>${link}</header>
-<div class="both"><div class="wide" tabindex="0"><table><thead><tr><th>Variable</th>${head}</tr></thead><tbody>${body.join("")}</tbody></table></div><ol>${items.join("")}</ol></div></section>`;
+  const title = rows.length === 0 ? "What the code did" : `What the nodes believed at ${formatSeconds(time)}`;
+  const table = `<div class="wide" tabindex="0"><table><thead><tr><th>Variable</th>${head}</tr></thead><tbody>${body.join("")}</tbody></table></div>`;
+  return `<section class="sec" id="beliefs"><header><h2>${title}</h2>${link}</header>
+<div class="both">${rows.length === 0 ? "" : table}<ol>${items.join("")}</ol></div></section>`;
 }

@@ -30,10 +30,14 @@ interface Finding {
   readonly writes: readonly Write[];
   /** What an answer shows of the subject. */
   readonly show: (read: Exchange) => string;
+  readonly trail?: Trail | undefined;
 }
 
+/** What `explain/causes` follows: the records of the write and of an answer that lacks it, its value, and one that should not be there. */
+type Trail = Readonly<Record<"acknowledged" | "lacking", number> & Record<"lost" | "surplus", string>>;
+
 export function describeBreach(breach: Breach, audit: Audit): Violation {
-  const { read, wrong, expected, writes, show } = toFinding(breach, audit);
+  const { read, wrong, expected, writes, show, trail } = toFinding(breach, audit);
   const lastReads = listLastReads(audit).find(([first]) => first && nameSubject(first) === nameSubject(read));
   const ends = Map.groupBy(lastReads ?? listReadsOf(breach), (own) =>
     isAnswered(own) ? show(own) : describeFailure(own),
@@ -72,7 +76,7 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
     observed: read.phase === "load" ? `${read.node} shows ${show(read)} at ${formatSeconds(read.time)}` : inTheEnd,
     related: writes.map(({ record }) => record),
     steps,
-    facts: { check: "", key: read.key || (writes.at(-1)?.key ?? ""), shown: show(read) },
+    facts: { check: "", key: read.key || (writes.at(-1)?.key ?? ""), shown: show(read), ...trail },
   };
 }
 
@@ -132,6 +136,7 @@ function describeMiss({ read, write, shown }: Miss, { exchanges, steps }: Audit)
     wrong: `${read.node} shows ${what} for ${read.request}${when}, although ${write.node} acknowledged ${describeWrite(write)} at ${formatSeconds(write.time)}`,
     expected: `the effect of ${describeWrite(write)}, or of a later write`,
     writes: shown === undefined ? [write] : [shown, write],
+    trail: { acknowledged: write.record, lacking: read.record, lost: findValue(write), surplus: findValue(shown) },
     show,
   };
 }
@@ -145,6 +150,7 @@ function describeRepeat({ read, write, mark, sent }: Repeat): Finding {
     wrong: `${read.node} shows ${show(read)} for ${read.request}, although ${write.request} sent it ${sayTimes(sent)}, to ${write.node} at ${formatSeconds(write.time)}`,
     expected: "one entry for each write",
     writes: [write],
+    trail: { acknowledged: write.record, lacking: read.record, lost: "", surplus: mark },
     show,
   };
 }
@@ -162,6 +168,7 @@ function describeCount(count: Count): Finding {
     wrong: `${read.node} shows ${path} = ${value} for ${read.request}, although ${limit}${latest ?? ""}`,
     expected: least === most ? String(least) : `from ${least} to ${most}`,
     writes: last === undefined ? [] : [last],
+    trail: last && { acknowledged: last.record, lacking: read.record, lost: "", surplus: "" },
     show: ({ leaves }) => String(leaves[path] ?? 0),
   };
 }
@@ -179,12 +186,16 @@ function describeDifference({ answers, path, writes }: Difference): Finding {
   const origins = shownWrites.map(
     (write) => `${write.node} ${write.isAcknowledged ? "acknowledged" : "received"} ${describeWrite(write)}`,
   );
+  const last = writes.at(-1);
+  const lacking = answers.find((answer) => !answer.marks.includes(findValue(last)));
+  const surplus = findValue(writes.find((write) => lacking?.marks.includes(findValue(write))));
   const after = origins.length === 0 ? "" : `, after ${listWords(origins)}`;
   return {
     read,
     wrong: `The members answer ${read.request} differently${path === undefined ? "" : ` in ${path}`}${after}`,
     expected: "the same answer at every member, as without faults",
     writes: shownWrites,
+    trail: last && lacking && { acknowledged: last.record, lacking: lacking.record, lost: findValue(last), surplus },
     show,
   };
 }
@@ -192,6 +203,11 @@ function describeDifference({ answers, path, writes }: Difference): Finding {
 function describeWrite({ request, marks }: Write): string {
   const values = marks.filter((mark) => !request.includes(mark) && !mark.startsWith("round "));
   return values.length === 0 ? request : `${request} with ${values[0] ?? ""}`;
+}
+
+/** Empty for a deletion. */
+function findValue(write: Write | undefined): string {
+  return write?.marks.find((mark) => !mark.startsWith("round ")) ?? "";
 }
 
 function describeFailure({ status }: Exchange): string {

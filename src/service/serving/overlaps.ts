@@ -104,12 +104,29 @@ function findPairs(
           ...span,
           nodes: [earlier.server, later.server].sort(byCodeUnit),
           step: later.writes[0]?.step ?? "",
-          writes: [findWrite(later, later.from), findWrite(earlier, later.from)],
+          writes: isBack(later, earlier, { spells, breaks })
+            ? [findLastWrite(earlier, later.from), findWrite(later, later.from)]
+            : [findWrite(later, later.from), findWrite(earlier, later.from)],
         });
     }
     open.push(later);
   }
   return found;
+}
+
+/** True for an old leader that goes on, as after a pause: it led before its rival, whom nothing has deposed since. */
+function isBack(
+  later: Spell,
+  earlier: Spell,
+  { spells, breaks }: { readonly spells: readonly Spell[]; readonly breaks: readonly Micros[] },
+): boolean {
+  const hasLed = spells.some(({ server, from }) => server === later.server && from < earlier.from);
+  return hasLed && !breaks.some((time) => earlier.from < time && time <= later.from);
+}
+
+function findLastWrite({ server, writes }: Spell, until: Micros): Rivalry["writes"][number] {
+  const { record, time } = writes.findLast((write) => write.time <= until) as Answer;
+  return { node: server, record, time };
 }
 
 /** The first acknowledgement of a spell from this time on. */

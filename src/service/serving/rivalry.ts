@@ -9,6 +9,6 @@ export interface LeaderWrite extends CallEvent {
 /** Two nodes that led at once. */
 export interface Rivalry {
   readonly overlap: Measurement;
-  /** A write of the later leader, and then one of the earlier leader. */
+  /** A write of the rightful leader, and then one of the leader whose claim is stale. */
   readonly writes: readonly [LeaderWrite, LeaderWrite];
 }

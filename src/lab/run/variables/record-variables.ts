@@ -1,15 +1,18 @@
 // Collects the changes of all variables in a repeated run. The probes may change what a program prints, so the caller compares digests.
 import { relative } from "node:path";
-import type {
-  PathStep,
-  SampledValue,
-  VariableSource,
-  VariableWatcher,
-  WriteSite,
+import {
+  NO_ROOM,
+  type ChangeListener,
+  type CodeSite,
+  type PathStep,
+  type SampledValue,
+  type VariableSource,
+  type VariableWatcher,
 } from "../../../sim/node/api/variable-watcher.ts";
 import type { SimWorld } from "../../../sim/world.ts";
 import { maskSource } from "../../../text/secrets/masks.ts";
 import type { Micros, RecordId, SentRecord, StateRecord } from "../../../trace/record.ts";
+import type { Inquiry, StepLog } from "../../../trace/steps.ts";
 import { isSizePath, type VariableChange, type VariableLine, type VariableLog } from "../../../trace/variables.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import { FileContents } from "../../secrets/file-contents.ts";
@@ -17,6 +20,7 @@ import { PrivateValues } from "../../secrets/private-values.ts";
 import { withReadFiles } from "../../secrets/scenario-secrets.ts";
 import type { RunHooks, Steering } from "../extension.ts";
 import { Disclosure } from "./disclosure.ts";
+import { StepRecorder } from "./record-steps.ts";
 
 /** The size of a log. The variables with the most changes are left out. */
 const CHANGES_MAX = 20_000;
@@ -37,11 +41,17 @@ interface Sample {
   readonly node: string;
   readonly path: PathStep;
   readonly value: SampledValue;
-  readonly site: WriteSite | undefined;
+  readonly site: CodeSite | undefined;
   readonly isSent: boolean;
   readonly isInitial: boolean;
   /** The time at which its process ended. A process that waits for its disk is ahead of the clock, and may not get that far. */
   readonly life: { endedAt: Micros };
+}
+
+export interface RecordedCode {
+  /** `undefined` if no variable has changed. */
+  readonly variables: VariableLog | undefined;
+  readonly steps: StepLog | undefined;
 }
 
 export class VariableRecorder {
@@ -56,8 +66,14 @@ export class VariableRecorder {
   readonly #sent = new Map<string, Micros>();
   readonly #lives = new Map<string, { startUpEnd: Micros; endedAt: Micros }>();
   #ends: Record<string, Micros[]> = {};
+  /** The objects of which some fields or entries had no room. */
+  readonly #crowded = new Set<PathStep>();
+  readonly #inquiry: Inquiry | undefined;
+  #steps: StepRecorder | undefined;
 
-  constructor(loaded: LoadedScenario) {
+  /** @param inquiry  For a failure, whose steps it then records too. */
+  constructor(loaded: LoadedScenario, inquiry?: Inquiry) {
+    this.#inquiry = inquiry;
     this.#loaded = loaded;
     this.#members = new Set(loaded.scenario.nodeList.memberIds);
   }
@@ -75,6 +91,7 @@ export class VariableRecorder {
     this.#cluster = cluster;
     this.#samples = [];
     this.#ends = {};
+    this.#steps = this.#inquiry && new StepRecorder(this.#inquiry, cluster);
     cluster.trace.listen({ triggers: ["sent"], on: (record: SentRecord) => this.#onSent(record) });
     cluster.trace.listen({ triggers: ["state:process"], on: (record: StateRecord) => this.#onProcess(record) });
   }
@@ -104,18 +121,20 @@ export class VariableRecorder {
     this.#lives.set(node, life);
     this.#ends[node] ??= [];
     this.#sources.push(source.literals);
-    source.follow((path, value, site) => {
+    const onChange: ChangeListener = (path, value, site) => {
+      if (value === NO_ROOM) return void this.#crowded.add(path);
       if (this.#samples.length >= SAMPLES_MAX) return void (this.#until ??= kernel.now);
       const time = Math.max(kernel.now, host.busyUntil);
       const sentAt = typeof value === "symbol" || path.type === "size" ? undefined : this.#sent.get(String(value));
       const isSent = sentAt !== undefined && time - sentAt <= REQUEST_AGE_MAX;
       const isInitial = time <= life.startUpEnd;
       this.#samples.push({ time, record: trace.count - 1, node, path, value, site, isSent, isInitial, life });
-    });
+    };
+    source.follow(onChange, this.#steps?.createListener(node));
   }
 
-  /** Call it after the run. @returns `undefined` if no variable has changed. */
-  finish(): VariableLog | undefined {
+  /** Call it after the run. */
+  finish(): RecordedCode {
     const { data = [], all = {} } = this.#files ?? {};
     const disclosure = new Disclosure(
       {
@@ -125,14 +144,18 @@ export class VariableRecorder {
       new PrivateValues(withReadFiles(this.#loaded.input, data), this.#members),
       new FileContents([...data, ...Object.keys(all)]),
     );
+    return { variables: this.#listChanges(disclosure), steps: this.#steps?.finish(disclosure) };
+  }
+
+  #listChanges(disclosure: Disclosure): VariableLog | undefined {
     const names = new Map<PathStep, string>();
     const lasting = this.#samples.filter(({ time, life, path }) => time <= life.endedAt && !isTransient(path));
     const byPath = Map.groupBy(lasting, ({ path }) => names.getOrInsertComputed(path, () => disclosure.showPath(path)));
     const changed = [...byPath].filter(([path, samples]) => hasChanged(samples) && !isNoise(path, samples));
     const chosen = chooseWithinSize(changed);
-    if (chosen.length === 0) return undefined;
+    if (chosen.length === 0 && this.#crowded.size === 0) return undefined;
 
-    const lines = new Map<WriteSite, number>();
+    const lines = new Map<CodeSite, number>();
     const paths = chosen.map(([name, samples]) => {
       const earlier = new Map<PathStep, SampledValue>();
       const changes = samples.map(({ time, record, node, path, value, site, isSent, isInitial }): VariableChange => {
@@ -148,7 +171,7 @@ export class VariableRecorder {
       paths: Object.fromEntries(paths),
       lines: [...lines.keys()].map(toLine),
       ends: this.#ends,
-      omitted: changed.length - chosen.length,
+      omitted: changed.length - chosen.length + this.#crowded.size,
       ...(this.#until !== undefined && { until: this.#until }),
     };
   }
@@ -187,6 +210,6 @@ function chooseWithinSize<Entry extends readonly [string, readonly Sample[]]>(en
   return entries.filter((entry) => chosen.has(entry));
 }
 
-function toLine({ file, line, owner, code }: WriteSite): VariableLine {
+function toLine({ file, line, owner, code }: CodeSite): VariableLine {
   return { file: relative(".", file).replaceAll("\\", "/"), line, owner, code: maskSource(code) };
 }

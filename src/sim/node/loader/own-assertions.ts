@@ -32,7 +32,9 @@ function onAssertionError(
   if (!isOfProject(callee)) return;
   // A generated message has the values already.
   const hasValues = !generatedMessage && operator !== "==" && operator !== "fail";
-  const [own = ""] = generatedMessage ? [message] : message.split("\n\n");
+  // Of `assert(x)`, Node.js says only later that it has generated the message.
+  const [own = ""] =
+    generatedMessage || message.startsWith("The expression evaluated") ? [message] : message.split("\n\n");
   report(own.replace(/\s+/g, " ").trim(), hasValues ? { actual, expected } : undefined, callee);
 }
 

@@ -23,7 +23,7 @@ const OWN_FOLDER = fileURLToPath(OWN_URL);
 
 /** The files of one process. Scripts have the names of the host, so that debuggers and coverage find them. */
 export class StackFiles {
-  readonly process: Pick<NodeProcess, "cwd" | "border" | "contexts">;
+  readonly process: Pick<NodeProcess, "cwd" | "border" | "contexts" | "probes">;
   /** The program's own `Error.prepareStackTrace`, once it has assigned one. */
   formatter: { readonly value: unknown } | undefined;
   /** The node's paths by the host's. */
@@ -60,6 +60,13 @@ export class StackFiles {
     return outsideNodes(() =>
       script.includes(OWN_FOLDER) || script.includes(OWN_URL) ? HIDDEN_SCRIPT : this.process.border.toNodeText(script),
     );
+  }
+
+  /** The column that a frame has without probes. */
+  findColumn(frame: NodeJS.CallSite): number {
+    const line = frame.getLineNumber() ?? 0;
+    const column = frame.getColumnNumber() ?? 0;
+    return this.process.probes?.findColumn(frame.getFileName() ?? "", line, column) ?? column;
   }
 
   #find(script: string): string | undefined {
@@ -143,7 +150,10 @@ function translateFrame(frame: NodeJS.CallSite, files: StackFiles): NodeJS.CallS
       if (typeof member !== "function" || key === "constructor") return member;
       return (): unknown => {
         const value: unknown = Reflect.apply(member, target, []);
-        return NAMING_METHODS.has(key) ? translate(value) : value;
+        if (key === "getColumnNumber" && value !== null) return files.findColumn(frame);
+        const text =
+          key === "toString" ? String(value).replace(/(?<=:\d+:)\d+(?=\)?$)/, String(files.findColumn(frame))) : value;
+        return NAMING_METHODS.has(key) ? translate(text) : text;
       };
     },
   });
@@ -193,7 +203,7 @@ function patchStackFormatter(): () => void {
 /** Omits the receiver's type and the method's alias, which differ between versions of V8. */
 function formatFrame(frame: NodeJS.CallSite, files: StackFiles): string {
   const file = files.shorten(frame.getFileName());
-  const location = `${file}:${frame.getLineNumber() ?? 0}:${frame.getColumnNumber() ?? 0}`;
+  const location = `${file}:${frame.getLineNumber() ?? 0}:${files.findColumn(frame)}`;
   const name = frame.getFunctionName() ?? "";
   const prefix = frame.isAsync() ? "async " : frame.isConstructor() ? "new " : "";
   return name === "" ? prefix + location : `${prefix}${name} (${location})`;

@@ -1,26 +1,18 @@
-// Adds *probes* to a file: functions through which the simulator reads what only the file's own code can reach. A *mark* after each
-// write tells which line has changed a variable.
+// Adds *probes* to a file: functions through which the simulator reads what only the file's own code can reach.
 //
 //   function createStore() {        function createStore() {;PROBE.scope(3, (i) => { switch (i) { case 0: return copy; } });
 //     let copy;                       let copy;
-//     return () => {                  return () => {
-//       copy = load();                  copy = load(), PROBE.wrote(7);
+//     return () => (copy = load());   return () => (copy = load());
 //
-// Both go at the end of a line where they can, so a stack trace that the program prints keeps its lines and columns.
-import type {
-  AnyNode,
-  BlockStatement,
-  Class,
-  Function as FunctionNode,
-  ExpressionStatement,
-  Identifier,
-  Program,
-} from "acorn";
+// For a page or an explanation, `step-probes.ts` adds its own.
+import type { AnyNode, BlockStatement, Class, Function as FunctionNode, Identifier, Program } from "acorn";
 import { basename } from "node:path";
-import type { WriteSite } from "../../api/variable-watcher.ts";
-import { Edits, scan } from "../scan.ts";
+import type { CodeSite, StepSite } from "../../api/variable-watcher.ts";
+import { scan } from "../scan.ts";
+import { Insertions, Order } from "./insertions.ts";
 import { SourceLocator } from "./source-locator.ts";
-import { isCode, isLoop, listBound, listChildren, listTargetNames, listWritten, type Name } from "./syntax.ts";
+import { StepProber } from "./step-probes.ts";
+import { findBodyPlace, isCode, isLoop, listBound, listChildren, listWritten, type Name } from "./syntax.ts";
 
 const PROBE = "$fsee";
 /** The text of a function may be compiled again elsewhere, as in a worker. */
@@ -32,7 +24,7 @@ export interface Variable {
   readonly name: string;
   /** True if it is never assigned again. */
   readonly isConstant: boolean;
-  readonly declaration: WriteSite;
+  readonly declaration: CodeSite;
 }
 
 /** A module, a function or a block with its variables, the instances of a class, or the private or static fields of a class. */
@@ -48,7 +40,8 @@ export interface ScopeSite {
 export interface ProbedFile {
   readonly text: string;
   readonly scopes: readonly ScopeSite[];
-  readonly writes: readonly WriteSite[];
+  readonly steps: readonly StepSite[];
+  readonly insertions: Insertions;
   /** Its literal texts and numbers. */
   readonly literals: ReadonlySet<string>;
 }
@@ -56,7 +49,7 @@ export interface ProbedFile {
 export interface ProbeOptions {
   readonly path: string;
   readonly type: "module" | "script";
-  readonly hasMarks: boolean;
+  readonly hasSteps: boolean;
 }
 
 interface Declaration {
@@ -64,6 +57,8 @@ interface Declaration {
   readonly kind: string;
   isCaptured: boolean;
   isAssigned: boolean;
+  /** Set if it has a probe. */
+  variable?: Variable;
 }
 
 interface Scope {
@@ -80,10 +75,6 @@ interface Context {
   /** The name that a function or class at this place gets. */
   readonly hint?: string;
   readonly isInLoop?: boolean;
-  /** The end of the expression that is the current statement. */
-  readonly statementEnd?: number | undefined;
-  /** True inside `a?.b()`, where parentheses would change the meaning. */
-  readonly isInChain?: boolean;
 }
 
 /** @returns `undefined` if the parser rejects the file. Node.js then reports the syntax error. */
@@ -101,16 +92,18 @@ class Prober {
   readonly #text: string;
   readonly #options: ProbeOptions;
   readonly #locator: SourceLocator;
-  /** At one offset, a mark ends its expression first, a probe follows, and then the next expression may open. */
-  readonly #insertions: { readonly at: number; readonly order: number; readonly code: string }[] = [];
+  readonly #insertions: Insertions;
   readonly #scopes: ScopeSite[] = [];
-  readonly #writes: WriteSite[] = [];
+  /** The scope in which each use of a name finds it. */
+  readonly #homes = new Map<Identifier, Scope>();
+  readonly #functionNames = new Map<AnyNode, string>();
   readonly #literals = new Set<string>();
   readonly #open: Scope[] = [];
 
   constructor(text: string, options: ProbeOptions) {
     this.#text = text;
     this.#options = options;
+    this.#insertions = new Insertions(text);
     this.#locator = new SourceLocator(options.path, text);
   }
 
@@ -121,9 +114,26 @@ class Prober {
       this.#declare(scope, { name: "exports", start: 0 }, "const");
     for (const statement of program.body) this.#visit(statement, {});
     this.#addProbe(this.#findModulePlace(program), this.#createScopeProbe(scope, true));
-    const edits = new Edits(this.#text);
-    for (const { at, code } of this.#insertions.sort((a, b) => a.order - b.order)) edits.insert(at, code);
-    return { text: edits.done(), scopes: this.#scopes, writes: this.#writes, literals: this.#literals };
+    const steps = this.#options.hasSteps ? this.#addStepProbes(program) : [];
+    const insertions = this.#insertions;
+    return { text: insertions.apply(), scopes: this.#scopes, steps, insertions, literals: this.#literals };
+  }
+
+  #addStepProbes(program: Program): StepSite[] {
+    const prober = new StepProber({
+      text: this.#text,
+      insertions: this.#insertions,
+      top: `${PROBE}.top`,
+      findVariable: (id) => {
+        const { declared, depth = 0 } = this.#homes.get(id) ?? {};
+        const variable = declared?.get(id.name)?.variable;
+        return variable?.isConstant === false ? { declaration: variable.declaration, depth } : undefined;
+      },
+      nameFunction: (node) => this.#functionNames.get(node) ?? "",
+      locate: (at, owner) => (this.#locator.locate(at).isForeign ? undefined : { ...this.#locate(at), owner }),
+    });
+    prober.run(program);
+    return prober.sites;
   }
 
   get #scope(): Scope {
@@ -131,27 +141,29 @@ class Prober {
   }
 
   #visit(node: AnyNode, context: Context): void {
-    const { hint = "", isInLoop = false, statementEnd, isInChain = false } = context;
-    let inner: Context = { isInLoop: isInLoop || isLoop(node), statementEnd };
-    if (node.type === "Identifier") return this.#use(node.name);
+    const { hint = "", isInLoop = false } = context;
+    let inner: Context = { isInLoop: isInLoop || isLoop(node) };
+    if (node.type === "Identifier") return this.#use(node);
     if (node.type === "Literal" && !("regex" in node)) this.#literals.add(String(node.value));
     else if (node.type === "TemplateElement") this.#literals.add(node.value.raw);
     else if (/^(Arrow)?Function(Declaration|Expression)$/.test(node.type))
       return this.#visitFunction(node as FunctionNode, hint);
     else if (node.type === "ClassDeclaration" || node.type === "ClassExpression") return this.#visitClass(node, hint);
     else if (node.type === "BlockStatement") return this.#visitBlock(node, isInLoop);
-    else if (node.type === "ExpressionStatement") return this.#visitStatement(node, isInLoop);
     else if (node.type === "VariableDeclarator") inner = { ...inner, hint: this.#name(node.id) };
     else if (node.type === "AssignmentExpression") inner = { ...inner, hint: this.#name(node.left) };
     else if ("key" in node && "computed" in node && !node.computed) inner = { ...inner, hint: this.#name(node.key) };
-    else if (node.type === "ChainExpression") inner = { ...inner, isInChain: true };
-    else if (node.type === "MemberExpression" || node.type === "CallExpression") inner = { ...inner, isInChain };
+    const bound = listOwnNames(node);
+    const scope = bound.length === 0 ? undefined : this.#enter([], this.#scope);
+    for (const id of bound) this.#declare(scope as Scope, id, "local");
     for (const child of listChildren(node)) this.#visit(child, inner);
-    this.#noteWrite(node, context);
+    if (scope !== undefined) this.#open.pop();
+    this.#noteWrite(node);
   }
 
   #visitFunction(node: FunctionNode, hint: string): void {
     const name = (node.id ? this.#name(node.id) : hint) || this.#scope.name || "closure";
+    this.#functionNames.set(node as AnyNode, name);
     const statements = node.body.type === "BlockStatement" ? node.body.body : undefined;
     const isLongLived = node.async && statements?.some(isLoop) === true;
     const scope = this.#enter(statements ?? [], { name, depth: this.#scope.depth + 1, isLongLived });
@@ -163,15 +175,6 @@ class Prober {
     const isConstructor = node.type !== "ArrowFunctionExpression" && /^[A-Z]/.test(name);
     const ofInstance = isConstructor ? `;new.target&&${this.#createInstanceProbe(name, node.start)};` : "";
     this.#addProbe(findBodyPlace(node.body), this.#createScopeProbe(scope, false) + ofInstance);
-  }
-
-  /** Its marks follow any parentheses around its expression, and precede its semicolon. */
-  #visitStatement({ expression, end }: ExpressionStatement, isInLoop: boolean): void {
-    const hasSemicolon = this.#text[end - 1] === ";";
-    const marks = this.#writes.length;
-    this.#visit(expression, { isInLoop, statementEnd: hasSemicolon ? end - 1 : end });
-    // The next line must not continue a mark.
-    if (!hasSemicolon && this.#writes.length > marks) this.#addProbe(end, ";");
   }
 
   #visitBlock(node: BlockStatement, isInLoop: boolean): void {
@@ -205,12 +208,15 @@ class Prober {
       key.type === "PrivateIdentifier" ? `this.#${key.name}` : `${PROBE}.field(this,"${key.name}")`;
     const ofPrivates = `${GUARD}.define(${addSite(privates)},this,($fi,$fo)=>${createSwitch(privates.map(({ key }) => `$fo.#${key.name}`))});`;
     const staticSite = addSite(statics);
-    const ofStatics = `${GUARD}.wants(${staticSite})&&${PROBE}.scope(${staticSite},$fi=>${createSwitch(statics.map(readStatic))});`;
+    const ofStatics = `${GUARD}.wants(${staticSite})&&${PROBE}.scope(${staticSite},$fi=>${createSwitch(statics.map(readStatic))},this);`;
     const ofInstance = `;${this.#createInstanceProbe(name, node.start)};`;
     const written = members.find((member) => member.type === "MethodDefinition" && member.kind === "constructor");
     if (written?.type === "MethodDefinition") this.#addProbe(findBodyPlace(written.value.body), ofInstance);
-    const added = node.superClass ? `constructor(...$fa){super(...$fa)${ofInstance}}` : `constructor(){${ofInstance}}`;
-    this.#addProbe(node.body.end - 1, `;${written === undefined ? added : ""}static{${ofPrivates}${ofStatics}}`);
+    // A library may read the parameters of a constructor from the text of its class, so no class gets one.
+    // A parent's constructor may return one object twice, which a private field forbids.
+    const needsField = written === undefined && (!node.superClass || fields.some(({ isStatic }) => !isStatic));
+    const added = needsField ? `#$fc=${this.#createInstanceProbe(name, node.start, "null")};` : "";
+    this.#addProbe(node.body.end - 1, `;${added}static{${ofPrivates}${ofStatics}}`);
   }
 
   #enter(statements: readonly AnyNode[], facts: Omit<Scope, "declared">): Scope {
@@ -233,25 +239,18 @@ class Prober {
     return this.#open.findLast(({ declared }) => declared.has(name));
   }
 
-  #use(name: string): void {
-    const scope = this.#findScope(name);
-    if (scope !== undefined && scope.depth < this.#scope.depth)
-      (scope.declared.get(name) as Declaration).isCaptured = true;
+  #use(id: Identifier): void {
+    const scope = this.#findScope(id.name);
+    if (scope === undefined) return;
+    this.#homes.set(id, scope);
+    if (scope.depth < this.#scope.depth) (scope.declared.get(id.name) as Declaration).isCaptured = true;
   }
 
-  #noteWrite(node: AnyNode, { statementEnd, isInChain = false }: Context): void {
-    const targets = listWritten(node);
-    if (targets.length === 0) return;
-    for (const { name } of node.type === "CallExpression" ? [] : targets.flatMap(listBound)) {
+  #noteWrite(node: AnyNode): void {
+    for (const { name } of node.type === "CallExpression" ? [] : listWritten(node).flatMap(listBound)) {
       const declaration = this.#findScope(name)?.declared.get(name);
       if (declaration !== undefined) declaration.isAssigned = true;
     }
-    const isMarkable = statementEnd !== undefined || !isInChain;
-    if (!this.#options.hasMarks || !isMarkable || this.#locator.locate(node.start).isForeign) return;
-    const names = targets.flatMap(listTargetNames).map((name) => this.#name(name));
-    const mark = `${GUARD}.wrote(${this.#writes.push({ ...this.#locate(node.start), names }) - 1})`;
-    if (statementEnd !== undefined) this.#insertions.push({ at: statementEnd, order: 1, code: `,${mark}` });
-    else this.#insertions.push({ at: node.start, order: 3, code: `(${mark},` }, { at: node.end, order: 0, code: ")" });
   }
 
   #createScopeProbe({ name, declared, isLongLived }: Scope, isModule: boolean): string {
@@ -266,21 +265,25 @@ class Prober {
     const findFile = ({ id }: Declaration): string => this.#locator.locate(id.start).file;
     const probes = [...new Set(chosen.map(findFile))].map((file) => {
       const own = chosen.filter((declaration) => findFile(declaration) === file);
-      const variables = own.map(({ id, kind, isAssigned }) => ({
-        name: (id.start === 0 ? undefined : this.#locator.locate(id.start).name) ?? id.name,
-        isConstant: kind !== "var" && !isAssigned,
-        declaration: this.#locate(id.start),
-      }));
+      const variables = own.map((one) => (one.variable = this.#describe(one)));
       const site = this.#addSite(name, own[0]?.id.start ?? 0, variables);
       return `;${GUARD}.wants(${site})&&${PROBE}.scope(${site},$fi=>${createSwitch(own.map(({ id }) => id.name))});`;
     });
     return probes.join("");
   }
 
+  #describe({ id, kind, isAssigned }: Declaration): Variable {
+    return {
+      name: (id.start === 0 ? undefined : this.#locator.locate(id.start).name) ?? id.name,
+      isConstant: kind !== "var" && !isAssigned,
+      declaration: this.#locate(id.start),
+    };
+  }
+
   /** It reads `this` only later, since that does not exist before the call of `super`. */
-  #createInstanceProbe(name: string, at: number): string {
+  #createInstanceProbe(name: string, at: number, constructor = "new.target"): string {
     const site = this.#addSite(name, at, []);
-    return `${GUARD}.wants(${site})&&${PROBE}.instance(${site},new.target,()=>this)`;
+    return `${GUARD}.wants(${site})&&${PROBE}.instance(${site},${constructor},()=>this)`;
   }
 
   #addSite(name: string, at: number, variables: readonly Variable[]): number {
@@ -289,7 +292,7 @@ class Prober {
   }
 
   #addProbe(at: number, code: string): void {
-    if (code !== "") this.#insertions.push({ at, order: 2, code });
+    this.#insertions.add(at, Order.statement, code);
   }
 
   /** The first end of a line between two statements, unless an `await` before it may never end. */
@@ -311,11 +314,11 @@ class Prober {
     return node.type === "Identifier" ? name : name.replace(/^#?/, "#");
   }
 
-  #locate(at: number): WriteSite {
+  #locate(at: number): CodeSite {
     const { file, line } = this.#locator.locate(at);
     const code = this.#locator.readLine(file, line).trim();
     // A minified line says nothing, and may hold anything.
-    return { file, line, owner: this.#scope.name, code: code.length > CODE_MAX ? "" : code, names: [] };
+    return { file, line, owner: this.#scope.name, code: code.length > CODE_MAX ? "" : code };
   }
 }
 
@@ -323,7 +326,9 @@ function createSwitch(expressions: readonly string[]): string {
   return `{switch($fi){${expressions.map((expression, index) => `case ${index}:return ${expression};`).join("")}}}`;
 }
 
-/** After its directives, such as `"use strict"`. */
-function findBodyPlace({ start, body }: BlockStatement): number {
-  return body.findLast((statement) => "directive" in statement)?.end ?? start + 1;
+/** The names that the head of a loop or of a `catch` declares. */
+function listOwnNames(node: AnyNode): Identifier[] {
+  if (node.type === "CatchClause") return node.param ? listBound(node.param) : [];
+  const head = node.type === "ForStatement" ? node.init : isLoop(node) && "left" in node ? node.left : undefined;
+  return head?.type === "VariableDeclaration" ? head.declarations.flatMap(({ id }) => listBound(id)) : [];
 }

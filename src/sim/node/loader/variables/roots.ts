@@ -15,16 +15,17 @@ import {
   readField,
   type EntryListener,
 } from "../../../../data/read-safely.ts";
-import type { Probes, WriteSite } from "../../api/variable-watcher.ts";
+import type { CodeSite, Probes, StepListener, Write } from "../../api/variable-watcher.ts";
 import { sandbox } from "../../patches/sandbox.ts";
 import { addProbes, type ProbedFile, type ScopeSite } from "./probes.ts";
+import { RunningCall, type StepSink } from "./running-call.ts";
 
 /** A function or class with more instances is about a request or a message. */
 const INSTANCES_MAX = 3;
 /** Unless they all come from one event, as the partitions of a store do. */
 const SIBLINGS_MAX = 32;
-/** Marks of one event that are kept, from its end. */
-const MARKS_MAX = 1_000;
+/** Writes of one event that are kept, from its end. */
+const WRITES_MAX = 1_000;
 /** This package, which a link may have put outside `node_modules`. */
 const OWN_FOLDER = fileURLToPath(import.meta.url).replace(/(?<=[\\/](?:dist|src)[\\/])(?!.*[\\/]dist[\\/]).*/, "");
 
@@ -35,7 +36,9 @@ export interface Root {
   /** Of several ways to one object, that with the lowest rank counts: a module's variable, a closure's, and then the instance. */
   readonly rank: number;
   readonly isConstant: boolean;
-  readonly declaration: WriteSite | undefined;
+  readonly declaration: CodeSite | undefined;
+  /** The class of a static field. */
+  readonly holder?: object | undefined;
   readonly instances: Instances;
   /** @throws before the declaration has run. */
   readonly read: () => unknown;
@@ -55,27 +58,29 @@ export type Found = { readonly value: unknown } | undefined;
 const createProbeCache = (): Map<string, { readonly source: string; readonly file: ProbedFile | undefined }> =>
   new Map();
 
-export class Roots implements Probes {
+export class Roots implements Probes, StepSink {
   /** In the order in which they appeared. */
   readonly all: Root[] = [];
   readonly literals: ReadonlySet<string>[] = [];
   /** The writes of the current event, in order. */
-  marks: WriteSite[] = [];
+  writes: Write[] = [];
+  listener: StepListener | undefined;
   /** Those of the named packages of which a file was loaded. */
   readonly loadedPackages = new Set<string>();
   readonly #packages: readonly string[];
-  readonly #hasMarks: boolean;
+  readonly #hasSteps: boolean;
   readonly #byPath = new Map<string, Root>();
   /** The place that has each name. */
   readonly #reserved = new Map<string, string>();
   /** The prototypes of the classes with probes, each with the reader of its private fields. */
   readonly #classes = new WeakMap<object, { readonly site: ScopeSite; readonly read: Reader } | undefined>();
+  readonly #files = new Map<string, ProbedFile>();
   #event = 0;
 
   /** @param options.packages  Those whose files get probes too. */
-  constructor({ packages, hasMarks }: { readonly packages: readonly string[]; readonly hasMarks: boolean }) {
+  constructor({ packages, hasSteps }: { readonly packages: readonly string[]; readonly hasSteps: boolean }) {
     this.#packages = packages;
-    this.#hasMarks = hasMarks;
+    this.#hasSteps = hasSteps;
   }
 
   prepare(path: string, text: string, type: "module" | "script"): ReturnType<Probes["prepare"]> {
@@ -85,19 +90,30 @@ export class Roots implements Probes {
     if (owner !== undefined && !this.#packages.includes(owner)) return { text };
     if (owner !== undefined) this.loadedPackages.add(owner);
     const cache = sandbox.cached(createProbeCache);
-    const key = `${this.#hasMarks} ${type} ${path}`;
+    const key = `${this.#hasSteps} ${type} ${path}`;
     if (cache.get(key)?.source !== text)
-      cache.set(key, { source: text, file: addProbes(text, { path, type, hasMarks: this.#hasMarks }) });
+      cache.set(key, { source: text, file: addProbes(text, { path, type, hasSteps: this.#hasSteps }) });
     const file = cache.get(key)?.file;
     if (file === undefined) return { text };
     this.literals.push(file.literals);
+    this.#files.set(path, file);
     return { text: file.text, probe: this.#createProbe(file, owner) };
+  }
+
+  findColumn(script: string, line: number, column: number): number {
+    const file = this.#files.get(script.startsWith("file:") ? fileURLToPath(script) : script);
+    return file?.insertions.findColumn(line, column) ?? column;
+  }
+
+  onWrite(write: Write): void {
+    this.listener?.onWrite(write);
+    if (this.writes.push(write) > 2 * WRITES_MAX) this.writes = this.writes.slice(WRITES_MAX);
   }
 
   /** Call it after all readers have seen an event. */
   endEvent(): void {
     this.#event++;
-    if (this.marks.length > 0) this.marks = [];
+    if (this.writes.length > 0) this.writes = [];
   }
 
   /** The variable with exactly this path. */
@@ -127,6 +143,7 @@ export class Roots implements Probes {
 
   /** `owner[key]`, also for a private field and for the size of a collection. */
   readMember(owner: unknown, key: unknown): Found {
+    if (typeof owner === "function" && findKind(owner) !== "closed") return findEntry(owner, "instance", key);
     if (!isObject(owner)) return typeof owner === "string" && key === "length" ? { value: owner.length } : undefined;
     const kind = findKind(owner);
     if (key === "size" && (kind === "map" || kind === "set")) return { value: countEntries(owner, kind) };
@@ -161,7 +178,7 @@ export class Roots implements Probes {
     }
   }
 
-  #createProbe({ scopes, writes }: ProbedFile, owner: string | undefined): object {
+  #createProbe({ scopes, steps }: ProbedFile, owner: string | undefined): object {
     const uses = scopes.map((): Instances => ({ count: 0, firstEvent: 0, isTransient: false }));
     // A file loads before those that it imports run, so the entry file keeps the short names.
     const prefixes = scopes.map((site) => this.#reserve(site, owner));
@@ -179,23 +196,21 @@ export class Roots implements Probes {
     return {
       field: readField,
       wants: (index: number): boolean => this.#count(uses[index] as Instances),
-      scope: (index: number, read: Reader): void => {
+      scope: (index: number, read: Reader, holder?: object): void => {
         for (const [place, variable] of scopes[index]?.variables.entries() ?? [])
-          add(index, { ...variable, read: () => read(place) });
+          add(index, { ...variable, holder, read: () => read(place) });
       },
       define: (index: number, constructor: object, read: Reader): void =>
         void this.#classes.set(readField(constructor, "prototype") as object, {
           site: scopes[index] as ScopeSite,
           read,
         }),
-      instance: (index: number, constructor: object, read: () => unknown): void => {
-        const prototype = findKind(constructor) === "closed" ? undefined : readField(constructor, "prototype");
+      instance: (index: number, constructor: object | null, read: () => unknown): void => {
+        const prototype = constructor && findKind(constructor) !== "closed" && readField(constructor, "prototype");
         if (isObject(prototype) && !this.#classes.has(prototype)) this.#classes.set(prototype, undefined);
         add(index, { name: "", isConstant: true, declaration: undefined, read });
       },
-      wrote: (index: number): void => {
-        if (this.marks.push(writes[index] as WriteSite) > 2 * MARKS_MAX) this.marks = this.marks.slice(MARKS_MAX);
-      },
+      top: new RunningCall(steps, this),
     };
   }
 

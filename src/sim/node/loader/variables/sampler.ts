@@ -3,18 +3,20 @@
 import { countEntries, findKind, forEachEntry, isObject, type ObjectKind } from "../../../../data/read-safely.ts";
 import {
   AN_OBJECT,
+  ANY_KEY,
+  NO_ROOM,
   NOT_FOLLOWED,
   type ChangeListener,
   type PathStep,
   type SampledValue,
-  type WriteSite,
+  type Write,
 } from "../../api/variable-watcher.ts";
 import type { Root, Roots } from "./roots.ts";
 
 const DEPTH_MAX = 6;
 /** Of a larger collection only the size is read. */
 const ENTRIES_MAX = 256;
-/** A larger collection is read only if its size has changed, if a mark names it, and after every few events. */
+/** A larger collection is read only if its size has changed, if the project has written to it, and after every few events. */
 const SMALL = 8;
 const EVENTS_PER_FULL_READ = 32;
 const CELLS_MAX = 5_000;
@@ -31,10 +33,11 @@ class Cell implements PathStep {
   object: object | undefined;
   size: Cell | undefined;
   children: Map<unknown, Cell> | undefined;
-  /** The names by which code may write something below it. */
-  readonly names = new Set<string>();
   /** The last round that has reached it. */
   round = 0;
+  /** The last rounds in which the project wrote something below it, and in which its entries were counted. */
+  writtenIn = 0;
+  countedIn = 0;
 
   constructor(parent: Cell | Root, type: PathStep["type"], name: string) {
     this.parent = parent instanceof Cell ? parent : undefined;
@@ -42,22 +45,7 @@ class Cell implements PathStep {
     this.depth = (this.parent?.depth ?? -1) + 1;
     this.type = type;
     this.name = name;
-    if (type === "entry") for (const outer of listWrittenNames(this).slice(0, 1)) this.names.add(outer);
-    else if (type !== "size") this.names.add(type === "variable" ? this.root.name : name);
-    if (type === "field")
-      for (
-        let cell: Cell | undefined = parent instanceof Cell ? parent : undefined;
-        cell !== undefined;
-        cell = cell.parent
-      )
-        cell.names.add(name);
   }
-}
-
-/** The names of the fields and the variable that lead to a cell, the innermost first. */
-function listWrittenNames({ parent, type, name, root }: Cell): string[] {
-  if (parent === undefined) return [root.name];
-  return [...(type === "field" ? [name] : []), ...listWrittenNames(parent)];
 }
 
 export class Sampler {
@@ -67,8 +55,10 @@ export class Sampler {
   #knownRoots = 0;
   #cellCount = 0;
   #round = 0;
-  /** An instance has only one path, however many variables lead to it. */
+  /** An object has only one path, however many variables lead to it. */
   readonly #owners = new WeakMap<object, Cell>();
+  /** The writes of this event, by the object or the declaration that they have changed. */
+  #writes = new Map<unknown, Write[]>();
 
   constructor(roots: Roots, listener: ChangeListener) {
     this.#roots = roots;
@@ -77,6 +67,10 @@ export class Sampler {
 
   sample(): void {
     this.#round++;
+    this.#writes = Map.groupBy(this.#roots.writes, ({ site, owner }) => site.declaration ?? owner);
+    for (const { owner } of this.#roots.writes)
+      for (let cell = this.#owners.get(owner); cell && cell.writtenIn !== this.#round; cell = cell.parent)
+        cell.writtenIn = this.#round;
     const { all } = this.#roots;
     if (this.#knownRoots < all.length) {
       const added = all.slice(this.#knownRoots).map((root) => new Cell(root, "variable", root.path));
@@ -86,6 +80,16 @@ export class Sampler {
     let hasUseless = false;
     for (const cell of this.#cells) hasUseless = !this.#sampleRoot(cell) || hasUseless;
     if (hasUseless) this.#cells = this.#cells.filter(({ round }) => round === this.#round);
+  }
+
+  /** The variable, field or entry that a write of this event has changed. */
+  findPath({ site: { declaration }, owner, key }: Write): PathStep | undefined {
+    if (declaration !== undefined) return this.#cells.find(({ root }) => root.declaration === declaration);
+    const cell = this.#owners.get(owner);
+    if (cell?.object !== owner) return undefined;
+    if (typeof key !== "string" && typeof key !== "number") return cell;
+    const type = /plain|instance/.test(findKind(owner)) ? "field" : "entry";
+    return cell.children?.get(key) ?? { parent: cell, type, name: String(key) };
   }
 
   /** @returns false if the root needs no further look. */
@@ -120,45 +124,55 @@ export class Sampler {
     cell.object = value;
     this.#set(cell, AN_OBJECT);
     const kind = cell.depth < DEPTH_MAX && !isInCycle(cell) ? findKind(value) : "closed";
-    if (kind === "instance" && this.#claim(cell, value))
+    if (kind !== "closed" && this.#claim(cell, value)) {
+      if (kind !== "instance") return this.#visitCollection(cell, { kind, isSame });
       this.#roots.readInstance(value, (name, field) => this.#visitChild(cell, "field", name, field));
-    else if (kind !== "instance" && kind !== "closed") return this.#visitCollection(cell, { kind, isSame });
+    }
     this.#sweep(cell, undefined);
   }
 
   #visitCollection(cell: Cell, { kind, isSame }: { readonly kind: ObjectKind; readonly isSame: boolean }): void {
     const object = cell.object as object;
-    const count = countEntries(object, kind);
+    const count = this.#count(cell, { kind, isSame });
     cell.size ??= new Cell(cell, "size", { array: "length", plain: "#size" }[kind as string] ?? "size");
     const hasGrown = cell.size.value !== count;
     cell.size.round = this.#round;
     this.#set(cell.size, count);
     if (count > ENTRIES_MAX) return this.#sweep(cell, NOT_FOLLOWED);
     const isDue = count <= SMALL || !isSame || hasGrown || this.#round % EVENTS_PER_FULL_READ === 0;
-    if (!isDue && !this.#roots.marks.some(({ names }) => names.some((name) => cell.names.has(name)))) return;
+    if (!isDue && cell.writtenIn !== this.#round) return;
     forEachEntry(object, kind, (key, value) =>
       this.#visitChild(cell, kind === "plain" ? "field" : "entry", key, value),
     );
     this.#sweep(cell, undefined);
   }
 
+  /** Counting the fields of a plain object takes long. So a large one is counted seldom, and its writes make up the difference. */
+  #count(cell: Cell, { kind, isSame }: { readonly kind: ObjectKind; readonly isSame: boolean }): number {
+    const known = isSame && kind === "plain" ? Number(cell.size?.value) : 0;
+    if (known > ENTRIES_MAX && this.#round - cell.countedIn < known / EVENTS_PER_FULL_READ)
+      return (this.#writes.get(cell.object) ?? []).reduce((sum, { growth }) => sum + growth, known);
+    cell.countedIn = this.#round;
+    return countEntries(cell.object as object, kind);
+  }
+
   #visitChild(parent: Cell, type: PathStep["type"], key: unknown, value: unknown): void {
     if (typeof key !== "string" && typeof key !== "number") return;
     let cell = (parent.children ??= new Map<unknown, Cell>()).get(key);
     if (cell === undefined) {
-      if (this.#cellCount >= CELLS_MAX) return;
+      if (this.#cellCount >= CELLS_MAX) return this.#listener(parent, NO_ROOM, undefined);
       this.#cellCount++;
       parent.children.set(key, (cell = new Cell(parent, type, String(key))));
     }
     this.#visit(cell, value);
   }
 
-  /** @returns true if this cell is the path of the instance. */
+  /** @returns true if this cell is the path of the object. Of two paths, that from the better root counts, and then the shorter. */
   #claim(cell: Cell, object: object): boolean {
     const owner = this.#owners.get(object);
     if (owner === cell) return true;
     const isHeld = owner?.object === object && !owner.root.instances.isTransient;
-    if (isHeld && owner.root.rank <= cell.root.rank) {
+    if (isHeld && (owner.root.rank - cell.root.rank || owner.depth - cell.depth) <= 0) {
       cell.isTransient = cell.parent === undefined && cell.root.isConstant;
       return false;
     }
@@ -197,19 +211,20 @@ export class Sampler {
     this.#listener(
       cell,
       value,
-      this.#findWrite(cell) ?? (isFirst && cell.depth === 0 ? cell.root.declaration : undefined),
+      this.#findWrite(cell)?.site ?? (isFirst && cell.depth === 0 ? cell.root.declaration : undefined),
     );
   }
 
-  /** The last write of this event that names the field, or else its nearest owner. */
-  #findWrite(cell: Cell): WriteSite | undefined {
-    const { marks } = this.#roots;
-    for (const name of marks.length === 0 ? [] : listWrittenNames(cell)) {
-      const site =
-        marks.findLast(({ names }) => names.at(-1) === name) ?? marks.findLast(({ names }) => names.includes(name));
-      if (site !== undefined) return site;
-    }
-    return undefined;
+  /** The last write of this event that has changed a cell, or else the object that holds it. */
+  #findWrite({ parent, root, type, name }: Cell): Write | undefined {
+    const writes = this.#writes.get(parent === undefined ? (root.holder ?? root.declaration) : parent.object);
+    const field = parent === undefined ? root.name : name;
+    const isOwn = ({ site, key, growth }: Write): boolean =>
+      site.declaration !== undefined ||
+      key === ANY_KEY ||
+      (type === "size" ? growth !== 0 : isPrimitive(key) && String(key) === field);
+    const own = writes?.findLast((write) => isOwn(write) && !Object.is(write.before, write.value));
+    return own ?? (parent && this.#findWrite(parent));
   }
 }
 
@@ -222,4 +237,8 @@ function toSampled(value: unknown): SampledValue {
 function isInCycle({ parent, object }: Cell): boolean {
   for (let outer = parent; outer !== undefined; outer = outer.parent) if (outer.object === object) return true;
   return false;
+}
+
+function isPrimitive(key: unknown): key is string | number {
+  return typeof key === "string" || typeof key === "number";
 }

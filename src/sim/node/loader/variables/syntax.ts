@@ -1,5 +1,5 @@
 // Questions about a syntax tree that the probes ask.
-import type { AnyNode, Identifier, PrivateIdentifier } from "acorn";
+import type { AnyNode, BlockStatement, Identifier, PrivateIdentifier } from "acorn";
 
 export type Name = Identifier | PrivateIdentifier;
 
@@ -51,25 +51,28 @@ export function listWritten(node: AnyNode): readonly AnyNode[] {
   return CHANGERS.has(method) && object.type !== "Super" ? [object] : [];
 }
 
-/** The names in the target of a write, the outermost first: `a.b[c].d` has `a`, `b` and `d`. */
-export function listTargetNames(node: AnyNode): Name[] {
-  if (node.type === "Identifier" || node.type === "PrivateIdentifier") return [node];
-  if (node.type === "MemberExpression")
-    return [node.object, ...(node.computed ? [] : [node.property])].flatMap(listTargetNames);
-  if (node.type === "CallExpression")
-    return node.callee.type === "MemberExpression" ? listTargetNames(node.callee.object) : [];
-  if (node.type === "AssignmentPattern") return listTargetNames(node.left);
-  if (node.type === "ObjectExpression")
-    return node.properties.flatMap((field) => (field.type === "Property" ? listTargetNames(field.key) : []));
-  return /Pattern$|^(Property|RestElement|ChainExpression)$/.test(node.type)
-    ? listChildren(node).flatMap(listTargetNames)
-    : [];
-}
-
 /** True for the value of a declaration that is code, and no data. */
 export function isCode(init: AnyNode | null | undefined): boolean {
   if (init?.type === "MemberExpression") return isCode(init.object);
   if (init?.type === "AwaitExpression") return init.argument.type === "ImportExpression";
   if (init?.type !== "CallExpression") return /(Function|Class)Expression$/.test(init?.type ?? "");
   return init.callee.type === "Identifier" && /^(require|_interopRequire|__toESM|__import)/.test(init.callee.name);
+}
+
+/** True for a comparison, and for what combines or negates conditions. */
+export function isBoolean(node: AnyNode): boolean {
+  if (node.type === "LogicalExpression") return node.operator !== "??" && isBoolean(node.right);
+  if (node.type === "UnaryExpression") return node.operator === "!";
+  return node.type === "BinaryExpression" && /^([!=]==?|[<>]=?|in|instanceof)$/.test(node.operator);
+}
+
+/** True for `a?.b` and `a?.b.c()`. */
+export function hasOptionalLink(node: AnyNode): boolean {
+  if (node.type !== "MemberExpression" && node.type !== "CallExpression") return false;
+  return node.optional || hasOptionalLink(node.type === "CallExpression" ? node.callee : node.object);
+}
+
+/** After its directives, such as `"use strict"`. */
+export function findBodyPlace({ start, body }: BlockStatement): number {
+  return body.findLast((statement) => "directive" in statement)?.end ?? start + 1;
 }

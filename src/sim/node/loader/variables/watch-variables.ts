@@ -15,15 +15,18 @@ const NEAREST_MAX = 3;
 export function watchVariables(process: NodeProcess, observe: Observe): void {
   const { id } = process.env;
   const named = listNamedVariables(observe);
-  const hasMarks = process.variableWatchers.some((watcher) => watcher.follows?.(id) === true);
-  if (named.length === 0 && !hasMarks) return;
-  const roots = new Roots({ packages: named.flatMap(([, source]) => source.package ?? []), hasMarks });
+  const hasSteps = process.variableWatchers.some((watcher) => watcher.follows?.(id) === true);
+  if (named.length === 0 && !hasSteps) return;
+  const roots = new Roots({ packages: named.flatMap(([, source]) => source.package ?? []), hasSteps });
   const states = named.length === 0 ? undefined : new NamedStates(process, roots, named);
   const samplers: Sampler[] = [];
   const source: VariableSource = {
     literals: roots.literals,
     loadedPackages: roots.loadedPackages,
-    follow: (listener) => void samplers.push(new Sampler(roots, listener)),
+    follow(listener, steps) {
+      samplers.push(new Sampler(roots, listener));
+      roots.listener = steps;
+    },
     findMissing(name) {
       const path = states?.missing.get(name);
       return path === undefined ? undefined : { path, nearest: listNearest(path, roots) };
@@ -34,6 +37,7 @@ export function watchVariables(process: NodeProcess, observe: Observe): void {
   process.afterEvent.push(() => {
     states?.update();
     for (const sampler of samplers) sampler.sample();
+    roots.listener?.onEventEnd((write) => samplers[0]?.findPath(write));
     roots.endEvent();
   });
 }

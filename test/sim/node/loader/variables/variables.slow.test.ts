@@ -75,6 +75,44 @@ setInterval(() => {
     expect(log!.paths["n"]!.map(({ value }) => value)).toEqual([0, 1, 2]);
   });
 
+  it("have the line that changed them, and no later one with the same name", async () => {
+    const program = `const state = { role: "follower" };
+let ready = false;
+setTimeout(() => {
+  state.role = "leader";
+  ready = true;
+  const message = {};
+  message.role = "observer";
+  state.role = "leader";
+  for (let ready = 0; ready < 2; ready++) message.last = ready;
+  message.none && (ready = false);
+}, 100);`;
+    const { log } = await runForPage("nodes: [{ run: a.js }]\nduration: 200ms", { "a.js": program });
+    const lines = ["state.role", "ready"].map((path) => log!.lines[log!.paths[path]!.at(-1)!.line!]!.line);
+    expect(lines).toEqual([4, 5]);
+  });
+
+  it("are there beside constant objects that link to each other, and the log counts what had no room", async () => {
+    const program = (own: string) => `const places = Array.from({ length: 60 }, (_, id) => ({ id }));
+for (const place of places) place.links = Array.from({ length: 100 }, (_, i) => ${own});
+const state = { role: "follower" };
+setTimeout(() => (state.role = "leader"), 100);`;
+    const run = (own: string) => runForPage("nodes: [{ run: a.js }]\nduration: 200ms", { "a.js": program(own) });
+    expect((await run("i < 20 ? places[i] : undefined).filter(Boolean")).log!.paths["state.role"]).toHaveLength(2);
+    expect((await run("i")).log!.omitted).toBeGreaterThan(0);
+  });
+
+  it("leave the columns of a printed stack, and the parameters in the text of a class, as they are", async () => {
+    const program = `class Base { constructor(clock) { this.clock = clock; } }
+class Heir extends Base { name = "heir"; }
+const state = { ticks: 0 };
+const trace = (count) => { if (count > 0 && state.ticks++ >= 0) console.log(new Error("here").stack, /constructor/.test(Heir)); };
+setInterval(() => state.ticks < 9 && trace([new Heir()].length), 100);`;
+    const { log, lines } = await runForPage("nodes: [{ run: a.js }]\nduration: 250ms", { "a.js": program });
+    expect(lines.join()).toMatch(/a\.js:4:77.* false/s);
+    expect(log!.paths["state.ticks"]!.at(-1)!.value).toBe(2);
+  });
+
   it("show no secret in any file of a report, and a bare page has none", async () => {
     const program = `const { randomUUID } = require("node:crypto");
 let accessToken, current, header, user, otp = 0, code = 0, pin = 0, limit = 0, word, phase = "calm";
@@ -165,12 +203,12 @@ duration: 1s`;
 });
 
 describe("a failure", () => {
-  it("says when the new leader began to lead, and that the old one still did", async () => {
+  it("says on which condition the old leader answered, and when it last set its variable", async () => {
     const { result } = await explainRun(await runFile(join(ELECTION, "cluster.yaml")));
     const text = formatAccount(result);
     expect(text).toMatch(/isLeader +true \* +true \* +false/);
-    expect(text).toMatch(/n2 changes isLeader from false to true, and still has that value\. +\S*peer\.mjs:\d+/);
-    expect(text).toMatch(/10\.\d+ s +n1 changes isLeader from false to true\. +\S*peer\.mjs:\d+/);
+    expect(text).toMatch(/7\.\d+ s +n2 sets isLeader for the last time .* at least every \d+ ms\. +\S*peer\.mjs:38/);
+    expect(text).toMatch(/10\.\d+ s +n2 answers: isLeader is true\. +\S*peer\.mjs:29/);
   });
 
   it("names the function that replaced an acknowledged value by an older one", async () => {
@@ -198,7 +236,7 @@ workload:
       - { request: GET /x, as: { read: x, value: json.value } }
 duration: 3s`;
     const { result } = await runForPage(yaml, { "a.js": program });
-    expect(formatAccount(result)).toMatch(/n1 changes store.value from 2 to 1 in restoreFirst\(\)\. +\S*a\.js:4/);
+    expect(formatAccount(result)).toMatch(/n1 replaces 2 by 1 in store.value in restoreFirst\(\)\. +\S*a\.js:4/);
   });
 
   it("has no table if no variable bears on it", async () => {

@@ -1,0 +1,77 @@
+// Questions to the log of steps that all kinds of facts ask, and the words for a step.
+import type { CodeFact, SourceLine } from "../../trace/origins.ts";
+import type { Step, StepCall, StepLog, StepPlace } from "../../trace/steps.ts";
+import type { Operation } from "./subject.ts";
+
+const VALUES_MAX = 3;
+
+export class StepReader {
+  readonly log: StepLog;
+  readonly #byCause: ReadonlyMap<number, readonly Step[]>;
+
+  constructor(log: StepLog) {
+    this.log = log;
+    this.#byCause = Map.groupBy(log.steps, ({ cause }) => cause);
+  }
+
+  /** All steps of its process in the same event. Empty if the log has not kept that. */
+  listEvent({ cause, life }: Step): Step[] {
+    return (this.#byCause.get(cause) ?? []).filter((step) => step.life === life);
+  }
+
+  /** The steps along its chain of causes, and all else that the functions did which began there. */
+  listOperation({ answer, since, chain }: Operation): Step[] {
+    const isOwn = (call: StepCall | undefined): boolean =>
+      call?.entry !== undefined && call.entry.record >= since && (chain.has(call.entry.cause) || isOwn(call.outer));
+    return this.log.steps.filter(
+      ({ record, cause, call }) => record >= since && record <= answer.id && (chain.has(cause) || isOwn(call)),
+    );
+  }
+
+  /** The steps that a condition has made to find its result. */
+  listInside(test: Step): Step[] {
+    return this.listEvent(test).filter(({ index }) => index >= (test.from ?? test.index) && index < test.index);
+  }
+
+  /** The calls that led to a step, the innermost first. A callback continues the call that has made it. */
+  listCallers({ call }: Step): Step[] {
+    const { entry, outer } = call;
+    if (entry === undefined) return [];
+    if (entry.caller !== undefined) return [entry.caller, ...this.listCallers(entry.caller)];
+    return outer?.entry === undefined ? [] : this.listCallers(outer.entry);
+  }
+
+  /** `at < newest is true (newest = 12)` */
+  describeTest(test: Step): string {
+    const values = this.listInside(test).flatMap((read) => {
+      const isNews = read.kind === "read" && read.call === test.call && read.place.text !== test.place.text;
+      const value = isNews ? this.log.show(read) : undefined;
+      return value === undefined ? [] : `${read.place.text} = ${value}`;
+    });
+    const shown = [...new Set(values)].slice(0, VALUES_MAX);
+    return `${test.place.text} is ${String(test.value)}${shown.length > 0 ? ` (${shown.join(", ")})` : ""}`;
+  }
+
+  /** @param words  `{}` stands for the function of the step. */
+  tell(step: Step, words: string): CodeFact {
+    const { time, record, life, place } = step;
+    const path = this.log.showPath(step.set ?? step);
+    return { time, record, node: life.node, ...placeWords(words, place), ...(path !== undefined && { path }) };
+  }
+
+  /** The innermost function that has this line. */
+  findFunction({ file, line }: SourceLine): StepPlace | undefined {
+    const around = this.log.functions.filter((one) => one.file === file && one.line <= line && line <= one.lastLine);
+    return around.sort((a, b) => a.lastLine - a.line - (b.lastLine - b.line))[0];
+  }
+}
+
+function placeWords(
+  words: string,
+  { file, line, owner, code }: Pick<StepPlace, "file" | "line" | "owner" | "code">,
+): Pick<CodeFact, "text" | "place"> {
+  const name = owner === "" || owner === "closure" ? "" : ` in ${owner}()`;
+  const at = words.lastIndexOf("{}");
+  const [role = ""] = words.split(/\{\}|[:.,] /, 1);
+  return { text: at < 0 ? words : words.slice(0, at) + name + words.slice(at + 2), place: { file, line, code, role } };
+}
