@@ -12,6 +12,7 @@ import {
   isSizePath,
   listOddNodes,
   OBJECT_TEXT,
+  type VariableChange,
   type VariableLog,
   type VariableValue,
 } from "../../trace/variables.ts";
@@ -85,7 +86,8 @@ function listRows({ result, trace, account }: FailedRun, facts: readonly CodeFac
   const ofKey = Object.keys(variables.paths).filter(
     (path) => key !== "" && !isSizePath(path) && path.split(/[.>]/).includes(key),
   );
-  const programs = new Map(result.nodes.map(({ id, program }) => [id, program]));
+  const running = result.nodes.filter(({ id }) => !isDown(variables, { node: id, time }));
+  const programs = new Map(running.map(({ id, program }) => [id, program]));
   const read = (log: Pick<VariableLog, "paths" | "ends">, paths: readonly string[]): Row[] =>
     paths.map((name) => ({ name, values: readValues(log, { path: name, time, programs }) }));
   const differs = ({ values }: Row): boolean => new Set(values.values()).size > 1;
@@ -101,6 +103,15 @@ function listRows({ result, trace, account }: FailedRun, facts: readonly CodeFac
     ).filter(hasValue),
     ...read(variables, ofKey).filter((row) => hasValue(row) && differs(row)),
   ];
+}
+
+function isDown(
+  { paths, ends }: Pick<VariableLog, "paths" | "ends">,
+  at: { readonly node: string; readonly time: Micros },
+): boolean {
+  const end = ends[at.node]?.findLast((time) => time <= at.time);
+  const isLater = ({ node, time }: VariableChange): boolean => node === at.node && time > (end ?? 0) && time <= at.time;
+  return end !== undefined && !Object.values(paths).some((changes) => changes.some(isLater));
 }
 
 /** A replica that has never had an entry lacks it, which may be the point. */

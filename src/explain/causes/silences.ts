@@ -24,17 +24,14 @@ export function listSilences(reader: StepReader, subject: Subject): CodeFact[] {
   );
   const quiet = rhythms
     .filter(({ last }) => lives.get(last.life.node) === last.life && !alive.has(last.place))
-    .filter((rhythm) => isQuiet(rhythm, rhythm.last.time) && rhythm.last.place.owner !== "closure")
+    .filter((rhythm) => isQuiet(rhythm, rhythm.last.time))
     .sort((a, b) => b.last.index - a.last.index);
   const functions = quiet.slice(0, 2).map(({ last, ...beat }) => {
     const { test } = last.call;
-    const fact = reader.tell(last, `runs ${last.place.owner}() ${describe(beat)}`);
+    const words = `runs ${last.place.name === "" ? "a callback{}" : `${last.place.name}()`} ${describe(beat)}`;
     return test?.isNew === true
-      ? reader.tell(
-          test,
-          `runs ${last.place.owner}() ${describe(beat)}. This time ${test.place.text} is ${String(test.value)}`,
-        )
-      : fact;
+      ? reader.tell(test, `${words}. This time ${test.place.text} is ${String(test.value)}`)
+      : reader.tell(last, words);
   });
   const isNamed = ({ node, to }: SentRecord): number =>
     Number(violation.nodes.includes(node) || violation.nodes.includes(to));

@@ -43,7 +43,10 @@ export function findSubject({
   readonly result: RunResult;
   readonly trace: Trace;
 }): Subject | undefined {
-  const violation = findMainVerdict(result)?.violation;
+  const main = findMainVerdict(result)?.violation;
+  // An assertion that nobody catches is also a crash, and knows its line.
+  const assertion = result.verdicts.find(({ violation: own }) => own?.time === main?.time && own?.facts?.["place"]);
+  const violation = assertion?.violation ?? main;
   if (violation === undefined || violation.comparison !== undefined) return undefined;
   const members = new Set(result.nodes.flatMap(({ id, role }) => (role === "node" ? id : [])));
   const { key, lost, shown, acknowledged, wrong: records } = readBreach(violation, trace);

@@ -77,7 +77,7 @@ function describe({ id: record, time, node, fields }: PointRecord): Violation {
   }
   const verb = kind === "unreachable" ? "reaches" : "breaks";
   const withValues = values === "" ? "" : ` with ${values}`;
-  const exemption = `If it only refuses bad input, add this line to the scenario: allowErrors: [${JSON.stringify(name.slice(0, 60))}]`;
+  const exemption = `If it only refuses bad input, this line of the scenario turns it off: allowErrors: [${JSON.stringify(name.slice(0, 60))}]`;
   return {
     ...common,
     nodes: [node],

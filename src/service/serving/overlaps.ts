@@ -26,21 +26,25 @@ interface OverlapCircumstances {
   readonly hasSoleServer: boolean;
   /** The moments at which a node stopped running or a link was cut, in order. Each may have deposed a leader. */
   readonly breaks: readonly Micros[];
+  /** The node that acknowledged the last write before the given ones. */
+  readonly firstLeader?: string | undefined;
 }
+
+type Past = Pick<OverlapCircumstances, "breaks" | "firstLeader">;
 
 /** @returns them in order, and joined where they meet. */
 export function listOverlaps(
   writes: readonly Answer[],
-  { sides, hasSoleServer, breaks }: OverlapCircumstances,
+  { sides, hasSoleServer, ...past }: OverlapCircumstances,
 ): Overlap[] {
   const sorted = writes.toSorted((a, b) => a.begunAt - b.begunAt);
-  if (hasSoleServer) return join(findPairs(listSpells(sorted), breaks, () => true));
+  if (hasSoleServer) return join(findPairs(listSpells(sorted), past, () => true));
   let next = 0;
   const found = sides.flatMap(({ from, to, sideOf }) => {
     const within: Answer[] = [];
     for (; (sorted[next]?.begunAt ?? Infinity) < to; next++) within.push(sorted[next] as Answer);
     const spells = listSpells(within.filter(({ begunAt, time }) => begunAt >= from && time <= to));
-    return findPairs(spells, breaks, (a, b) => sideOf.get(a) !== sideOf.get(b));
+    return findPairs(spells, past, (a, b) => sideOf.get(a) !== sideOf.get(b));
   });
   return join(found);
 }
@@ -87,7 +91,7 @@ function isInterrupted({ writes }: Spell, rival: Spell, breaks: readonly Micros[
 
 function findPairs(
   spells: readonly Spell[],
-  breaks: readonly Micros[],
+  { breaks, firstLeader }: Past,
   areRivals: (one: string, other: string) => boolean,
 ): Overlap[] {
   const found: Overlap[] = [];
@@ -104,7 +108,7 @@ function findPairs(
           ...span,
           nodes: [earlier.server, later.server].sort(byCodeUnit),
           step: later.writes[0]?.step ?? "",
-          writes: isBack(later, earlier, { spells, breaks })
+          writes: isBack(later, earlier, { spells, breaks, firstLeader })
             ? [findLastWrite(earlier, later.from), findWrite(later, later.from)]
             : [findWrite(later, later.from), findWrite(earlier, later.from)],
         });
@@ -118,9 +122,10 @@ function findPairs(
 function isBack(
   later: Spell,
   earlier: Spell,
-  { spells, breaks }: { readonly spells: readonly Spell[]; readonly breaks: readonly Micros[] },
+  { spells, breaks, firstLeader }: Past & { readonly spells: readonly Spell[] },
 ): boolean {
-  const hasLed = spells.some(({ server, from }) => server === later.server && from < earlier.from);
+  const hasLed =
+    later.server === firstLeader || spells.some(({ server, from }) => server === later.server && from < earlier.from);
   return hasLed && !breaks.some((time) => earlier.from < time && time <= later.from);
 }
 

@@ -97,6 +97,7 @@ function readCluster(load: ServedLoad, log: ServingLog, span: Span): Cluster {
       sides: log.cuts.listSides(span.to),
       hasSoleServer: load.hasSoleServer,
       breaks: log.cuts.breaks,
+      firstLeader: writes.findLast(({ time, isAcknowledged }) => time < span.from && isAcknowledged)?.server,
     }),
   };
 }

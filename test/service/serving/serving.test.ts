@@ -106,6 +106,17 @@ describe("overlaps", () => {
     expect(list([ask("n1", "++++++++++", { server: "n2" }), ask("n2", "++++++++++")])).toEqual([]);
   });
 
+  it("end with the write of the leader whose claim is stale", () => {
+    const findStale = (answers: Answer[][], breaks: number[]) =>
+      listOverlaps(answers.flat(), { ...alone, breaks: breaks.map((second) => second * SECOND), firstLeader: "n1" })[0]!
+        .writes[1].node;
+    const afterPause = [ask("n1", "      ++++"), ask("n2", "  ++++++++")];
+    expect(findStale(afterPause, [0])).toBe("n1");
+    // A second fault has deposed n2, and n1 was elected again.
+    expect(findStale(afterPause, [0, 4])).toBe("n2");
+    expect(findStale([ask("n1", "++++++++++"), ask("n2", "     +++++")], [0])).toBe("n1");
+  });
+
   it("need no cut where one node acknowledges all writes without faults", () => {
     const answers = [ask("n1", "++++++++--"), ask("n2", "-----+++++")];
     expect(list(answers, { sides: [], hasSoleServer: true })).toEqual(["5-7"]);

@@ -15,7 +15,7 @@ export interface StepSite extends CodeSite {
   /** Of the condition of an `if`: that of its branches. */
   readonly lastLine: number;
   readonly text: string;
-  /** What it changes or calls, as the code has it: `this.#items`. Of a result: its function, unless that is a callback. */
+  /** What it changes or calls, as the code has it: `this.#items`. Of a function and its result: its name, unless it is a callback. */
   readonly name: string;
   readonly field?: string;
   readonly method?: string;

@@ -43,7 +43,7 @@ export class StepProber {
   readonly sites: StepSite[] = [];
   readonly #file: FileFacts;
   /** For each open function: its name, and the expression for its running call. An arrow without a block has that of its parent. */
-  readonly #open: { readonly name: string; readonly call: string }[];
+  readonly #open: { readonly name: string; readonly ownName?: string; readonly call: string }[];
 
   constructor(file: FileFacts) {
     this.#file = file;
@@ -56,12 +56,6 @@ export class StepProber {
 
   get #call(): string {
     return this.#open.at(-1)?.call as string;
-  }
-
-  /** Empty for a callback, which has the name of the function around it. */
-  get #ownName(): string {
-    const { name = "" } = this.#open.at(-1) ?? {};
-    return name === this.#open.at(-2)?.name || name === "closure" ? "" : name;
   }
 
   #visitChildren(node: AnyNode): void {
@@ -90,7 +84,7 @@ export class StepProber {
         node,
         (site) => [`give(${site},`],
         () => this.#visitValue(node, parent),
-        { name: this.#ownName },
+        { name: this.#open.at(-1)?.ownName ?? "" },
       );
     else if (isPassed)
       this.#wrap(
@@ -118,14 +112,16 @@ export class StepProber {
 
   #visitFunction(node: FunctionNode): void {
     const name = this.#file.nameFunction(node as AnyNode);
-    const site = node.body.type === "BlockStatement" ? this.#addSite(node as AnyNode, { owner: name }) : undefined;
+    const ownName = isCallback(name, this.#open.at(-1)?.name) ? "" : name;
+    const site =
+      node.body.type === "BlockStatement" ? this.#addSite(node as AnyNode, { owner: name, name: ownName }) : undefined;
     const call = site === undefined ? this.#call : `$f${this.#open.length}`;
     if (site !== undefined && node.body.type === "BlockStatement") {
       const values = node.params.flatMap(listBound).map((id) => id.name);
       const code = `;const ${call}=${this.#call}.enter(${site},[${values.join()}]);`;
       this.#file.insertions.add(findBodyPlace(node.body), Order.statement, code);
     }
-    this.#open.push({ name, call });
+    this.#open.push({ name, ownName, call });
     this.#visit(node.body, node as AnyNode);
     this.#open.pop();
   }
@@ -284,6 +280,11 @@ function isOpen(node: AnyNode, parent: AnyNode): boolean {
   if (parent.type === "LogicalExpression")
     return parent.left === node && parent.operator !== "??" && !isBoolean(parent);
   return isBoolean(node) && !isBoolean(parent) && parent.type !== "ExpressionStatement";
+}
+
+/** A function without a name has that of the one around it. */
+function isCallback(name: string, outer: string | undefined): boolean {
+  return name === outer || name === "closure";
 }
 
 function isCallee(node: AnyNode, parent: AnyNode): boolean {
