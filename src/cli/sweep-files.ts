@@ -16,7 +16,7 @@ import type { ReportedSweep, Rerun, WarnedRun } from "../output/console/sweep-re
 import { join } from "../text/paths.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
-import type { SweepPlan } from "../search/sweep/plan.ts";
+import { RunIndex, type SweepPlan } from "../search/sweep/plan.ts";
 import { StatusLine } from "../output/console/progress.ts";
 import { formatCsv } from "../output/csv.ts";
 import { watchSimulations } from "../lab/run/simulations.ts";
@@ -90,6 +90,7 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
 
 /**
  * `run` cannot repeat a run whose faults were generated. So where warnings weaken a pass, the first run of each kind is written.
+ * So is the only run of a sweep.
  */
 async function writeWarnedRuns(result: SweepResult, files: SweepFiles, line: StatusLine): Promise<WarnedRun[]> {
   const { plan, tallies, failures } = result;
@@ -98,6 +99,7 @@ async function writeWarnedRuns(result: SweepResult, files: SweepFiles, line: Sta
   const noted = tallies.flatMap(({ warnings = {} }) => Object.values(warnings)).sort((a, b) => a.place - b.place);
   const seeds = new Map(noted.map(({ place, seed }) => [place, seed]));
   const warnedRuns: WarnedRun[] = [];
+  if (result.total === 1 && result.spans.length > 0) seeds.set(0, new RunIndex(plan).seedOf(0));
   for (const [place, seed] of [...seeds].slice(0, WARNED_RUNS_MAX)) {
     const scenario = scenarioAt(result, { place });
     const { list } = plan.scenarios[scenario] ?? {};

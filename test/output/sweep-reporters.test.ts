@@ -243,8 +243,12 @@ describe("the line that makes a failing seed again", () => {
         failure,
       );
     expect(line("scenario")).toBe("faultline run scenarios/alpha.yaml --seed 4");
-    expect(line("random")).toBe("faultline sweep scenarios/alpha.yaml --plans random --seeds 4");
+    expect(line("random")).toBe(
+      "faultline sweep scenarios/alpha.yaml --plans random --seeds 4 --reports reports/seed-4",
+    );
     expect(line("random", true)).toBe("faultline replay reports/alpha-4");
-    expect(line("written")).toBe("faultline sweep scenarios/alpha.yaml --plans written --seeds 4");
+    expect(line("written")).toBe(
+      "faultline sweep scenarios/alpha.yaml --plans written --seeds 4 --reports reports/seed-4",
+    );
   });
 });

@@ -66,7 +66,9 @@ function listSends(reader: StepReader, subject: Subject): { readonly sends: Send
     const own = trace.record(id);
     if (own.kind === "delivered" && hasValue(own)) reached.add(own.node);
     if (own.kind !== "sent" || !members.has(own.node) || !members.has(own.to) || !hasValue(own)) continue;
-    const { step } = exits.findLast(({ step: { life, record } }) => life.node === own.node && record < id) ?? {};
+    const before = exits.filter(({ step: { life, record } }) => life.node === own.node && record < id);
+    // A call may wait for its connection while the node answers others.
+    const { step } = before.findLast(({ called }) => called.has(own.to)) ?? before.at(-1) ?? {};
     sends.push({ time: own.time, record: id, node: own.node, to: own.to, step, isSent: true });
   }
   // A call whose connection never opened is in no record.
@@ -75,7 +77,10 @@ function listSends(reader: StepReader, subject: Subject): { readonly sends: Send
     const others = [...called].filter((to) => to !== life.node && record < end);
     return others.map((to): Send => ({ time, record, node: life.node, to, step, isSent: false }));
   });
-  return { sends: [...sends, ...attempts.filter(({ node }) => !sends.some((send) => send.node === node))], reached };
+  const hasUnsent = (node: string): boolean =>
+    exits.filter(({ step, called }) => step.life.node === node && called.size > 0).length >
+    sends.filter((send) => send.node === node).length;
+  return { sends: [...sends, ...attempts.filter(({ node }) => hasUnsent(node))], reached };
 }
 
 /** The arguments with the value on a line from which messages leave, each with the members that this line calls. It may only answer. */

@@ -52,14 +52,14 @@ export interface Rerun {
   readonly folder: string;
 }
 
-/** The first run with some kind of warning, made again with its records. */
+/** The only run of a sweep, or the first with some kind of warning, made again with its records. */
 export interface WarnedRun extends Pick<NotedRuns, "place" | "seed"> {
   readonly folder: string;
 }
 
-export function formatWarnedRuns({ warnedRuns = [] }: ReportedSweep): string[] {
+export function formatWarnedRuns({ warnedRuns = [], result }: ReportedSweep): string[] {
   return warnedRuns.flatMap(({ seed, folder }) => [
-    `${pc.yellow("!")} The run with a warning at seed ${seed}:`,
+    ...(result.total === 1 ? [] : [`${pc.yellow("!")} The run with a warning at seed ${seed}:`]),
     `  report ${join(folder, "timeline.html")}`,
     `  replay ${commandLine(`replay ${shellWord(folder)}`)}`,
   ]);
@@ -93,7 +93,9 @@ export function repeatLine(result: SweepResult, { place, seed }: Pick<Failure, "
   // A run draws the plan of a scenario that has one, and no other.
   if (plans === "scenario") return runLine({ path, seed, ...flags });
   const verb = plans === "search" ? `explore ${shellWord(path)}` : `sweep ${shellWord(path)} --plans ${plans}`;
-  return commandLine(`${verb} --seeds ${shellWord(seed)}${formatJudgingFlags(flags)}`);
+  // In the same folder it would replace the sweep that it came from.
+  const reports = shellWord(`reports/seed-${seed.replace(/[^\w.-]/g, "-")}`);
+  return commandLine(`${verb} --seeds ${shellWord(seed)}${formatJudgingFlags(flags)} --reports ${reports}`);
 }
 
 const GROUPS_SHOWN = 10;

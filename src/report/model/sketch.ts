@@ -70,7 +70,11 @@ function readWork(
   const named = all.find(({ operation, label }) => [operation, label].some((name) => effect.includes(` ${name} `)));
   const requests = { work: "a request", successes: [] as Micros[], failures: [] as Micros[] };
   for (const record of named === undefined ? trace : [])
-    if (record.kind === "complete") requests[record.outcome === "ok" ? "successes" : "failures"].push(record.time);
+    if (record.kind === "complete" && record.outcome === "ok") requests.successes.push(record.time);
+  // The usual refusals of followers are no failures, so these are the ones that the table counts.
+  for (const { from, to, count } of trace.annotations.outage?.unserved ?? [])
+    for (let i = 0; i < Math.min(Math.round(count), TICKS_MAX); i++)
+      requests.failures.push(Math.round(from + ((to - from) * i) / Math.min(count, TICKS_MAX)));
   const series = named ?? (requests.successes.length > 0 ? undefined : all.find(({ gapMax }) => gapMax !== undefined));
   if (series === undefined) return requests;
   const listEnds = (wanted: string): Micros[] =>
