@@ -9,7 +9,7 @@ import type { Subject } from "./subject.ts";
 
 type Beat = Pick<Rhythm, "count" | "longestGap">;
 
-/** The earliest first. A node whose process has ended since is left out. */
+/** A function whose last call took a new turn comes first, and then the earliest. A process that has ended is left out. */
 export function listSilences(reader: StepReader, subject: Subject): CodeFact[] {
   const { until, faultAt, violation } = subject;
   const { rhythms } = reader.log;
@@ -22,10 +22,11 @@ export function listSilences(reader: StepReader, subject: Subject): CodeFact[] {
   const alive = new Set(
     rhythms.filter(({ last }) => until - last.time < (until - faultAt) / 4).map(({ last }) => last.place),
   );
+  const hasTurned = ({ last }: Rhythm): number => Number(last.call.test?.isNew === true);
   const quiet = rhythms
     .filter(({ last }) => lives.get(last.life.node) === last.life && !alive.has(last.place))
     .filter((rhythm) => isQuiet(rhythm, rhythm.last.time))
-    .sort((a, b) => b.last.index - a.last.index);
+    .sort((a, b) => hasTurned(b) - hasTurned(a) || a.last.index - b.last.index);
   const functions = quiet.slice(0, 2).map(({ last, ...beat }) => {
     const { test } = last.call;
     const words = `runs ${last.place.name === "" ? "a callback{}" : `${last.place.name}()`} ${describe(beat)}`;
