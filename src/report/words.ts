@@ -135,3 +135,8 @@ export function describeOutcomes({ ok, fail, info }: Readonly<Record<"ok" | "fai
   const counts = `${formatCount(ok)} ok, ${formatCount(fail + info)} failed`;
   return info === 0 ? counts : `${counts}, of which ${formatCount(info)} may have taken effect`;
 }
+
+/** `peer.mjs:38`, where there is no room for the folders. */
+export function formatPlace({ file, line }: { readonly file: string; readonly line: number }): string {
+  return `${file.replace(/.*\//, "")}:${line}`;
+}

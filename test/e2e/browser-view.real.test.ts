@@ -68,7 +68,7 @@ describe.skipIf(!hasChromium)("the view of a run in a browser", () => {
       () => page.click("#list-tabs >> text=Requests"),
       () => page.click("#request-rows-1"),
       () => page.click("#list-tabs >> text=Variables"),
-      () => page.locator("#variables input").pressSequentially("last"),
+      () => page.locator("#variables input[type=search]").pressSequentially("last"),
       () => page.click("#variables tbody button"),
       () => page.click("text=Go to failure"),
       () => page.click("#views >> text=Summary"),

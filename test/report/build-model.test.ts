@@ -202,6 +202,7 @@ describe("clients", () => {
       call: [40],
       end: [100],
       outcome: [3],
+      status: [0],
       words: [0],
       record: [0],
     });

@@ -19,6 +19,7 @@ const CHOSEN: ViewState = {
   requestQuery: "POST /a?b=c#d",
   requestGroup: 2,
   variableQuery: "term",
+  showsOnlyDifferences: true,
   variable: 'peers["a,b"]',
   variableLanes: ['peers["a,b"]', "role"],
   ruler: [5, 2],

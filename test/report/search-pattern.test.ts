@@ -110,7 +110,7 @@ describe("a search that cannot be asked", () => {
     ["14s..9s", 'Word 1, "14s..9s": it ends before it begins; the earlier time was expected first, as in 9s..14s.'],
     [
       "kind:stat",
-      'Word 1, "kind:stat": one of message, state, call, fault, log, point and violation was expected after kind:.',
+      'Word 1, "kind:stat": one of message, state, variable, call, fault, log, point, code and violation was expected after kind:.',
     ],
     [
       "dropped node:n9",

@@ -42,7 +42,7 @@ export function mergeStories(first: readonly StoryItem[], second: readonly Story
 }
 
 function textOf({ text, limit }: StoryItem): string {
-  return limit === "" ? text : `${text} (${limit})`;
+  return limit === "" ? text : `${text} ${limit}`;
 }
 
 type Pair = readonly [StoryItem | undefined, StoryItem | undefined];

@@ -153,7 +153,8 @@ function rowHtml({ mark, group, record, by, other }: DiffRow): string {
 }
 
 function signed(by: Micros): string {
-  return by < 0 ? `${formatSeconds(Math.abs(by))} earlier` : `${formatSeconds(by)} later`;
+  const length = Math.abs(by);
+  return `${length < 1_000 ? `${length} µs` : formatSeconds(length)} ${by < 0 ? "earlier" : "later"}`;
 }
 
 function letter(run: number): "A" | "B" {

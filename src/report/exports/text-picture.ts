@@ -5,6 +5,9 @@ import type { Band, NodeLane, ReportModel } from "../model/model.ts";
 import type { StoryItem } from "../model/told-model.ts";
 import { bandsOf } from "../model/state-at.ts";
 import { shorten } from "../../text/words.ts";
+import type { SourceLine } from "../../trace/origins.ts";
+import { formatValue } from "../../trace/variables.ts";
+import { formatPlace } from "../words.ts";
 import type { ExportSlice } from "./export-format.ts";
 
 /** Columns of the picture, so that a page of 100 characters holds it with its names. */
@@ -14,6 +17,10 @@ const NAME_LENGTH = 14;
 const STORY_LINES = 24;
 const FINDINGS = 5;
 const TEXT_LENGTH = 400;
+/** The letter of a node that records no state. */
+const UP = "·";
+/** Changes of the variables with lanes that are listed. */
+const CHANGE_LINES = 12;
 /** Without `x` and `z`, which stand for a process that is down or paused. */
 const SPARE_LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789abcdefghijklmnopqrstuvwy";
 
@@ -41,6 +48,7 @@ export function renderTextTimeline(model: ReportModel, slice: ExportSlice): stri
     "```",
     "",
     ...storyLines(model.story.filter(({ time }) => time >= from && time <= to)),
+    ...codeLines(model, scale),
     "",
     `${model.isLive ? "This run was live. Another one" : "Replay"}: ${code(model.replay)}`,
   ];
@@ -113,8 +121,11 @@ function laneCells(lane: NodeLane, scale: Scale, letters: Map<string, string>): 
       continue;
     }
     const band = longest(bands, from, to);
-    if (band === undefined) continue;
-    cells[column] = chooseLetter(band, letters);
+    if (band !== undefined) cells[column] = chooseLetter(band, letters);
+    else if (bands.length === 0) {
+      cells[column] = UP;
+      letters.set(UP, "up");
+    }
   }
   return cells;
 }
@@ -171,6 +182,30 @@ function storyLines(story: readonly StoryItem[]): string[] {
     ...told.map(({ time, text, isBad }) => `- ${formatSeconds(time)} ${isBad ? "**!** " : ""}${inline(text)}`),
     ...more(story.length - told.length, "line"),
   ];
+}
+
+/** The targets of the faults, the account's sentences about the code, and the changes of the variables that have lanes. */
+function codeLines({ faults, sentences = [], variables }: ReportModel, scale: Scale): string[] {
+  const line = (time: Micros, text: string, place: SourceLine | undefined): string =>
+    `- ${formatSeconds(time)} ${text}${place === undefined ? "" : ` ${code(formatPlace(place))}`}`;
+  const changes = (variables?.lanes ?? [])
+    .flatMap((path) => variables?.log.paths[path]?.map((change) => ({ ...change, path })) ?? [])
+    .filter(({ time, isInitial }) => isInitial !== true && scale.isInside(time, time))
+    .sort((a, b) => a.time - b.time);
+  const lists = {
+    Faults: faults
+      .filter(({ from, to }) => scale.isInside(from, to))
+      .slice(0, STORY_LINES)
+      .map(({ from, words }) => line(from, inline(words), undefined)),
+    Code: sentences.map(({ time, text, place }) => line(time, inline(text), place)),
+    Variables: [
+      ...changes.slice(0, CHANGE_LINES).map(({ time, node, path, value, line: index = -1 }) => {
+        return line(time, `${inline(node)}: ${code(`${path} = ${formatValue(value)}`)}`, variables?.log.lines[index]);
+      }),
+      ...more(changes.length - CHANGE_LINES, "change"),
+    ],
+  };
+  return Object.entries(lists).flatMap(([title, lines]) => (lines.length === 0 ? [] : ["", `${title}:`, "", ...lines]));
 }
 
 function more(count: number, what: string): string[] {

@@ -36,6 +36,7 @@ export interface Sources {
   readonly record: Column;
   /** Index in `excerpts`. */
   readonly excerpt: Column;
+  /** Also those of the changes of variables, and of the account's sentences. */
   readonly excerpts: readonly SourceExcerpt[];
 }
 

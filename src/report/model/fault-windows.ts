@@ -1,5 +1,6 @@
 import { describeCut } from "../describe-cut.ts";
 import type { Micros } from "../../trace/record.ts";
+import type { Mark } from "../../results/cluster-explanation.ts";
 import type { LinkFold } from "./fold-links.ts";
 import type { FaultOutcome, RunResult } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -17,7 +18,11 @@ function shapeOf({ spec }: FaultOutcome): string | undefined {
 }
 
 /** Faults as rows: each in the first row that is free when it starts. */
-export function faultWindows({ faults, endTime }: RunResult, links: LinkFold, names: readonly string[]): FaultWindow[] {
+export function faultWindows(
+  { faults, endTime, account }: RunResult,
+  links: LinkFold,
+  names: readonly string[],
+): FaultWindow[] {
   const freeAt: Micros[] = [];
   const started = faults.filter((fault) => fault.startedAt >= 0).sort((a, b) => a.startedAt - b.startedAt);
   return started.map((fault) => {
@@ -26,6 +31,8 @@ export function faultWindows({ faults, endTime }: RunResult, links: LinkFold, na
     if (row < 0) row = Math.min(freeAt.length, ROWS_MAX - 1);
     freeAt[row] = Math.max(freeAt[row] ?? 0, to);
     const cuts = links.listCuts(fault.id, to);
+    const record = links.starts.get(fault.id) ?? -1;
+    const role = findRole(account, { id: fault.id, record, from: fault.startedAt });
     return {
       id: fault.id,
       kind: fault.kind,
@@ -36,11 +43,23 @@ export function faultWindows({ faults, endTime }: RunResult, links: LinkFold, na
       ...(cuts.length > 1 && { cuts }),
       target: shorten(describeTarget(fault), 80),
       groups: fault.groups.map((group) => group.map((node) => names.indexOf(node)).filter((index) => index >= 0)),
-      record: links.starts.get(fault.id) ?? -1,
+      record,
+      ...(role && { role }),
       touched: fault.touched,
       row,
     };
   });
+}
+
+function findRole(
+  account: RunResult["account"],
+  { id, record, from }: Pick<FaultWindow, "id" | "record" | "from">,
+): FaultWindow["role"] {
+  if (account === undefined || account.neededFaults.length === 0) return undefined;
+  if (account.neededFaults.includes(id)) return "needed";
+  const isOfFault = (mark: Mark): boolean =>
+    mark.type === "fault" && mark.periods.some((one) => one.from.time === from);
+  return account.steps.some((step) => step.record === record || step.marks.some(isOfFault)) ? undefined : "context";
 }
 
 /** Names of a group; of a large one the first few, and the number of the others. */

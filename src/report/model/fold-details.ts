@@ -25,7 +25,7 @@ export interface DetailOptions extends BodyOptions {
 /** @param trace  With its secrets masked. */
 export function foldDetails(trace: Trace, model: ReportModel, options: DetailOptions): EventDetails {
   const bodies = foldBodies(trace, model, options);
-  return { bodies, timers: foldTimers(trace, model, bodies), sources: foldSources(options) };
+  return { bodies, timers: foldTimers(trace, model, bodies), sources: foldSources(model, options) };
 }
 
 /** Of the states, and of the messages that have their bodies in the page. */
@@ -55,7 +55,7 @@ function findTimer(trace: Trace, id: RecordId): RecordId {
   return -1;
 }
 
-function foldSources({ origins, log }: DetailOptions): Sources {
+function foldSources({ sentences = [] }: ReportModel, { origins, log }: DetailOptions): Sources {
   if (origins === undefined) return { record: [], excerpt: [], excerpts: [] };
   const lines = new Map<RecordId, SourceLine | undefined>();
   for (const { records, stack } of origins.messages ?? []) for (const id of records) lines.set(id, stack[0]);
@@ -66,15 +66,21 @@ function foldSources({ origins, log }: DetailOptions): Sources {
 
   const places = new TextList();
   const excerpts: SourceExcerpt[] = [];
+  const addExcerpt = (place: SourceLine | undefined): number | undefined => {
+    if (place === undefined || !Object.hasOwn(origins.sources, place.file)) return undefined;
+    const index = places.placeOf(`${place.line} ${place.file}`);
+    excerpts[index] ??= cutExcerpt(place, origins.sources[place.file] as string);
+    return index;
+  };
   const record: number[] = [];
   const excerpt: number[] = [];
   for (const [id, place] of [...lines].sort(([a], [b]) => a - b)) {
-    if (place === undefined || !Object.hasOwn(origins.sources, place.file)) continue;
-    const index = places.placeOf(`${place.line} ${place.file}`);
-    excerpts[index] ??= cutExcerpt(place, origins.sources[place.file] as string);
+    const index = addExcerpt(place);
+    if (index === undefined) continue;
     record.push(id);
     excerpt.push(index);
   }
+  for (const place of [...(origins.variables?.lines ?? []), ...sentences.map((one) => one.place)]) addExcerpt(place);
   return { record, excerpt, excerpts };
 }
 

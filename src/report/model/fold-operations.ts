@@ -15,6 +15,7 @@ interface Operation {
   readonly record: RecordId;
   end: Micros;
   outcome: number;
+  status: number;
   cause: RecordId;
 }
 
@@ -33,6 +34,7 @@ export class OperationFold {
       record: id,
       end: -1,
       outcome: NEVER_RETURNED,
+      status: 0,
       cause: -1,
     });
   }
@@ -43,6 +45,7 @@ export class OperationFold {
     if (operation === undefined) return;
     operation.end = record.time;
     operation.outcome = OUTCOMES.indexOf(record.outcome);
+    operation.status = record.outcome === "info" ? readStatus(record.value) : 0;
     operation.cause = cause;
   }
 
@@ -53,6 +56,7 @@ export class OperationFold {
       call: mine.map((operation) => operation.call),
       end: mine.map((operation) => (operation.end < 0 ? endTime : operation.end)),
       outcome: mine.map((operation) => operation.outcome),
+      status: mine.map((operation) => operation.status),
       words: mine.map((operation) => operation.words),
       record: mine.map((operation) => operation.record),
       cause: mine.map((operation) => operation.cause),
@@ -69,6 +73,13 @@ export class OperationFold {
     const writes = ok.filter((operation) => operation.name !== "read");
     return (writes.length > 0 ? writes : ok).map((operation) => operation.end).sort((a, b) => a - b);
   }
+}
+
+/** The workload `http` records the status of an answer, and a client of the user's own has it as its error. */
+function readStatus(value: CompleteRecord["value"]): number {
+  const { status, error } = (value ?? {}) as { readonly status?: unknown; readonly error?: unknown };
+  if (typeof status === "number") return status;
+  return typeof error === "string" ? Number(/^status (\d{3})$/.exec(error)?.[1] ?? 0) : 0;
 }
 
 const OK = 0;

@@ -7,7 +7,6 @@ import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
 import {
   findOverlap,
-  formatMeasurement,
   labelMetric,
   listCostlyWork,
   nameWork,
@@ -19,8 +18,8 @@ import {
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatDuration } from "../../text/units.ts";
-import { formatCount, formatRounded, listWords, plural, shorten } from "../../text/words.ts";
-import { describeCosts } from "../../results/cost-words.ts";
+import { formatCount, formatRounded, plural, shorten } from "../../text/words.ts";
+import { describeCosts, describeOverlap } from "../../results/cost-words.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
 import { numberRepeats } from "./distinct-names.ts";
 import { foldWorkRows, type GlanceSources, type WorkRow } from "./glance-work.ts";
@@ -53,6 +52,8 @@ export interface GlanceRow {
   readonly kind: "fault" | "leader" | "component" | "outage";
   readonly name: string;
   readonly bands: readonly GlanceBand[];
+  /** True for faults that nothing shows to be a cause of the failure, beside one that it needs. */
+  readonly isContext?: boolean;
   /** Words about all bands, in place of their own. */
   readonly caption?: string;
   /** Words such as `opens 7 times`, in place of those of a node's bands. */
@@ -156,9 +157,23 @@ function toBands(intervals: readonly Interval[]): GlanceBand[] {
   return intervals.map(({ from, to }) => ({ from, to, node: "", words: "" }));
 }
 
-/** Many faults share a row for each kind, and the last row takes the kinds that are left. */
+/** The faults that the failure needs stand in front, and the rest of a storm behind them. */
 function faultRows(result: RunResult, model: ReportModel): GlanceRow[] {
-  const { faults } = model;
+  const { needed = [], context = [], told = [] } = Object.groupBy(model.faults, ({ role }) => role ?? "told");
+  if (context.length === 0) return groupFaults(model.faults, result, model);
+  return [
+    ...groupFaults(needed, result, model).map((row) => ({ ...row, name: row.name.replace(/^Fault/, "Needed") })),
+    ...groupFaults(told, result, model),
+    ...groupFaults(context, result, model).map((row) => ({
+      ...row,
+      name: row.name.replace(/^Fault/, "Context"),
+      isContext: true,
+    })),
+  ];
+}
+
+/** Many faults share a row for each kind, and the last row takes the kinds that are left. */
+function groupFaults(faults: readonly FaultWindow[], result: RunResult, model: ReportModel): GlanceRow[] {
   const groups = [...Map.groupBy(faults, ({ id, kind }) => (faults.length > FAULT_ROWS_MAX ? kind : id)).values()];
   if (groups.length > FAULT_ROWS_MAX) groups.push(groups.splice(FAULT_ROWS_MAX - 1).flat());
   return groups.map((group) => {
@@ -232,8 +247,7 @@ function leaderRows({ nodes }: ReportModel): GlanceRow[] {
 function twoLeaderRows({ twoLeaders = [], result }: GlanceSources): GlanceRow[] {
   const overlap = findOverlap(result.metrics);
   if (twoLeaders.length === 0 || overlap === undefined) return [];
-  const caption = `${listWords(overlap.nodes ?? [])} both acknowledged writes for ${formatMeasurement(overlap)}`;
-  return [{ kind: "outage", name: "Two leaders", bands: toBands(twoLeaders), caption }];
+  return [{ kind: "outage", name: "Two leaders", bands: toBands(twoLeaders), caption: describeOverlap(overlap) }];
 }
 
 /** The absences that the bar of a fault does not show already, such as a crash or the turns of a rolling restart. */

@@ -3,7 +3,17 @@ import type { Outcome, SummaryRow } from "../../results/result.ts";
 import type { TestScript } from "../../results/test-script.ts";
 import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
-import type { CitedRecord, Fact, Finding, Reaction, Rule, Status, StoryItem, Tone } from "./told-model.ts";
+import type {
+  CitedRecord,
+  CodeSentence,
+  Fact,
+  Finding,
+  Reaction,
+  Rule,
+  Status,
+  StoryItem,
+  Tone,
+} from "./told-model.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
 import type { VariableLog } from "../../trace/variables.ts";
 import type { Interval } from "../../trace/annotations.ts";
@@ -68,6 +78,8 @@ export interface Track {
   readonly bands: readonly Band[];
   /** True for the offset of the wall clock, which is an injected fault. */
   readonly isClock?: boolean;
+  /** True if its name is the path of a variable. */
+  readonly isVariable?: boolean;
 }
 
 export interface NodeLane {
@@ -95,6 +107,8 @@ export interface Operations {
   readonly end: Column;
   /** 0 ok, 1 fail, 2 info, 3 never returned. */
   readonly outcome: Column;
+  /** The HTTP status of an answer that leaves open whether the operation took effect, such as 503; 0 for any other end. */
+  readonly status: Column;
   /** Index into {@link ReportModel.operationWords}. */
   readonly words: Column;
   readonly record: Column;
@@ -216,6 +230,8 @@ export interface FaultWindow {
   /** The record of its start; −1 if the trace has none. */
   readonly record: RecordId;
   readonly touched: number;
+  /** Only if a run has shown that the failure needs some fault. `context`: no such run and no step of the account names this one. */
+  readonly role?: "needed" | "context";
   /** Row in which it is drawn, from 0; faults in one row do not overlap. */
   readonly row: number;
 }
@@ -244,14 +260,28 @@ export interface Histogram {
   readonly counts: readonly number[];
 }
 
+export interface Variables {
+  readonly log: VariableLog;
+  /** The paths that have a lane at first. */
+  readonly lanes: readonly string[];
+  /** By node. Only the nodes of one program are compared. */
+  readonly programs: Readonly<Record<string, string>>;
+  /** The moment of the summary's table, and by path the nodes that it marks. */
+  readonly marked: { readonly time: Micros; readonly odd: Readonly<Record<string, readonly string[]>> };
+  /** The nodes that this table or the failed rule singles out; empty without that table. */
+  readonly suspects: readonly string[];
+}
+
 /**
  * Everything a report shows, as plain data: folded once from trace and result, drawn by any number of renderers.
  *
  * Times are µs of virtual time since the start of the run.
  */
 export interface ReportModel {
-  /** Of Node.js programs, with the paths that have a lane at first. A bare page has none. */
-  readonly variables?: { readonly log: VariableLog; readonly lanes: readonly string[] } | undefined;
+  /** Of Node.js programs. A bare page has none. */
+  readonly variables?: Variables | undefined;
+  /** A bare page has none. */
+  readonly sentences?: readonly CodeSentence[];
   readonly scenario: string;
   readonly about: string;
   readonly seed: string;

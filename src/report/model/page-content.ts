@@ -9,6 +9,7 @@ import { Topology } from "../../topology/topology.ts";
 import type { Explanation } from "../../results/explanation.ts";
 import type { GroupStatus } from "../../results/node-status.ts";
 import type { RunResult } from "../../results/result.ts";
+import type { Origins } from "../../trace/origins.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { explainViolation } from "../../explain/explain.ts";
 import { foldRequests, type FoldedRequests } from "../requests/fold-requests.ts";
@@ -26,7 +27,8 @@ import type { EventDetails } from "./event-details.ts";
 import { foldDetails } from "./fold-details.ts";
 import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
 import type { ReportModel } from "./model.ts";
-import { guessLanes } from "./variable-lanes.ts";
+import type { WhyStep } from "./told-model.ts";
+import { foldVariables, listCodeSentences } from "./fold-variables.ts";
 import { addServiceLanes } from "./service-lanes.ts";
 import type { OutcomeComparison } from "../../results/comparison.ts";
 import { foldGlance, type Glance } from "./glance.ts";
@@ -94,12 +96,16 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
   const focused =
     account && ofCluster ? focusOnDamage(account, counted) : service ? focusOn(service, log, counted) : counted;
   const linked = [...whole.cited, ...(ofCluster?.steps ?? service?.rows ?? [])].map(({ record }) => record);
+  const origins = trace.origins && maskOrigins(trace.origins, secrets);
   const model = disclosure.isBare
     ? focused
-    : { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) };
-  const origins = trace.origins && maskOrigins(trace.origins, secrets);
+    : addAccount(
+        { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) },
+        account,
+        origins,
+      );
   const recordedVariables = disclosure.isBare ? undefined : origins?.variables;
-  const variables = recordedVariables && { log: recordedVariables, lanes: guessLanes(recordedVariables, result) };
+  const variables = recordedVariables && foldVariables(recordedVariables, result);
   const { outage } = trace.annotations;
   const twoLeaders = listTwoLeaders(result, trace.annotations);
   const glance = foldGlance({ ...disclosure, result, model, activity, outage, twoLeaders, stalled: ofCluster?.chart });
@@ -123,6 +129,27 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
     requests: roots.length + requests.table.lines.time.length > 0 ? requests : undefined,
     latency,
   };
+}
+
+/** What the account knows better than the records: the steps of the code, what a client's notes mean, and which faults are needed. */
+function addAccount(model: ReportModel, account: RunAccount | undefined, origins: Origins | undefined): ReportModel {
+  if (account === undefined) return model;
+  const clients = new Set(model.clients.map(({ id }) => id));
+  const retell = <Told extends Pick<WhyStep, "record" | "node" | "text">>(told: Told): Told => {
+    const step = clients.has(told.node) ? account.steps.find(({ record }) => record === told.record) : undefined;
+    return step === undefined ? told : { ...told, text: step.text };
+  };
+  const needed = model.faults.filter(({ id }) => account.neededFaults.includes(id));
+  const explain = (step: WhyStep): WhyStep =>
+    needed.some(({ record }) => record === step.record)
+      ? { ...step, because: "the failure vanished in a run without this fault" }
+      : step;
+  const findings = model.findings.map((finding, i) => {
+    if (finding.why === undefined || i !== model.failure?.finding) return finding;
+    const steps = finding.why.steps.map((step) => (step.kind === "point" ? retell(step) : explain(step)));
+    return { ...finding, why: { ...finding.why, steps } };
+  });
+  return { ...model, findings, cited: model.cited.map(retell), sentences: listCodeSentences(account, origins) };
 }
 
 /** A rule that fails at a deadline has no record of that moment, and its step has only the last one before it. The step gets the rule's record, if there is one. */

@@ -1,5 +1,5 @@
 import type { Column } from "../packed/columns.ts";
-import type { Band, NodeLane, StepLine } from "./model.ts";
+import type { Band, NodeLane, ReportModel, StepLine } from "./model.ts";
 import type { Interval } from "../../trace/annotations.ts";
 
 /** Every value of a state of a node, in order of time. */
@@ -40,6 +40,14 @@ export function firstAfter(column: Column, at: number): number {
     else high = middle;
   }
   return low;
+}
+
+/** The index of a sentence of the summary among those that have no record of their own; −1 if it has one. */
+export function findSentence(
+  { sentences = [] }: Pick<ReportModel, "sentences">,
+  { record, text }: { readonly record: number; readonly text: string },
+): number {
+  return sentences.findIndex((one) => one.record === record && one.text === text);
 }
 
 /** True if a state of a node changed, its clock was wrong, or its process was down or paused. */

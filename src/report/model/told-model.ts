@@ -1,3 +1,4 @@
+import type { SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId, RecordKind } from "../../trace/record.ts";
 import type { PrintedLine, VerdictKind } from "../../results/verdict.ts";
 
@@ -32,6 +33,16 @@ export interface CitedRecord {
   readonly opens: RecordId;
   /** The message, call or fault that it came from; −1 for none. */
   readonly cause: RecordId;
+}
+
+/** A sentence of the account about a step of the code, which has no record of its own. */
+export interface CodeSentence {
+  readonly time: Micros;
+  /** The last record before it. */
+  readonly record: RecordId;
+  readonly node: string;
+  readonly text: string;
+  readonly place?: SourceLine;
 }
 
 export interface StoryItem {

@@ -74,12 +74,12 @@ function encodeClient(
   lane: number,
   { messages, writer }: { readonly messages: Messages; readonly writer: MomentWriter },
 ): DeltaClient {
-  const { call, end, outcome, words, record, cause } = client.operations;
+  const { call, end, outcome, status, words, record, cause } = client.operations;
   const ends = writer.begin();
   const columns = { at: end, place: Array.from(end, () => lane), record, cause };
   for (let place = 0; place < end.length; place++) writer.write(ends, columns, place);
   const calls = Array.from(call, (at, place) => at - nextSending(messages, record[place] as number));
-  return { ...client, operations: { outcome, words, record, call: calls, ends } };
+  return { ...client, operations: { outcome, status, words, record, call: calls, ends } };
 }
 
 function encodeStamps({ stamps, points }: ReportModel): DeltaRun["stamps"] {

@@ -37,7 +37,7 @@ export interface DeltaPoints extends Pick<Points, "words" | "record" | "texts" |
 }
 
 /** Operations without the columns that messages imply: the start time, and the completing message. */
-export interface DeltaOperations extends Pick<Operations, "outcome" | "words" | "record"> {
+export interface DeltaOperations extends Pick<Operations, "outcome" | "status" | "words" | "record"> {
   /** Since the first message that was sent after it. */
   readonly call: Column;
   readonly ends: DeltaMoments;

@@ -44,11 +44,11 @@ export function restoreRun(run: DeltaRun): ReportModel {
   const { at, place: node, cause: causes } = points;
   const { stamps } = run;
   const clients = run.clients.map((client): ClientLane => {
-    const { outcome, words, record: calls, call, ends } = client.operations;
+    const { outcome, status, words, record: calls, call, ends } = client.operations;
     const moments = new MomentReader(ends, outcome.length, source);
     for (let row = 0; row < outcome.length; row++) moments.read(row, calls);
     const begun = Float64Array.from(call, (at, row) => at + nextSending(messages, calls[row] as number));
-    const operations = { call: begun, end: moments.at, outcome, words, record: calls, cause: moments.cause };
+    const operations = { call: begun, end: moments.at, outcome, status, words, record: calls, cause: moments.cause };
     return { ...client, operations };
   });
   const { isIn, at: acknowledged = acknowledgedEnds(clients).filter((_, place) => isIn?.[place] === 1) } =

@@ -7,6 +7,8 @@ import { formatSeconds } from "../../text/units.ts";
 import type { PrintedLine } from "../../results/verdict.ts";
 import { describeRuledOut } from "../history-words.ts";
 import type { ReportModel } from "../model/model.ts";
+import { findSentence } from "../model/state-at.ts";
+import { withoutNeedlessGuesses } from "../picture/cluster-layout.ts";
 import { CLUSTER_SVG_STYLE, drawCluster } from "../picture/cluster-svg.ts";
 import { describeOmitted } from "../words.ts";
 import { CONTEXT_HEADING } from "../../text/words.ts";
@@ -36,12 +38,21 @@ export function clusterTopHtml(
 ): string {
   const hasCycle = anomaly?.cycle !== undefined;
   const hasFaults = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
-  const lanes = figure.lanes.toSorted((a, b) => model.names.indexOf(a.node) - model.names.indexOf(b.node));
+  const lanes = withoutNeedlessGuesses(figure).lanes.toSorted(
+    (a, b) => model.names.indexOf(a.node) - model.names.indexOf(b.node),
+  );
   const pictures = Object.entries(WIDTHS).map(
     ([name, width]) => `<div class="${name}">${drawCluster({ ...figure, lanes }, width)}</div>`,
   );
   const notes = [describeOmitted(figure), anomaly && describeRuledOut(anomaly)].filter((note) => note !== undefined);
-  const list = stepsHtml(steps.map((step, index) => ({ ...step, number: index + 1, isGuess: isInference(step) })));
+  const list = stepsHtml(
+    steps.map((step, index) => ({
+      ...step,
+      number: index + 1,
+      isGuess: isInference(step),
+      sentence: findSentence(model, step),
+    })),
+  );
   const story =
     list +
     notes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("") +

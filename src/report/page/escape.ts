@@ -13,8 +13,14 @@ export function escapeHtml(text: string): string {
   return visibleText(text).replace(/[&<>"']/g, (character) => ENTITIES[character] as string);
 }
 
-/** The address of an event in the timeline, escaped for an attribute. @param event.record  −1 for only its time. */
-export function hrefOf({ time, record }: { readonly time: number; readonly record: number }): string {
+/**
+ * The address of an event in the timeline, escaped for an attribute.
+ *
+ * @param event.record  −1 for only its time.
+ * @param sentence  Its index among the sentences of the model, if it is one of those.
+ */
+export function hrefOf({ time, record }: { readonly time: number; readonly record: number }, sentence = -1): string {
+  if (sentence >= 0) return `#t=${time}&amp;sel=c${sentence}`;
   return record < 0 ? `#t=${time}` : `#t=${time}&amp;sel=e${record}`;
 }
 

@@ -41,6 +41,7 @@ export const GLANCE_STYLE = `
 .glance .several{background:linear-gradient(var(--line),var(--line)) 0 50%/100% 1px no-repeat}
 .glance .several small{right:100%;font-size:12px;color:var(--ink2)}
 .glance .fault b{background:var(--fault);color:var(--on-fault)}
+.glance .context b{background:var(--fault-t);box-shadow:inset 0 0 0 1px var(--fault-l)}.glance .context small{color:var(--ink2)}.glance:has(.context) .fault:not(.context) .name{font-weight:600;color:var(--ink)}
 .glance .leader b{background:var(--lead);color:var(--bg)}
 .glance b.down{background:var(--ink2);color:var(--bg)}
 .glance b.access{background:var(--lead-t);color:var(--lead-x);box-shadow:inset 0 0 0 1px var(--lead)}
@@ -69,7 +70,7 @@ const PHONE_LETTER = 2.3;
 /** The faults, the leaders, each component with its first step in the story, the work, and the outage. */
 export function glanceHtml({ rows, work, outages }: Glance, model: ReportModel): string {
   const scale = new RunScale(model, { width: 100, gutter: 0, right: 0 });
-  const faults = rows.flatMap(({ kind, bands }) => (kind === "fault" ? bands : []));
+  const faults = rows.flatMap(({ kind, bands, isContext }) => (kind === "fault" && isContext !== true ? bands : []));
   const back = [
     ...joinClose(toPercent(faults, scale)).map((band) => `<i ${place(band)}></i>`),
     ...model.findings
@@ -125,7 +126,7 @@ function rowHtml(row: GlanceRow, scale: RunScale): string {
   const holders = listHoldersInTurn(row);
   const lines = holders.length > 0 ? turnsHtml(placed, holders) : linesHtml(placed);
   const plot = row.caption === undefined ? lines + stepHtml(row, scale) : captionedHtml(placed);
-  return `<div class="part ${row.kind}"><span class="name">${escapeHtml(row.name)}${holdersHtml(holders)}</span><div>${plot}</div></div>`;
+  return `<div class="part ${row.kind}${row.isContext === true ? " context" : ""}"><span class="name">${escapeHtml(row.name)}${holdersHtml(holders)}</span><div>${plot}</div></div>`;
 }
 
 /** The nodes that held a lock one after the other. On lines of their own, two short holds in a row would look like two holders at once. */
@@ -150,14 +151,15 @@ function holdersHtml(holders: readonly string[]): string {
 }
 
 /** The caption stands where it has the most room: in a gap or on a band. If it fits nowhere, it stands below. */
-function captionedHtml({ kind, name, bands, caption = "" }: GlanceRow): string {
+function captionedHtml({ kind, name, bands, isContext, caption = "" }: GlanceRow): string {
   const text = shorten(caption, kind === "fault" ? 120 : 1_000);
   const gaps = [0, ...bands.map(({ to }) => to)].map((from, i) => ({ from, to: bands[i]?.from ?? 100 }));
   const fits = ({ from, to }: Interval): boolean => to - from >= (text.length + 2) * LETTER;
   const room = [...gaps.toReversed(), ...bands].find(fits);
   let attributes = 'class="below"';
   if (room !== undefined) {
-    const ink = gaps.includes(room) ? "" : `;color:var(--${kind === "fault" ? "on-fault" : "bg"})`;
+    const ink =
+      gaps.includes(room) || isContext === true ? "" : `;color:var(--${kind === "fault" ? "on-fault" : "bg"})`;
     const side = room === gaps[0] && bands.length > 0 ? 'class="before" ' : "";
     attributes = `${side}style="margin:0 ${percent(100 - room.to)} 0 ${percent(room.from)}${ink}"`;
   }

@@ -88,6 +88,8 @@ interface Step extends Pick<StoryItem, "number" | "time" | "text" | "record"> {
   readonly isBad?: boolean;
   /** True if the records only suggest it. */
   readonly isGuess?: boolean;
+  /** Its index among the sentences of the model, if it has no record of its own. */
+  readonly sentence?: number;
   readonly since?: number;
   readonly limit?: string;
 }
@@ -98,7 +100,7 @@ export function stepsHtml(steps: readonly Step[]): string {
     const style = isBad ? ' class="bad"' : isGuess ? ' class="guess" title="Inferred from the records"' : "";
     const notes = [since > 0 ? `+${formatSeconds(since)}` : "", limit].filter((note) => note !== "");
     const small = notes.map((note) => ` <small>${escapeHtml(note)}</small>`).join("");
-    return `<li><a href="${hrefOf(step)}"${style}><span class="n">${number}</span><span class="t">${formatSeconds(time)}</span><span class="s">${sentenceHtml(text)}${small}</span>${iconHtml("next")}</a></li>`;
+    return `<li><a href="${hrefOf(step, step.sentence)}"${style}><span class="n">${number}</span><span class="t">${formatSeconds(time)}</span><span class="s">${sentenceHtml(text)}${small}</span>${iconHtml("next")}</a></li>`;
   });
   return `<ol class="steps">${items.join("")}</ol>`;
 }

@@ -18,6 +18,8 @@ export const ICONS = {
   message: "M2.5 8h11M10 4.5L13.5 8 10 11.5",
   dropped: "M1.5 8h5M9 5.5l5 5m0-5l-5 5",
   state: "M2 11h6V5h6",
+  variable: "M3.5 6h9M3.5 10h9",
+  code: "M5.5 4.5L2 8l3.5 3.5M10.5 4.5L14 8l-3.5 3.5",
   fault: "M9 2L4 9h4l-1 5 5-7H8z",
   log: "M3 4h10M3 8h10M3 12h6",
   point: "M8 3.5L12.5 8 8 12.5 3.5 8z",

@@ -39,17 +39,17 @@ const LANES = `
 .of-guard,.tile.guard{background:repeating-linear-gradient(135deg,var(--guard) 0 1px,var(--guard-t) 1px 5px);box-shadow:inset 0 0 0 1px var(--guard)}`;
 
 const LISTS = `
-.lower{display:flex;flex-direction:column;flex:none;height:var(--list,235px);max-height:70%;border-top:1px solid var(--edge)}#requests{height:var(--list,331px)}.left:has(.run-title) .lower{height:var(--list,163px)}
+.lower{display:flex;flex-direction:column;flex:none;height:var(--list,235px);max-height:70%;border-top:1px solid var(--edge)}#requests{height:var(--list,331px)}#variables{height:var(--list,283px)}.left:has(.run-title) .lower{height:var(--list,163px)}
 .items{flex:1;min-height:0;min-width:0;overflow:hidden auto;scrollbar-width:thin;overflow-anchor:none}.items>div{position:relative}
 .item{position:absolute;inset-inline:0;display:grid;gap:0 8px;align-items:center;padding:0 16px;font-size:12.5px;border-bottom:1px solid var(--panel);cursor:pointer;contain:strict}
 .item:hover{background:var(--panel)}.item[aria-selected=true]{background:var(--quiet);box-shadow:inset 3px 0 var(--ink);font-weight:600}
 .item[aria-selected=true] :is(.time,.dim){color:var(--ink2)}.item .mono{font-size:11.5px;font-weight:400}.item .end{white-space:nowrap;font-weight:400}.item .pair{margin-right:6px}
 .item.violation{background:var(--bad-t);color:var(--bad);font-weight:600}.item.violation :is(.time,.dim){color:var(--bad)}
 .event{grid-template-columns:var(--time) var(--who) 16px 200px minmax(0,1fr) auto}.event .spread{grid-column:span 2}.event>.i{color:var(--ink3)}.event>.i:is(.fault,.dropped){color:var(--fault-x)}.event>.i.failed{color:var(--bad)}
-#variables .values{flex:1;min-height:0;overflow:auto;scrollbar-width:thin}#variables table{width:auto;min-width:100%;font-size:12px}
-#variables :is(th,td){padding:2px 8px;white-space:nowrap;text-align:left;vertical-align:middle;border-top:0;border-bottom:1px solid var(--panel)}#variables th:first-child{padding-left:16px}#variables thead th{position:sticky;top:0;background:var(--bg)}
-#variables tbody tr{cursor:pointer}#variables tbody tr:hover{background:var(--panel)}#variables .one-line{display:inline;overflow:visible}#variables td .dim{margin-left:8px;font-size:11px}
-#variables button{color:var(--ink);font-weight:400}#variables [aria-pressed=true]{font-weight:700}#variables .odd .mono{padding:0 3px;border-radius:3px;background:var(--fault);color:var(--on-fault);font-weight:700}#observe-entry{user-select:all;color:var(--ink)}
+#variables .values{flex:1;min-height:0;overflow:auto;scrollbar-width:thin}#variables table{position:relative;width:auto;min-width:100%;font-size:12px}
+#variables :is(th,td){padding:2px 8px;white-space:nowrap;text-align:left;vertical-align:middle;border-top:0;border-bottom:1px solid var(--panel)}#variables th:first-child{padding-left:16px}#variables th{position:sticky;background:var(--bg)}#variables thead th{top:0;z-index:1}#variables th:first-child{left:0}#variables thead th:first-child{z-index:2}
+#variables tbody tr:hover>*{background:var(--panel)}#variables button:hover .mono,#variables .mono:hover .one-line{text-decoration:underline}#variables .one-line{display:inline;overflow:visible}#variables .since{margin-left:8px;font-size:11px}
+#variables button{color:var(--ink);font-weight:400}#variables [aria-pressed=true]{font-weight:700}:is(#variables,#change) .odd .mono{padding:0 3px;border-radius:3px;background:var(--fault);color:var(--on-fault);font-weight:700}#change .pairs:not(:empty){margin-top:6px}#observe-entry{user-select:all;color:var(--ink)}
 .split{flex:1;min-height:0;display:grid;grid-template-columns:minmax(0,2fr) minmax(0,3fr);grid-template-rows:minmax(0,1fr)}
 .item.request{grid-template-columns:17px 54px minmax(0,1fr) fit-content(64px) 48px;padding:0 10px}
 .fall{display:flex;min-width:0;border-left:1px solid var(--edge)}.item.span{grid-template-columns:17px minmax(0,1fr) 14% 17% 82px;padding:0 10px}
@@ -114,17 +114,18 @@ kbd{display:inline-block;min-width:20px;margin-right:4px;padding:0 5px;border:1p
 #notice:not(:empty){position:fixed;left:50%;bottom:20px;translate:-50%;width:max-content;max-width:min(720px,92vw);padding:8px 14px;border-radius:8px;background:var(--ink);color:var(--bg);white-space:pre-wrap;overflow-wrap:anywhere}`;
 
 const SMALL_SCREENS = `
-@media (max-height:800px){.lower{height:var(--list,163px)}#requests{height:var(--list,235px)}#cluster{height:var(--map,242px)}}
+@media (max-height:800px){.lower{height:var(--list,163px)}#requests,#variables{height:var(--list,235px)}#cluster{height:var(--map,242px)}}
 @media (max-width:1380px){.roomy{display:none}#events .bar{column-gap:6px}#events .check{margin-left:3px;gap:3px}#events .field{min-width:110px}}
 @media (max-width:1100px){.panes{grid-template-columns:minmax(0,1fr) min(70%,var(--side,330px))}.event{grid-template-columns:var(--time) var(--who) 16px minmax(0,1fr) minmax(0,1fr) auto}}
 @media ${PHONE},${SHORT}{.panes{display:flex;flex-direction:column;height:auto;min-height:calc(100dvh - 83px)}.left,.right{display:contents}.panes .stage{min-height:200px;contain:size}
 #tools{justify-content:space-between;gap:4px;padding:6px 8px}#tools .btn{height:40px;min-width:36px}#tools:not(.with-more) .extra{display:none}#tools:not(.with-more) .set>:nth-child(3):has(+select){border-radius:0 6px 6px 0}#tools.with-more{justify-content:start}.options{flex-wrap:wrap;gap:4px;margin:0}#legend{display:none}
 .tabs{display:flex;flex:none;border-top:1px solid var(--edge)}.tabs .btn{flex:1;height:41px;border:0;border-radius:0;background:none;font-size:13px}.tabs [aria-pressed=true]{box-shadow:inset 0 -2px var(--ink)}
-.panes :is(.lower,#requests,#cluster,#details){display:none;flex:none;height:min(300px,38dvh);border-top:1px solid var(--line)}
+.panes :is(.lower,#requests,#variables,#cluster,#details){display:none;flex:none;height:min(300px,38dvh);border-top:1px solid var(--line)}
 .panes[data-pane=events] :is(.lower,#requests),.panes[data-pane=cluster] #cluster{display:flex;flex-direction:column}.panes[data-pane=details] #details{display:block}
 .left .lower .bar{padding-inline:10px;column-gap:6px}#events .field{min-width:calc(100% - 96px)}#events .set~.field{min-width:calc(100% - 240px)}#events .check{font-size:12px;margin:0;gap:3px}
 .event{grid-template-columns:var(--time) var(--who) 16px minmax(0,1fr);align-content:center;padding:0 10px}.event .end{display:none}.event .spread{grid-column:auto}.event .content{grid-column:2/-1}
 .split{grid-template-columns:minmax(0,1fr);grid-template-rows:minmax(0,1fr) minmax(0,1fr)}.fall{border-left:0;border-top:1px solid var(--edge)}.item.span{grid-template-columns:17px minmax(0,1fr) 20% 76px}.span .track{display:none}
+#variables .since{display:none}#variables :is(th,td){padding:4px}#variables th:first-child{padding-left:10px}#variables tbody th .one-line{display:block;min-width:110px;max-width:38vw;white-space:normal;overflow-wrap:anywhere}#variables .field{min-width:90px}#variables .check{margin:0}
 .leaf,.same{padding-block:3px}.cause{height:28px}}
 @media ${SHORT}{#tools{padding-block:3px;justify-content:start;gap:8px}#tools .btn{height:34px}.panes .stage{min-height:max(160px,100dvh - 186px)}.panes :is(.lower,#requests,#cluster,#details),.left:has(.run-title) .lower{height:calc(100dvh - 86px);max-height:none}}`;
 

@@ -27,6 +27,17 @@ export const SIZE = {
   axis: 26,
 } as const;
 
+/** Where a replica has recorded that it leads, the guesses about its replicas would only cover that fact. */
+export function withoutNeedlessGuesses(figure: LaneFigure): LaneFigure {
+  const known = figure.lanes.filter(({ bands }) => bands.some(({ tone }) => tone === "leader"));
+  const lanes = figure.lanes.map((lane) =>
+    known.some(({ replicaSet }) => replicaSet === lane.replicaSet)
+      ? { ...lane, bands: lane.bands.filter(({ tone }) => tone !== "inferred") }
+      : lane,
+  );
+  return { ...figure, lanes };
+}
+
 export type LaneMark = OperationMark | EventMark | MessageMark | WritesMark;
 
 /** A mark with the number of its step, if it is the one that shows it. */

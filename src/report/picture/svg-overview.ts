@@ -90,7 +90,7 @@ function layoutOf(model: OverviewModel, width: number): Layout {
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
   const keepsAll = model.latency === undefined || findLaneMarks(model).cutOff.some(({ length }) => length > 0);
   const all = listOverviewRows(model);
-  const chosen = chooseTracks(isNarrow ? [] : all.map(({ lane }) => lane), model.endTime);
+  const chosen = chooseTracks(isNarrow ? [] : all.map(({ lane }) => lane), model);
   let bottom = top;
   const rows = all
     .map((row, i) => ({ ...row, tracks: chosen[i] ?? [] }))

@@ -1,7 +1,8 @@
 // The tracks below the nodes in the picture of the whole run. They come from the same list as those of the timeline.
 import { shorten } from "../../text/words.ts";
 import { listLaneTracks } from "../model/lane-bands.ts";
-import type { Band, NodeLane, Track } from "../model/model.ts";
+import type { Band, NodeLane, ReportModel, Track } from "../model/model.ts";
+import { listVariableTracks } from "../model/variable-tracks.ts";
 import { PALE_WIDTH_MIN, TONE_INKS } from "../page/palette.ts";
 import { boxPath, type SvgPen } from "./svg-pen.ts";
 
@@ -16,19 +17,24 @@ const LETTER_WIDTH = 6.1;
 const CUT_LETTERS_MIN = 20;
 
 /**
- * The tracks of each lane. If not all have room, those of services that show more than successes come first, then their other tracks,
- * and then the states of components. The timeline has the rest.
+ * The tracks of each lane. If not all have room, the variable that the summary names first comes first, then the tracks of services that
+ * show more than successes, then their other tracks, and then the states of components. The timeline has the rest.
  */
-export function chooseTracks(lanes: readonly NodeLane[], endTime: number): Track[][] {
+export function chooseTracks(lanes: readonly NodeLane[], model: Pick<ReportModel, "endTime" | "variables">): Track[][] {
   const ofServices = new Set(lanes.flatMap(({ service }) => service?.tracks ?? []));
+  const paths = model.variables?.lanes.filter((path) => Object.hasOwn(model.variables?.marked.odd ?? {}, path)) ?? [];
   const rank = (track: Track): number => {
+    if (track.isVariable === true) return -1;
     if (!ofServices.has(track)) return 2;
     return Number(track.bands.every(({ tone }) => tone === "success"));
   };
   const byLane = lanes.map((lane) => {
     // The band beside the node's name already shows the main state.
     const rows = lane.rows.filter(({ keys }) => !keys.includes(lane.mainKey));
-    return listLaneTracks({ ...lane, rows }, endTime);
+    return [
+      ...listVariableTracks(model, lane.id, paths.slice(0, 1)),
+      ...listLaneTracks({ ...lane, rows }, model.endTime),
+    ];
   });
   const ranked = byLane.flat().sort((a, b) => rank(a) - rank(b));
   const chosen = new Set(ranked.slice(0, TRACKS_MAX));
@@ -47,10 +53,12 @@ function thinOut(bands: readonly Band[], x: (time: number) => number): Band[] {
 
 export function drawTrack(
   pen: SvgPen,
-  { name, bands }: Track,
+  { name, bands, isVariable }: Track,
   { top, x }: { readonly top: number; readonly x: (time: number) => number },
 ): void {
-  pen.text(x(0) - 14, top + 11.5, shorten(name.toLowerCase(), NAME_LETTERS_MAX), "ink3", { anchor: "end" });
+  pen.text(x(0) - 14, top + 11.5, shorten(isVariable === true ? name : name.toLowerCase(), NAME_LETTERS_MAX), "ink3", {
+    anchor: "end",
+  });
   const boxes = thinOut(bands, x).map((band) => {
     const left = x(band.from);
     const width = Math.max(BAND_WIDTH_MIN, x(band.to) - left);

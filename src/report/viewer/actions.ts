@@ -108,13 +108,14 @@ function fitSelection(store: Store): void {
   store.fit({ from: times.reduce((a, b) => Math.min(a, b)), to: times.reduce((a, b) => Math.max(a, b)) });
 }
 
-/** Goes to the next change of a state or a fault; of two runs, to the next such difference. */
+/** Goes to the next change of a state, of a variable with a lane, or of the faults; of two runs, to the next such difference. */
 function stepState(store: Store, direction: Direction): void {
   if (store.diff !== undefined) return stepDifference(store, "events", direction);
   const { events } = store.run;
   const { entries } = events;
-  const isStop = ({ kind, time }: (typeof entries)[number]): boolean =>
-    (kind === "state" || kind === "fault") && (time - store.cursor) * direction > 0;
+  const isStop = ({ kind, time, path = "" }: (typeof entries)[number]): boolean =>
+    (kind === "state" || kind === "fault" || store.view.variableLanes.includes(path)) &&
+    (time - store.cursor) * direction > 0;
   const place = direction > 0 ? entries.findIndex(isStop) : entries.findLastIndex(isStop);
   if (place >= 0) store.open(events.ofKey(~place));
 }

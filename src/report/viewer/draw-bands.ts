@@ -22,6 +22,8 @@ export interface BandRow {
   readonly top: number;
   readonly height: number;
   readonly isClock?: boolean | undefined;
+  /** Of a variable. */
+  readonly path?: string | undefined;
 }
 
 interface LabelLook {
@@ -49,7 +51,8 @@ export function eachBand({ view }: Scene, row: BandRow, draw: (band: Band, box: 
 }
 
 export function drawBandRow(surface: Surface, scene: Scene, row: BandRow): void {
-  const { model, selected, found } = scene;
+  const { model, selected, found, change } = scene;
+  const changedAt = change !== undefined && change.path === row.path && change.lane === row.lane ? change.time : -1;
   let labelled = { words: "", end: -Infinity };
   const drawLabel = ({ words }: Band, box: Box, look: LabelLook): number | undefined => {
     if (look.isStrong !== true && words === labelled.words && box.left - labelled.end < REPEAT_DISTANCE_MIN)
@@ -59,7 +62,7 @@ export function drawBandRow(surface: Surface, scene: Scene, row: BandRow): void 
     return end;
   };
   eachBand(scene, row, (band, box) => {
-    const isSelected = band.record >= 0 && band.record === selected;
+    const isSelected = (band.record >= 0 && band.record === selected) || band.from === changedAt;
     if (!band.isShown) {
       const end = drawLabel(band, box, { ink: isSelected ? "ink" : "ink3", isStrong: isSelected });
       return drawQuietBand(surface, { ...box, left: Math.min(box.right, end ?? box.left) }, isSelected);

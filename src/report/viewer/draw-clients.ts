@@ -5,6 +5,7 @@ import { firstAfter } from "../model/state-at.ts";
 import { drawBandLabel, drawRowName } from "./draw-bands.ts";
 import { effectsOf } from "./effects.ts";
 import { CLIENT_HEIGHT, type LaneBox } from "./layout.ts";
+import { describeCallEnd } from "./event-text.ts";
 import type { Scene } from "./scene.ts";
 import type { Box } from "../page/split-line.ts";
 import type { Surface } from "./surface.ts";
@@ -12,6 +13,7 @@ import { isInPlot, spanAt, timeAt, xAt } from "./view.ts";
 
 const OK = 0;
 const FAIL = 1;
+const HTTP_ERROR_MIN = 400;
 /** A narrower bar has no room for the tick of its effect. */
 const TICK_BAR_MIN = 5;
 /** More calls of one order in the window are no line that an eye could follow. */
@@ -58,7 +60,7 @@ function drawCalls(surface: Surface, scene: Scene, { members, headTop }: LaneBox
     if (isMisfit) {
       surface.fill(box, { ink: "bad" });
       drawBandLabel(surface, box, `${text}, fits no valid order`, { ink: "bg", isStrong: true });
-    } else drawCall(surface, box, result, text);
+    } else drawCall(surface, box, { operations, place, words: text });
     if (id === selected || found?.records.has(id) === true || related?.records.has(id) === true)
       surface.fill(
         { left: box.left - 1, right: box.right + 1, top: box.top - 1, height: box.height + 2 },
@@ -67,21 +69,28 @@ function drawCalls(surface: Surface, scene: Scene, { members, headTop }: LaneBox
   }
 }
 
-function drawCall(surface: Surface, box: Box, outcome: number, words: string): void {
+function drawCall(
+  surface: Surface,
+  box: Box,
+  { operations, place, words }: { readonly operations: Operations; readonly place: number; readonly words: string },
+): void {
+  const outcome = operations.outcome[place] as number;
+  const status = operations.status[place] as number;
+  const isRefused = outcome === FAIL || status >= HTTP_ERROR_MIN;
   const isWide = box.right - box.left > 24;
   if (outcome === OK) {
     surface.fill(box, box.right - box.left > 4 ? { ink: "quiet", edge: "wire" } : { ink: "wire" });
     drawBandLabel(surface, box, words, { ink: "ink2" });
     return;
   }
-  surface.fill(box, { ink: "bg", edge: "ink2", line: outcome === FAIL ? {} : { dash: [2, 2] } });
-  const label = `${words}, ${outcome === FAIL ? "failed" : "no answer"}`;
-  if (outcome === FAIL) {
+  surface.fill(box, { ink: "bg", edge: "ink2", line: outcome === FAIL || status > 0 ? {} : { dash: [2, 2] } });
+  const label = `${words}, ${describeCallEnd(operations, place)}`;
+  if (isRefused) {
     surface.context.beginPath();
     surface.addCross([isWide ? box.right - 7 : (box.left + box.right) / 2, box.top + box.height / 2], 2);
     surface.stroke("ink");
   }
-  drawBandLabel(surface, { ...box, right: box.right - (outcome === FAIL ? 10 : 0) }, label, { ink: "ink" });
+  drawBandLabel(surface, { ...box, right: box.right - (isRefused ? 10 : 0) }, label, { ink: "ink" });
 }
 
 /** A notch on a bar, at the moment at which the call can have taken effect. Only the calls on the selected key have one. */

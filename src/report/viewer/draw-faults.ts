@@ -45,12 +45,15 @@ export function drawFaults(surface: Surface, scene: Scene): void {
   for (const { fault, box } of bars) {
     const isSelected = selected >= 0 && fault.record === selected;
     const edge = isSelected || surface.theme.scheme === "forced" ? "ink" : undefined;
-    surface.fill(box, { ink: "fault", edge, line: { width: 1.5 } });
+    if (fault.role === "context") surface.fill(box, { ink: "fault-t", edge: edge ?? "fault-l" });
+    else surface.fill(box, { ink: "fault", edge, line: { width: 1.5 } });
   }
   const labelled = new Set<FaultWindow>();
   for (const { fault, box, name } of bars) {
     const words = fault.target === "" ? name : `${name}, ${fault.target}`;
-    if (drawBandLabel(surface, box, words, { ink: "on-fault", isStrong: true }) !== undefined) labelled.add(fault);
+    const look =
+      fault.role === "context" ? ({ ink: "fault-x" } as const) : ({ ink: "on-fault", isStrong: true } as const);
+    if (drawBandLabel(surface, box, words, look) !== undefined) labelled.add(fault);
   }
   // A bar that is too short has its label beside it.
   for (const { box } of bars) surface.reserve(box);

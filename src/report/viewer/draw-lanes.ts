@@ -24,9 +24,10 @@ export function drawLanes(surface: Surface, scene: Scene): void {
     for (const absence of absences) surface.reserve(absence.box);
     drawBandRow(surface, scene, { bands: box.bands, lane, top: box.headTop, height: HEAD_HEIGHT });
     for (const absence of absences) drawAbsence(surface, absence);
-    box.tracks.forEach(({ bands, isClock }, track) => {
+    box.tracks.forEach(({ name, bands, isClock, isVariable }, track) => {
+      const path = isVariable === true ? name : undefined;
       if (box.isOpen)
-        drawBandRow(surface, scene, { bands, lane, isClock, top: trackTop(box, track), height: TRACK_HEIGHT });
+        drawBandRow(surface, scene, { bands, lane, isClock, path, top: trackTop(box, track), height: TRACK_HEIGHT });
       else
         eachBand(scene, { bands, lane, top: box.headTop + HEAD_HEIGHT + 1, height: STRIP_HEIGHT }, (band, strip) => {
           if (band.tone === "fence") surface.fill(strip, { hatch: "fence", edge: "guard", radius: 0 });

@@ -64,6 +64,6 @@ export class EventList {
 /** The times of the events that are no messages, by group. */
 export function listGroupTimes({ entries }: RunEvents): Map<EventGroup, number[]> {
   const times = new Map(EVENT_GROUPS.map((group): [EventGroup, number[]] => [group, []]));
-  for (const { kind, time } of entries) if (kind !== "violation") times.get(kind)?.push(time);
+  for (const { kind, time } of entries) if (kind !== "violation" && kind !== "code") times.get(kind)?.push(time);
   return times;
 }

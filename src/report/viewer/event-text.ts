@@ -1,10 +1,14 @@
 import { formatSeconds } from "../../text/units.ts";
-import type { ReportModel } from "../model/model.ts";
+import type { Operations, ReportModel } from "../model/model.ts";
 import { isOvertaken, isSecondCopy } from "../model/overtaken.ts";
 import { formatTook } from "../requests/request-table.ts";
 
 /** By the outcome of an operation in the model. */
-export const CALL_OUTCOMES = ["ok", "failed", "no answer", "never returned"];
+const CALL_OUTCOMES = ["ok", "failed", "no answer", "never returned"];
+
+export function describeCallEnd({ outcome, status }: Operations, place: number): string {
+  return status[place] === 0 ? (CALL_OUTCOMES[outcome[place] as number] ?? "") : `answered ${status[place]}`;
+}
 
 /** A decoder begins the text of an answer with an arrow, which the timeline has for itself. */
 export function nameType(name: string): string {

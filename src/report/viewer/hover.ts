@@ -1,12 +1,13 @@
 // Finds the event under the pointer.
 import { formatSeconds } from "../../text/units.ts";
 import { firstBandAfter } from "../model/state-at.ts";
+import type { StoryItem } from "../model/told-model.ts";
 import { placeSteps, STEP_RADIUS } from "./draw-axis.ts";
 import { firstOperation } from "./draw-clients.ts";
 import { listFaultPeriods, nameFault } from "./draw-faults.ts";
 import { placeFailures } from "./draw-lanes.ts";
 import type { DrawnMessage } from "./draw-messages.ts";
-import { CALL_OUTCOMES, messageText } from "./event-text.ts";
+import { describeCallEnd, messageText } from "./event-text.ts";
 import { AXIS_HEIGHT, HEAD_HEIGHT, ROW_PITCH, trackTop, type LaneBox } from "./layout.ts";
 import type { Scene } from "./scene.ts";
 import type { Frame } from "./timeline.ts";
@@ -22,6 +23,10 @@ export interface Hit {
   readonly record: number;
   /** Where a click puts the cursor. */
   readonly time: number;
+  /** Of the band of a variable: the change that began it. */
+  readonly change?: { readonly path: string; readonly lane: number; readonly time: number };
+  /** Of a numbered step. */
+  readonly step?: StoryItem;
 }
 
 /** @param point  On the canvas. */
@@ -29,7 +34,7 @@ export function hitAt(frame: Frame, [x, canvasY]: Point): Hit | undefined {
   const { scene } = frame;
   if (canvasY < AXIS_HEIGHT) {
     const step = placeSteps(scene).find((place) => Math.abs(place.x - x) <= STEP_RADIUS)?.item;
-    return step && { words: `${formatSeconds(step.time)}  ${step.text}`, record: step.record, time: step.time };
+    return step && { words: `${formatSeconds(step.time)}  ${step.text}`, record: step.record, time: step.time, step };
   }
   if (x < scene.view.left - REACH) return undefined;
   const point: Point = [x, canvasY + scene.scrollTop];
@@ -109,19 +114,20 @@ function bandAt({ model, view }: Scene, box: LaneBox, [x, y]: Point): Hit | unde
   const band = absences.find(({ from, to }) => from <= time && time < to) ?? bands[firstBandAfter(bands, time)];
   if (band === undefined || band.from > time) return undefined;
   const name = isHead ? "" : `${[track?.name, track?.instance].filter(Boolean).join(" ")}: `;
-  return { words: `${box.name}  ${name}${band.words}, ${describePeriod(band)}`, record: band.record, time };
+  const hit = { words: `${box.name}  ${name}${band.words}, ${describePeriod(band)}`, record: band.record, time };
+  return !isHead && track?.isVariable === true ? { ...hit, change: { path: track.name, lane, time: band.from } } : hit;
 }
 
 function callAt({ model, view }: Scene, { name, members }: LaneBox, x: number): Hit | undefined {
   const operations = model.clients[(members[0] as number) - model.nodes.length]?.operations;
   if (operations === undefined) return undefined;
-  const { call, end, outcome, words, record } = operations;
+  const { call, end, words, record } = operations;
   const earliest = timeAt(view, x - REACH);
   let place = firstOperation(operations, earliest);
   while ((end[place] ?? Infinity) < earliest) place++;
   const time = call[place];
   if (time === undefined || time > timeAt(view, x + REACH)) return undefined;
-  const result = `${CALL_OUTCOMES[outcome[place] as number] ?? ""} after ${formatSeconds((end[place] as number) - time)}`;
+  const result = `${describeCallEnd(operations, place)} after ${formatSeconds((end[place] as number) - time)}`;
   const text = model.operationWords[words[place] as number] ?? "";
   return { words: `${name}  ${text}, ${formatSeconds(time)}, ${result}`, record: record[place] as number, time };
 }

@@ -37,7 +37,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
       ["←", "previousState"],
       ["→", "nextState"],
     ],
-    words: "Previous, next state change",
+    words: "Previous, next change of a state or variable",
     ofDiff: "Previous, next difference in a state, call or fault",
   },
   {

@@ -6,7 +6,7 @@ import { firstBandAfter } from "../model/state-at.ts";
 import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup } from "../model/lane-bands.ts";
 import { findLaneMarks } from "../model/reachability.ts";
 import { listTestRows } from "../model/test-rows.ts";
-import { createVariableTrack } from "./variable-tracks.ts";
+import { listVariableTracks } from "../model/variable-tracks.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
 export const AXIS_HEIGHT = 38;
@@ -39,6 +39,8 @@ export interface LaneBox {
 }
 
 export interface Layout {
+  /** Those of the nodes, the clients and the variables with lanes. An abbreviation keeps what tells one from the others. */
+  readonly names: readonly string[];
   readonly testRows: readonly (readonly Band[])[];
   readonly testTop: number;
   readonly faultsTop: number;
@@ -67,22 +69,21 @@ export function trackTop({ headTop }: LaneBox, track: number): number {
 /** Lays out the lanes of one run for any folding. */
 export class LanePlanner {
   readonly #model: ReportModel;
+  readonly #names: readonly string[];
   readonly #nodes: readonly Content[];
   readonly #testRows: readonly (readonly Band[])[];
 
   /** @param variableLanes  Paths of the variables that get a track on each node. */
   constructor(model: ReportModel, variableLanes: readonly string[] = []) {
     this.#model = model;
-    const { variables, endTime } = model;
-    const listVariables = (node: string): Track[] =>
-      variableLanes.flatMap((path) => (variables && createVariableTrack(variables.log, { path, node, endTime })) ?? []);
+    this.#names = [...model.names, ...variableLanes];
     this.#nodes = model.nodes.map((lane, index) => ({
       kind: "node",
       name: lane.id,
       note: lane.note || noteOf(lane),
       members: [index],
       bands: listHeadBands(lane, model.endTime),
-      tracks: [...listVariables(lane.id), ...listLaneTracks(lane, model.endTime)],
+      tracks: [...listVariableTracks(model, lane.id, variableLanes), ...listLaneTracks(lane, model.endTime)],
     }));
     this.#testRows = listTestRows(model);
   }
@@ -154,7 +155,7 @@ export class LanePlanner {
     });
     const acknowledgedTop = clients.length > 0 && acknowledged.length > 0 ? y : undefined;
     const height = y + (acknowledgedTop === undefined ? 0 : ROW_PITCH + PADDING);
-    return { testRows, testTop, faultsTop, writersTop, boxes, lanes, acknowledgedTop, height };
+    return { names: this.#names, testRows, testTop, faultsTop, writersTop, boxes, lanes, acknowledgedTop, height };
   }
 
   #listGroups(pinned: ReadonlySet<number>): Content[] {

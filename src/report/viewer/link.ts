@@ -2,7 +2,7 @@
 //
 // Each field of the view has one parameter. Those with the value at which the page opens are left out.
 import { parseTime } from "../../text/units.ts";
-import { EVENT_GROUPS } from "./run-events.ts";
+import { EVENT_GROUPS, type EventLink } from "./run-events.ts";
 import { AXES, PANES, TABS, type ViewState } from "./view-state.ts";
 
 export type Field = keyof ViewState;
@@ -74,12 +74,14 @@ const RULER: Codec<NonNullable<ViewState["ruler"]>> = {
   },
 };
 
-const EVENT: Codec<NonNullable<ViewState["selection"]>> = {
-  write: ({ by, index }) => `${by === "record" ? "e" : "n"}${index}`,
-  read: (text) =>
-    /^[en]\d{1,10}$/.test(text)
-      ? { by: text.startsWith("e") ? "record" : "entry", index: Number(text.slice(1)) }
-      : undefined,
+const EVENT_LETTER = named<EventLink["by"]>({ e: "record", n: "entry", c: "sentence" });
+
+const EVENT: Codec<EventLink> = {
+  write: ({ by, index }) => `${EVENT_LETTER.write(by)}${index}`,
+  read: (text) => {
+    const by = EVENT_LETTER.read(text.charAt(0));
+    return by !== undefined && /^.\d{1,10}$/.test(text) ? { by, index: Number(text.slice(1)) } : undefined;
+  },
 };
 
 type Parameter = Exclude<Field, "page">;
@@ -104,6 +106,7 @@ const PARAMETERS: {
   requestQuery: ["request-filter", TEXT],
   requestGroup: ["request-group", INTEGER],
   variableQuery: ["variable-filter", TEXT],
+  showsOnlyDifferences: ["differences", named({ only: true, all: false })],
   variable: ["variable", TEXT],
   variableLanes: ["variable-lanes", listOf(TEXT)],
   ruler: ["measure", RULER],

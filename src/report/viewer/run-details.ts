@@ -1,4 +1,5 @@
 import { shorten } from "../../text/words.ts";
+import type { SourceLine } from "../../trace/origins.ts";
 import { splitEnvelope } from "../model/envelope.ts";
 import type { EventDetails, SourceExcerpt } from "../model/event-details.ts";
 import { placeOfRecord } from "./message-index.ts";
@@ -85,6 +86,10 @@ export class RunDetails implements BodyFields {
   sourceOf(record: number): SourceExcerpt | undefined {
     const { sources } = this.#details;
     return sources.excerpts[sources.excerpt[placeOfRecord(sources.record, record)] ?? -1];
+  }
+
+  sourceAt({ file, line }: SourceLine): SourceExcerpt | undefined {
+    return this.#details.sources.excerpts.find((excerpt) => excerpt.file === file && excerpt.line === line);
   }
 
   withField(field: string, value: string): ReadonlySet<number> {

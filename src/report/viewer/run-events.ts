@@ -3,17 +3,20 @@
 // An event has a *key*. That of a message is its row, from 0. All other events are in one table in order of time, and have the keys
 // −1, −2 and so on. Events are made on demand, since a run may have millions.
 import { formatSeconds } from "../../text/units.ts";
-import type { Band, ProcessSpan, ReportModel } from "../model/model.ts";
+import type { SourceLine } from "../../trace/origins.ts";
+import { findChangeAt, formatValue, type VariableChange } from "../../trace/variables.ts";
+import type { Band, ProcessSpan, ReportModel, Variables } from "../model/model.ts";
+import { findSentence } from "../model/state-at.ts";
 import { splitKey } from "../model/state-looks.ts";
 import { formatTook } from "../requests/request-table.ts";
-import { THE_LIVE_WORLD, THE_WORLD } from "../words.ts";
-import { CALL_OUTCOMES, describeFate, describeOddity, nameMessage } from "./event-text.ts";
+import { formatPlace, THE_LIVE_WORLD, THE_WORLD } from "../words.ts";
+import { describeCallEnd, describeFate, describeOddity, nameMessage } from "./event-text.ts";
 import { isLogText } from "./log-lines.ts";
 import { placeOfRecord } from "./message-index.ts";
 
-export const EVENT_GROUPS = ["message", "state", "call", "fault", "log", "point"] as const;
+export const EVENT_GROUPS = ["message", "state", "variable", "call", "fault", "log", "point"] as const;
 export type EventGroup = (typeof EVENT_GROUPS)[number];
-export const EVENT_KINDS = [...EVENT_GROUPS, "violation"] as const;
+export const EVENT_KINDS = [...EVENT_GROUPS, "code", "violation"] as const;
 export type EventKind = (typeof EVENT_KINDS)[number];
 
 export interface RunEvent {
@@ -23,6 +26,7 @@ export interface RunEvent {
   readonly time: number;
   /** Its end, or its time if it has no length. */
   readonly until: number;
+  /** −1 for none, as for the change of a variable. */
   readonly record: number;
   /** Index in the names of the model; −1 for none. */
   readonly lane: number;
@@ -33,24 +37,38 @@ export interface RunEvent {
   /** How it ended. */
   readonly end: string;
   readonly isDropped?: boolean;
-  /** Of a fault or a violation: its index among the faults or the findings of the model. */
+  /** Of a fault, a violation or a step of the code: its index among the faults, the findings or the sentences of the model. */
   readonly place?: number;
+  /** Of the change of a variable. */
+  readonly path?: string;
+  /** Of such a change, and of a step of the code. */
+  readonly line?: (SourceLine & { readonly code?: string }) | undefined;
 }
 
-/** An event by its record in the trace. One without a record of its own, such as a failure, has its index among the run's entries. */
+/**
+ * An event by its record in the trace. One without a record of its own, such as a failure, has its index among the run's entries.
+ * The summary does not know those, and names a step of the code by its index among the sentences of the model.
+ */
 export interface EventLink {
-  readonly by: "record" | "entry";
+  readonly by: "record" | "entry" | "sentence";
   readonly index: number;
 }
 
 interface Entry {
   readonly kind: RunEvent["kind"];
   readonly time: number;
+  /** Its own, or else the last one before it. */
   readonly record: number;
   readonly lane: number;
-  /** Index among the points, the faults, the findings or the calls of its lane. */
+  /** Index among the points, the faults, the findings, the sentences, the changes of its variable or the calls of its lane. */
   readonly place: number;
   readonly state?: { readonly key: string; readonly band: Band | ProcessSpan };
+  readonly path?: string;
+}
+
+/** False for the kinds that happen between two records. */
+export function hasOwnRecord({ kind }: Pick<Entry, "kind">): boolean {
+  return kind !== "variable" && kind !== "code";
 }
 
 export class RunEvents {
@@ -63,7 +81,7 @@ export class RunEvents {
   }
 
   /** Everything but messages, in order of time. */
-  get entries(): readonly Pick<Entry, "kind" | "time" | "record">[] {
+  get entries(): readonly Pick<Entry, "kind" | "time" | "record" | "lane" | "path">[] {
     return (this.#entries ??= listEntries(this.#model));
   }
 
@@ -97,7 +115,32 @@ export class RunEvents {
 
   ofLink({ by, index }: EventLink): RunEvent | undefined {
     if (by === "record") return this.ofRecord(this.resolve(index));
+    if (by === "sentence") return this.#find(({ kind, place }) => kind === "code" && place === index);
     return index < this.entries.length ? this.ofKey(~index) : undefined;
+  }
+
+  /** The change that a node's variable had at a moment. */
+  ofChange({
+    path,
+    lane,
+    time,
+  }: {
+    readonly path: string;
+    readonly lane: number;
+    readonly time: number;
+  }): RunEvent | undefined {
+    return this.#find((entry) => entry.path === path && entry.lane === lane && entry.time === time);
+  }
+
+  /** The event of a sentence of the summary. */
+  ofStep(step: { readonly record: number; readonly text: string }): RunEvent | undefined {
+    const index = findSentence(this.#model, step);
+    return this.ofLink(index < 0 ? { by: "record", index: step.record } : { by: "sentence", index });
+  }
+
+  #find(isWanted: (entry: Entry) => boolean): RunEvent | undefined {
+    const place = (this.entries as readonly Entry[]).findLastIndex(isWanted);
+    return place < 0 ? undefined : this.ofKey(~place);
   }
 
   /** By its record, unless that leads to another event. */
@@ -115,7 +158,8 @@ export class RunEvents {
   ofKey(key: number): RunEvent {
     if (key >= 0) return describeMessage(this.#model, key);
     const entry = this.entries[~key] as Entry;
-    const { kind, time, record, lane } = entry;
+    const { kind, time, lane } = entry;
+    const record = hasOwnRecord(entry) ? entry.record : -1;
     const base = { key, kind, time, until: time, record, lane, who: this.#model.names[lane] ?? "", text: "", end: "" };
     return { ...base, ...describeEntry(this.#model, entry) };
   }
@@ -124,14 +168,15 @@ export class RunEvents {
     if (this.#byRecord === undefined) {
       const keys = (this.#byRecord = new Map<number, number>());
       this.entries.forEach((entry, place) => {
-        if (entry.kind !== "violation") keys.set(entry.record, ~place);
+        if (entry.kind !== "violation" && hasOwnRecord(entry)) keys.set(entry.record, ~place);
       });
     }
     return this.#byRecord.get(record);
   }
 }
 
-function listEntries({ nodes, clients, points, faults, findings }: ReportModel): Entry[] {
+function listEntries(model: ReportModel): Entry[] {
+  const { names, nodes, clients, points, faults, findings, variables, sentences = [] } = model;
   const entries: Entry[] = [];
   nodes.forEach(({ states, process }, lane) => {
     for (const { key, bands } of [...states, { key: "process", bands: process }])
@@ -153,6 +198,13 @@ function listEntries({ nodes, clients, points, faults, findings }: ReportModel):
   findings.forEach(({ time, record, nodes: [lane = -1] }, place) =>
     entries.push({ kind: "violation", time, record, lane, place }),
   );
+  sentences.forEach(({ time, record, node }, place) =>
+    entries.push({ kind: "code", time, record, lane: names.indexOf(node), place }),
+  );
+  for (const [path, changes] of Object.entries(variables?.log.paths ?? {}))
+    changes.forEach(({ time, record, node }, place) =>
+      entries.push({ kind: "variable", time, record, lane: names.indexOf(node), place, path }),
+    );
   return entries.sort((a, b) => a.time - b.time || a.record - b.record);
 }
 
@@ -177,10 +229,25 @@ function describeMessage(model: ReportModel, row: number): RunEvent {
   };
 }
 
+function describeChange({ log }: Variables, path: string, place: number): Partial<RunEvent> & { title: string } {
+  const changes = log.paths[path] ?? [];
+  const { node, time, value, line: index = -1 } = changes[place] as VariableChange;
+  const before = findChangeAt(log, { path, node, time: time - 1 });
+  const line = log.lines[index];
+  const end = [before && `was ${formatValue(before.value)}`, line && formatPlace(line)].filter(Boolean).join(" · ");
+  return { title: `${path}=${formatValue(value)}`, end, path, line };
+}
+
 function describeEntry(
   model: ReportModel,
-  { kind, time, lane, place, state }: Entry,
+  { kind, time, lane, place, state, path }: Entry,
 ): Partial<RunEvent> & { title: string } {
+  if (path !== undefined && model.variables !== undefined) return describeChange(model.variables, path, place);
+  const sentence = model.sentences?.[place];
+  if (kind === "code" && sentence !== undefined) {
+    const { text, place: line } = sentence;
+    return { title: text, end: line === undefined ? "" : formatPlace(line), place, line };
+  }
   if (state !== undefined) {
     const { kind: name, instance } = splitKey(state.key);
     const { to, words } = state.band;
@@ -190,7 +257,7 @@ function describeEntry(
   const operations = model.clients[lane - model.nodes.length]?.operations;
   if (kind === "call" && operations !== undefined) {
     const until = operations.end[place] as number;
-    const end = `${CALL_OUTCOMES[operations.outcome[place] as number] ?? ""}, ${formatTook(until - time)}`;
+    const end = `${describeCallEnd(operations, place)}, ${formatTook(until - time)}`;
     return { title: model.operationWords[operations.words[place] as number] ?? "", until, end };
   }
   const fault = model.faults[place];

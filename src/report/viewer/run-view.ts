@@ -11,7 +11,7 @@ import { listKeyNodes } from "./key-nodes.ts";
 import { LanePlanner, type Folding, type Layout } from "./layout.ts";
 import { MessageIndex, type MessageSet } from "./message-index.ts";
 import { RunDetails } from "./run-details.ts";
-import { EVENT_GROUPS, RunEvents, type EventGroup, type RunEvent } from "./run-events.ts";
+import { EVENT_GROUPS, RunEvents, type EventGroup, type EventKind, type RunEvent } from "./run-events.ts";
 import { searchRun, type SearchResult } from "./search.ts";
 import type { Timeline } from "./timeline.ts";
 import { unpacked } from "./unpack.ts";
@@ -21,6 +21,11 @@ import type { Reaction } from "../model/told-model.ts";
 
 /** Effects later than this after their cause are not followed, µs. */
 const EFFECTS_US = 5_000_000;
+
+/** More unfolded nodes would push each other off the screen. */
+const SUSPECTS_MAX = 3;
+/** The kinds of events that show in the tracks of their node. */
+const TRACK_KINDS: readonly EventKind[] = ["state", "point", "variable", "code"];
 
 export interface Comparison {
   readonly marks: DiffMarkLists;
@@ -81,10 +86,11 @@ export class RunView {
     return this.keyNodes.includes(this.model.names.indexOf(name));
   }
 
-  /** The nodes to unfold at first: those with activity in the visible range, or none on a phone and for two runs. */
+  /** The nodes to unfold at first: those that the account names and those with activity in the visible range, or none on a phone and for two runs. */
   chooseOpenNodes(view: ViewState, { width, height }: { readonly width: number; readonly height: number }): string[] {
     if (isNarrow(width) || this.comparison !== undefined) return [];
-    const folding = this.#readFolding({ ...view, openNodes: this.listNodesOfSelected() });
+    const suspects = this.model.variables?.suspects.slice(0, SUSPECTS_MAX) ?? [];
+    const folding = this.#readFolding({ ...view, openNodes: [...this.listNodesOfSelected(), ...suspects] });
     const open = this.#plan(view).chooseOpen(folding, { range: view.range, height, keyNodes: this.keyNodes });
     return [...open].flatMap((node) => this.model.names[node] ?? []);
   }
@@ -119,8 +125,8 @@ export class RunView {
   /** The node whose tracks show a selected state or program event, and for a lock its former holder too. */
   listNodesOfSelected(): string[] {
     const { event, model } = this;
-    if (this.comparison !== undefined || (event?.kind !== "state" && event?.kind !== "point")) return [];
-    const isGrant = ({ record, tone }: Band): boolean => record === event.record && tone === "access";
+    if (this.comparison !== undefined || event === undefined || !TRACK_KINDS.includes(event.kind)) return [];
+    const isGrant = ({ record, tone }: Band): boolean => record >= 0 && record === event.record && tone === "access";
     const granted = model.nodes[event.lane]?.states.find(({ bands }) => bands.some(isGrant));
     const heldAt = model.nodes.map(
       (lane) =>

@@ -1,6 +1,7 @@
 import type { ReportModel } from "../model/model.ts";
 import type { LaneBox, Layout } from "./layout.ts";
 import type { MessageIndex, MessageSet } from "./message-index.ts";
+import type { RunEvent } from "./run-events.ts";
 import type { SearchResult } from "./search.ts";
 import type { View } from "./view.ts";
 import type { Interval } from "../../trace/annotations.ts";
@@ -22,6 +23,8 @@ export interface Scene {
   readonly messageSet: MessageSet;
   /** The selected record; −1 for none. */
   readonly selected: number;
+  /** The selected change of a variable. */
+  readonly change: Pick<RunEvent, "path" | "lane" | "time"> | undefined;
   /** The causes and effects of the selected record, or of the one under the pointer. */
   readonly related: Highlight | undefined;
   /** The matches of the filter. */

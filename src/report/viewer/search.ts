@@ -3,7 +3,7 @@ import { formatSeconds } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { RowList } from "./message-index.ts";
-import type { RunEvent } from "./run-events.ts";
+import { hasOwnRecord, type RunEvent } from "./run-events.ts";
 import { escapeRegExp, parseQuery, type Relation } from "./search-query.ts";
 import { filterOf, readContent, type FieldTerm, type Filter, type SearchedRun } from "./search-words.ts";
 
@@ -52,11 +52,12 @@ export function searchRun(run: SearchedRun, query: string): SearchResult {
   }
   const { messages, places } = findMatches(run, filters[0] as Filter, related);
   const count = messages.rows.length + places.length;
+  const entries = places.flatMap((place) => run.events.entries[place] ?? []);
   return {
     count,
     messages,
     places,
-    records: new Set(places.map((place) => run.events.entries[place]?.record ?? -1).filter((record) => record >= 0)),
+    records: new Set(entries.flatMap((entry) => (entry.record >= 0 && hasOwnRecord(entry) ? entry.record : []))),
     describeRelation: ({ time, record }) => related(time, record)?.words ?? "",
     problem: "",
     note: count > 0 ? "" : noteOf(run, filters),
@@ -90,7 +91,7 @@ function findMatches({ model, events }: SearchedRun, filter: Filter, related: Re
     if (filter.message(row) && related(sent[row] as number, record[row] as number) !== undefined) rows[count++] = row;
   const places = [...events.entries.keys()].filter((place) => {
     const event = events.ofKey(~place);
-    return filter.event(event) && related(event.time, event.record) !== undefined;
+    return filter.event(event) && related(event.time, events.entries[place]?.record ?? -1) !== undefined;
   });
   return { messages: new RowList(model, rows.slice(0, count)), places };
 }

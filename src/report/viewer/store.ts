@@ -6,6 +6,7 @@ import type { DiffModel } from "../diff/diff-model.ts";
 import { NODES_MAX } from "../model/lane-bands.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Runs } from "../model/state-table.ts";
+import type { StoryItem } from "../model/told-model.ts";
 import { AddressBar } from "./address-bar.ts";
 import { timeOfRecord } from "./cone.ts";
 import { DiffMarkLists } from "./diff-marks.ts";
@@ -17,7 +18,7 @@ import { EventOrder, HlcOrder } from "./order.ts";
 import { Player } from "./player.ts";
 import type { RequestIndex } from "./request-index.ts";
 import { formatFieldQuery, type Leaf } from "./run-details.ts";
-import type { RunEvent } from "./run-events.ts";
+import type { RunEvent, RunEvents } from "./run-events.ts";
 import { RunView } from "./run-view.ts";
 import { readScheme, type Scheme } from "./theme.ts";
 import { TimeWindow } from "./time-window.ts";
@@ -32,8 +33,10 @@ const FIT_MARGIN_MIN = 500;
 /** A click on a field fits the range to the events with the same value, if they are at most this many. */
 const FITTED_MATCHES_MAX = 12;
 
-/** A fault is near the damage if it starts within this many lengths of the damage's range before it. */
-const NEAR_FAULT_FACTOR = 4;
+/** The fault before the damage and the failure after it are near within this many lengths of the damage's range. */
+const NEAR_FACTOR = 4;
+/** The unit in which times are printed. */
+const PRINTED_US = 1_000;
 
 /** What the page shows for the moment, or by the reader's system. No link carries it. */
 export interface ScreenState {
@@ -73,7 +76,7 @@ export class Store {
     this.requests = requests;
     this.endTime = Math.max(...this.models.map(({ endTime }) => endTime));
     this.axes = !isDiff && page.stamps.at.length > 0 ? ["time", "order", "hlc"] : ["time", "order"];
-    const home = isDiff ? page.window : widen(findDamage(page), page.failure?.time ?? page.window.to);
+    const { range: home, cursor } = isDiff ? { range: page.window, cursor: page.time } : findHome(page);
     this.window = new TimeWindow(home, this.endTime, (range) => this.set({ range }));
     this.player = new Player(
       (by) => this.#play(by),
@@ -81,7 +84,7 @@ export class Store {
     );
     this.first = {
       ...PLAIN_VIEW,
-      cursor: this.#clamp(isDiff ? page.time : (page.failure?.time ?? page.cursor)),
+      cursor: this.#clamp(cursor),
       range: { from: this.window.from, to: this.window.to },
       request: requests?.table.selected ?? -1,
       variableLanes: isDiff ? [] : (page.variables?.lanes ?? []),
@@ -175,11 +178,15 @@ export class Store {
     this.setScreen({ notice });
   }
 
-  /** The first visit of the timeline selects the failure. */
+  /** The first visit of the timeline selects the failure, or the last step of the damage if that lies long before it. */
   showPage(page: ViewState["page"]): void {
     const isFirstVisit = page === "timeline" && this.loading === undefined && this.#view.selection === undefined;
     this.set({ page });
-    if (isFirstVisit) this.select(this.#findFailure());
+    if (!isFirstVisit) return;
+    const { model, events } = this.run;
+    const isAtDamage = this.diff === undefined && this.first.cursor < (model.failure?.time ?? 0);
+    const step = isAtDamage ? model.story.findLast(({ time }) => time <= this.first.cursor) : undefined;
+    this.select(step === undefined ? this.#findFailure() : events.ofStep(step));
   }
 
   showRun(activeRun: number): void {
@@ -204,12 +211,34 @@ export class Store {
     this.goTo(time);
   }
 
+  openStep(step: StoryItem, activeRun = this.#view.activeRun): void {
+    this.select((this.runs[activeRun] ?? this.run).events.ofStep(step), activeRun);
+    this.goTo(step.time);
+  }
+
+  /** Selects the change of a variable, and gives that variable a lane. */
+  openChange(change: Parameters<RunEvents["ofChange"]>[0]): void {
+    const event = this.run.events.ofChange(change);
+    if (event === undefined) return;
+    if (!this.#view.variableLanes.includes(change.path)) this.toggleVariable(change.path);
+    this.set({ variable: change.path });
+    this.open(event);
+  }
+
+  /** Goes to a time that the reader has typed. Times are printed in whole ms, so it goes past the changes that print as this one. */
+  goToPrinted(at: number): void {
+    const isWithin = ({ kind, time }: RunEvents["entries"][number]): boolean =>
+      (kind === "variable" || kind === "state") && time > at && time < at + PRINTED_US;
+    const change = at % PRINTED_US === 0 ? this.run.events.entries.findLast(isWithin) : undefined;
+    this.goTo(change?.time ?? at);
+  }
+
   /** Selects the main failure, at the moment that the console and the summary name. */
   openFailure(): void {
     const event = this.#findFailure();
     if (event === undefined) return;
     this.open(event);
-    this.goTo(this.first.cursor);
+    this.goTo(this.run.model.failure?.time ?? event.time);
   }
 
   #findFailure(): RunEvent | undefined {
@@ -339,10 +368,19 @@ function compare(diff: DiffModel, run: 0 | 1): RunView {
   return new RunView(diff.runs[run], run === 0 ? "-a" : "-b", comparison);
 }
 
+/** The timeline opens at the failure, unless that only shows damage which was done long before. */
+function findHome(model: ReportModel): Pick<ViewState, "range" | "cursor"> {
+  const damage = findDamage(model);
+  const { failure, cursor, window } = model;
+  if (failure === undefined) return { range: widen(damage, window.to), cursor };
+  const isFar = failure.time - damage.to > NEAR_FACTOR * (damage.to - damage.from);
+  return isFar ? { range: damage, cursor } : { range: widen(damage, failure.time), cursor: failure.time };
+}
+
 /** The range of the model, extended to the start of the fault before a failure if that is near. */
 function findDamage({ window, findings, faults }: ReportModel): Interval {
   const start = findings.length === 0 ? undefined : faults.findLast(({ from }) => from <= window.to)?.from;
-  if (start === undefined || window.from - start > NEAR_FAULT_FACTOR * (window.to - window.from)) return window;
+  if (start === undefined || window.from - start > NEAR_FACTOR * (window.to - window.from)) return window;
   const range = widen(window, start);
   return range === window ? window : { from: range.from, to: range.to + (range.to - range.from) * FIT_MARGIN };
 }

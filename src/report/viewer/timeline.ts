@@ -39,7 +39,7 @@ export class Timeline {
     const { context } = this.#surface;
     if (scheme !== this.theme.scheme) this.#surface = new Surface(context, createTheme(context, scheme));
     const surface = this.#surface;
-    surface.names = scene.model.names;
+    surface.names = scene.layout.names;
     const ratio = findPixelRatio();
     const width = Math.round(scene.width * ratio);
     const height = Math.round(scene.height * ratio);

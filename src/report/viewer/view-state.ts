@@ -35,6 +35,8 @@ export interface ViewState {
   /** The bit of a group of requests; 0 for all. */
   readonly requestGroup: number;
   readonly variableQuery: string;
+  /** If true, the tab lists only the variables that differ at the cursor. */
+  readonly showsOnlyDifferences: boolean;
   /** The path of the chosen variable; `""` for none. */
   readonly variable: string;
   /** The paths of the variables that have lanes. */
@@ -70,6 +72,7 @@ export const PLAIN_VIEW: ViewState = {
   requestQuery: "",
   requestGroup: 0,
   variableQuery: "",
+  showsOnlyDifferences: false,
   variable: "",
   variableLanes: [],
   ruler: undefined,

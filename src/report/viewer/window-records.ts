@@ -6,9 +6,9 @@ const OUTCOMES = ["ok", "fail", "info", "never returned"];
 
 /** A line of the file: what it is, when it began, and what the page knows of it. Times are µs, causes are records. */
 export interface WindowRecord {
-  readonly kind: "message" | "state" | "process" | "clock" | "point" | "call" | "fault" | "violation";
+  readonly kind: "message" | "state" | "variable" | "process" | "clock" | "point" | "call" | "fault" | "violation";
   readonly time: Micros;
-  readonly [name: string]: string | number | readonly string[];
+  readonly [name: string]: string | number | boolean | null | readonly string[];
 }
 
 /**
@@ -38,6 +38,7 @@ function* recordsOf(model: ReportModel): Generator<WindowRecord> {
   yield* messages(model);
   for (const lane of model.nodes) yield* ofNode(lane);
   yield* pointsOf(model);
+  yield* listChanges(model);
   for (const { id, operations } of model.clients) {
     const { call, end, outcome, words, record, cause } = operations;
     for (let place = 0; place < call.length; place++)
@@ -87,6 +88,14 @@ function* ofNode({ id, states, process, clock }: ReportModel["nodes"][number]): 
     yield { kind: "process", time: from, until: to, node: id, value: kind, words };
   for (let place = 0; place < clock.at.length; place++)
     yield { kind: "clock", time: clock.at[place] as number, node: id, offsetUs: clock.value[place] as number };
+}
+
+function* listChanges({ variables }: ReportModel): Generator<WindowRecord> {
+  for (const [path, changes] of Object.entries(variables?.log.paths ?? {}))
+    for (const { time, node, value, line: index = -1 } of changes) {
+      const line = variables?.log.lines[index];
+      yield { kind: "variable", time, node, path, value, ...(line && { file: line.file, line: line.line }) };
+    }
 }
 
 function* pointsOf({ points, names }: ReportModel): Generator<WindowRecord> {

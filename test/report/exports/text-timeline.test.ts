@@ -27,7 +27,9 @@ describe("the timeline of letters", () => {
     const writer = new TraceWriter({ keep: true });
     for (const [i, state] of ["starting", "syncing", "serving"].entries()) writer.state(0, `n${i + 1}`, "role", state);
     const result = { ...syntheticRun({ seconds: 1 }).result, faults: [], story: [], verdicts: [] };
-    expect(textOf({ result, trace: writer.trace! })).toMatch(/^n2 +Y{80}\n[^]* S starting, Y syncing, E serving$/m);
+    expect(textOf({ result, trace: writer.trace! })).toMatch(
+      /^n2 +Y{80}\n[^]* S starting, Y syncing, E serving, · up$/m,
+    );
   });
 
   it("has rows that fit a comment", () => {

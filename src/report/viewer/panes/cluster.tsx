@@ -32,7 +32,7 @@ export function ClusterPane({ store }: PaneProps): JSX.Element {
     if (key !== "Enter" && key !== "Escape") return;
     const { value } = currentTarget;
     const at = parseTime(value);
-    if (key === "Enter" && at !== undefined) store.goTo(at);
+    if (key === "Enter" && at !== undefined) store.goToPrinted(at);
     else if (key === "Enter")
       store.notify(`"${value}" is not a time. Write seconds, or a time with its unit, such as 500ms.`);
     currentTarget.blur();

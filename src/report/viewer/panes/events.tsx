@@ -21,6 +21,7 @@ const CLEAR_BUTTON_WIDTH = 18;
 const GROUP_NAMES: Readonly<Record<EventGroup, string>> = {
   message: "Messages",
   state: "States",
+  variable: "Variables",
   call: "Calls",
   fault: "Faults",
   log: "Logs",

@@ -9,7 +9,10 @@ const FILTERS: Entries = [
   ["n1->n3", "Messages on one link"],
   ["node:n1  client:c1", "Events of one node or client"],
   ["type:vote", "Messages of exactly this type; * stands for any text"],
-  ["kind:state", "One kind: message, state, call, fault, log, point (an event of a program) or violation"],
+  [
+    "kind:state",
+    "One kind: message, state, variable, call, fault, log, point (an event of a program), code or violation",
+  ],
   ["dropped  cause:cut", "Dropped messages, or those that the fault cut dropped"],
   ["9s..14s  500ms..", "A range of time"],
   ["-word", "Leaves out the matches of a word"],
@@ -29,6 +32,7 @@ const MARKS: Entries = [
   ["Amber lane", "Its links are cut or held"],
   ["Amber line", "Its links are slow, lossy or otherwise faulty"],
   ["Grey hatching", "The process is down or paused"],
+  ["Pale fault", "The failure needs another fault, and nothing shows that this one is a cause."],
   ["Client bar", "A call. Hollow with ×: failed. Dashed: no answer."],
   ["Notch on a bar", "When a call on the selected key can have taken effect"],
 ];

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { visibleText } from "../../../text/visible-text.ts";
+import { compareVariable } from "../../model/compare-variables.ts";
 import { BODIES_BYTES_MAX, type SourceExcerpt } from "../../model/event-details.ts";
 import type { Finding } from "../../model/told-model.ts";
 import { readData } from "../../packed/read-block.ts";
@@ -10,7 +11,7 @@ import { copyText } from "../actions.ts";
 import { causeOf } from "../cone.ts";
 import { effectWords } from "../effects.ts";
 import type { RequestIndex } from "../request-index.ts";
-import type { RunEvent } from "../run-events.ts";
+import { hasOwnRecord, type RunEvent } from "../run-events.ts";
 import type { Store } from "../store.ts";
 import { unpacked } from "../unpack.ts";
 import { BodyTree } from "./body-tree.tsx";
@@ -45,7 +46,12 @@ export function Inspector({ store }: PaneProps): JSX.Element {
         )}
       </div>
       {requests !== undefined && view.span >= 0 && <RequestStep index={requests} span={view.span} />}
-      {event !== undefined && <EventSections store={store} event={event} />}
+      {event !== undefined &&
+        (hasOwnRecord(event) ? (
+          <EventSections store={store} event={event} />
+        ) : (
+          <CodeSections store={store} event={event} />
+        ))}
       {diff !== undefined && <StateDifferences store={store} />}
       {event === undefined && view.span < 0 && <NothingSelected store={store} />}
     </section>
@@ -66,7 +72,7 @@ function NothingSelected({ store }: { readonly store: Store }): JSX.Element {
           class={step.isBad ? "story-step bad" : "story-step"}
           aria-current={step === current}
           onClick={() => {
-            store.openRecord(step.record, step.time);
+            store.openStep(step);
             store.unfoldSelected();
           }}
         >
@@ -91,7 +97,13 @@ function EventSections({ store, event }: EventProps): JSX.Element {
   );
   const cause = kind === "message" ? undefined : events.ofRecord(causeOf(model, findings[0]?.record ?? record));
   const trigger = cause?.kind === "message" ? cause : undefined;
-  const source = details?.sourceOf(record) ?? details?.sourceOf(trigger?.record ?? -1);
+  // The line behind the message that caused a state is on another node. The account may know the one that set it.
+  const setter =
+    kind === "state" ? model.sentences?.find(({ time, node }) => time === event.time && node === event.who) : undefined;
+  const source =
+    details?.sourceOf(record) ??
+    (setter?.place && details?.sourceAt(setter.place)) ??
+    (kind === "state" ? undefined : details?.sourceOf(trigger?.record ?? -1));
   const effect = kind === "call" ? effectWords(model, record) : "";
   const causes = <Causes store={store} event={store.run.event ?? event} />;
   const hasText = text !== "" && kind !== "violation" && (kind === "log" || details?.bodyOf(record) === undefined);
@@ -119,6 +131,40 @@ function EventSections({ store, event }: EventProps): JSX.Element {
       {!reaction && causes}
       {source !== undefined && <Source excerpt={source} />}
       {kind !== "message" && <NodeStates store={store} node={event.lane} />}
+    </>
+  );
+}
+
+/** The change of a variable, with its values on all nodes, or a sentence of the account about the code. */
+function CodeSections({ store, event }: EventProps): JSX.Element {
+  const { model, details } = store.run;
+  const { path, time, line, title } = event;
+  const { variables, nodes } = model;
+  const cells = variables && path !== undefined ? compareVariable(variables, { path, nodes, time }) : [];
+  const bare = line?.code === undefined ? undefined : { ...line, first: line.line, lines: [line.code] };
+  const source = (line && details?.sourceAt(line)) ?? bare;
+  return (
+    <>
+      <section id="change">
+        <p>
+          <span class="time">{(time / 1e6).toFixed(6)} s</span> {visibleText(title)}
+        </p>
+        <dl class="pairs">
+          {cells
+            .filter(({ node }) => Object.hasOwn(variables?.log.ends ?? {}, node))
+            .map(({ node, text, isOdd }) => (
+              <>
+                <dt>
+                  <Line text={node} />
+                </dt>
+                <dd class={isOdd ? "odd" : ""}>
+                  <Line class="mono" text={text} />
+                </dd>
+              </>
+            ))}
+        </dl>
+      </section>
+      {source !== undefined && <Source excerpt={source} />}
     </>
   );
 }

@@ -40,7 +40,11 @@ export function Lanes({ store, run, index }: Props): JSX.Element {
         if ((hit?.words ?? "") !== store.screen.pointed) store.setScreen({ pointed: hit?.words ?? "" });
       },
       measure: (anchor, end) => store.set({ ruler: [anchor, end] }),
-      choose: (hit, at) => store.openRecord(hit?.record ?? -1, hit?.time ?? at, index),
+      choose: (hit, at) => {
+        if (hit?.change !== undefined) store.openChange(hit.change);
+        else if (hit?.step !== undefined) store.openStep(hit.step, index);
+        else store.openRecord(hit?.record ?? -1, hit?.time ?? at, index);
+      },
     });
   }, [store, run, index]);
 
@@ -151,6 +155,7 @@ function createScene(
     measured: store.measured,
     messageSet,
     selected: run.selection.record,
+    change: run.event?.kind === "variable" ? run.event : undefined,
     related: run.cone,
     found: run.result,
     labelOf,

@@ -42,7 +42,7 @@ export function TimelineView(props: PaneProps): JSX.Element {
         {tab === "requests" && store.requests !== undefined ? (
           <RequestsPane store={store} index={store.requests} />
         ) : tab === "variables" && variables !== undefined ? (
-          <VariablesPane store={store} log={variables.log} />
+          <VariablesPane store={store} variables={variables} />
         ) : (
           <EventsPane {...props} />
         )}

@@ -1,41 +1,40 @@
-// The variables of all nodes side by side at the cursor. A click on one gives it a lane, and shows its entry for `observe`.
-import type { JSX } from "preact";
+// The variables of all nodes side by side at the cursor. A click on a name adds or removes its lane, and one on a value goes to its change.
+import type { JSX, TargetedKeyboardEvent } from "preact";
 import { formatSeconds } from "../../../text/units.ts";
 import { formatCount, plural } from "../../../text/words.ts";
-import {
-  findChangeAt,
-  formatObserveEntry,
-  formatValue,
-  listOddNodes,
-  type VariableChange,
-  type VariableLog,
-} from "../../../trace/variables.ts";
+import { formatObserveEntry } from "../../../trace/variables.ts";
+import { compareVariable, type VariableCell } from "../../model/compare-variables.ts";
+import type { Variables } from "../../model/model.ts";
+import { formatPlace } from "../../words.ts";
 import type { Store } from "../store.ts";
 import { ListTabs } from "./events.tsx";
-import { Icon, Line } from "./parts.tsx";
+import { Icon, Line, Time } from "./parts.tsx";
 
 const ROWS_MAX = 200;
 
-interface Row {
-  readonly path: string;
-  readonly changes: readonly (VariableChange | undefined)[];
-  readonly odd: readonly string[];
+interface Props {
+  readonly store: Store;
+  readonly variables: Variables;
 }
 
-export function VariablesPane({ store, log }: { readonly store: Store; readonly log: VariableLog }): JSX.Element {
-  const { variableQuery: filter, variable, variableLanes } = store.view;
+export function VariablesPane({ store, variables }: Props): JSX.Element {
+  const { log, lanes } = variables;
+  const { variableQuery: filter, variable, variableLanes, showsOnlyDifferences } = store.view;
   const chosen = Object.hasOwn(log.paths, variable) ? variable : undefined;
   const { run, cursor } = store;
-  const nodes = run.model.nodes.map(({ id }) => id).filter((id) => Object.hasOwn(log.ends, id));
-  const rows = Object.keys(log.paths)
+  const nodes = run.model.nodes.filter(({ id }) => Object.hasOwn(log.ends, id));
+  const found = Object.keys(log.paths)
     .filter((path) => path.toLowerCase().includes(filter.trim().toLowerCase()))
-    .map((path) => readRow(log, { path, nodes, time: cursor }))
-    .filter(({ path, changes }) => variableLanes.includes(path) || changes.some((change) => change !== undefined));
+    .map((path) => ({ path, cells: compareVariable(variables, { path, nodes, time: cursor }) }))
+    .filter(({ path, cells }) => variableLanes.includes(path) || cells.some(({ change }) => change !== undefined));
+  const different = found.filter(({ cells }) => cells.some(({ isOdd }) => isOdd));
+  const rows = showsOnlyDifferences ? different : found;
   // The order must not depend on the cursor, or rows would jump while it moves.
-  const rank = ({ path }: Row): number => (run.model.variables?.lanes.includes(path) ? 0 : path.includes(">") ? 2 : 1);
-  const shown = rows.toSorted((a, b) => rank(a) - rank(b)).slice(0, ROWS_MAX);
+  const rank = (path: string): number => (lanes.includes(path) ? 0 : path.includes(">") ? 2 : 1);
+  const shown = rows.toSorted((a, b) => rank(a.path) - rank(b.path)).slice(0, ROWS_MAX);
   const notes = [
-    chosen === undefined && "Click a variable to give it a lane. Values that differ are marked.",
+    rows.length === 0 && showsOnlyDifferences && "No variable differs at the cursor.",
+    chosen === undefined && "Click a name to add or remove its lane, or a value to go to its change.",
     rows.length > shown.length && `Filter to see ${formatCount(rows.length - shown.length)} more.`,
     log.omitted > 0 && `The page has no room for ${plural(log.omitted, "variable")}.`,
     log.until !== undefined && `The recording ends at ${formatSeconds(log.until)}.`,
@@ -43,42 +42,33 @@ export function VariablesPane({ store, log }: { readonly store: Store; readonly 
   const entry = chosen === undefined ? undefined : formatObserveEntry(chosen);
   return (
     <section id="variables" class="lower" aria-label="Variables">
-      <div class="bar">
-        <ListTabs store={store} />
-        <span class="dim">at {formatSeconds(Math.round(cursor))}</span>
-        <label class="field">
-          <Icon name="find" />
-          <input
-            type="search"
-            aria-label="Filter the variables"
-            placeholder="Filter"
-            value={filter}
-            onInput={(event) => store.set({ variableQuery: event.currentTarget.value })}
-          />
-        </label>
-      </div>
-      <div class="values" tabIndex={0}>
+      <VariablesBar store={store} differences={different.length} />
+      <div class="values" tabIndex={0} role="group" aria-label="Values at the cursor" onKeyDown={keepScrollKeys}>
         <table>
           <thead>
             <tr>
-              <th>Variable</th>
-              {nodes.map((node) => (
-                <th key={node}>
-                  <Line text={node} />
+              <th>At {formatSeconds(Math.round(cursor))}</th>
+              {nodes.map(({ id }) => (
+                <th key={id}>
+                  <Line text={id} />
                 </th>
               ))}
             </tr>
           </thead>
           <tbody>
-            {shown.map(({ path, changes, odd }) => (
-              <tr key={path} onClick={() => store.toggleVariable(path)}>
+            {shown.map(({ path, cells }) => (
+              <tr key={path}>
                 <th>
-                  <button class="mono" aria-pressed={variableLanes.includes(path)}>
+                  <button
+                    class="mono"
+                    aria-pressed={variableLanes.includes(path)}
+                    onClick={() => store.toggleVariable(path)}
+                  >
                     <Line text={path} />
                   </button>
                 </th>
-                {changes.map((change, i) => (
-                  <Value log={log} change={change} isOdd={odd.includes(nodes[i] ?? "")} />
+                {cells.map((cell) => (
+                  <Value store={store} variables={variables} path={path} cell={cell} />
                 ))}
               </tr>
             ))}
@@ -92,28 +82,66 @@ export function VariablesPane({ store, log }: { readonly store: Store; readonly 
   );
 }
 
-function readRow(
-  log: VariableLog,
-  { path, nodes, time }: { readonly path: string; readonly nodes: readonly string[]; readonly time: number },
-): Row {
-  const changes = nodes.map((node) => findChangeAt(log, { path, node, time }));
-  const values = new Map(changes.flatMap((change) => (change === undefined ? [] : [[change.node, change.value]])));
-  const odd = listOddNodes(values);
-  return { path, changes, odd: odd.length === 0 && new Set(values.values()).size > 1 ? [...values.keys()] : odd };
+function VariablesBar({ store, differences }: { readonly store: Store; readonly differences: number }): JSX.Element {
+  const { variableQuery, showsOnlyDifferences } = store.view;
+  return (
+    <div class="bar">
+      <ListTabs store={store} />
+      <label class="field">
+        <Icon name="find" />
+        <input
+          type="search"
+          aria-label="Filter the variables"
+          placeholder="Filter"
+          value={variableQuery}
+          onInput={(event) => store.set({ variableQuery: event.currentTarget.value })}
+        />
+      </label>
+      <label class="check">
+        <input
+          type="checkbox"
+          checked={showsOnlyDifferences}
+          onChange={() => store.set({ showsOnlyDifferences: !showsOnlyDifferences })}
+        />
+        Only what differs <span class="dim">{formatCount(differences)}</span>
+      </label>
+    </div>
+  );
 }
 
-function Value(props: {
-  readonly log: VariableLog;
-  readonly change: VariableChange | undefined;
-  readonly isOdd: boolean;
-}): JSX.Element {
-  const { log, change, isOdd } = props;
-  const line = log.lines[change?.line ?? -1];
-  const since = change === undefined ? "" : `Since ${formatSeconds(change.time)}`;
+/** A table that is too wide needs the arrow keys, which otherwise move the cursor. */
+function keepScrollKeys(event: TargetedKeyboardEvent<HTMLElement>): void {
+  const { key, target, currentTarget: table } = event;
+  if (key.startsWith("Arrow") && target === table && table.scrollWidth > table.clientWidth) event.stopPropagation();
+}
+
+function Value({
+  store,
+  variables,
+  path,
+  cell,
+}: Props & { readonly path: string; readonly cell: VariableCell }): JSX.Element {
+  const { node, text, change, isOdd } = cell;
+  const line = variables.log.lines[change?.line ?? -1];
+  const value = <Line class="mono" text={text} />;
   return (
-    <td class={isOdd ? "odd" : ""} title={line === undefined ? since : `${since}: ${line.code}`}>
-      <Line class="mono" text={formatValue(change?.value)} />
-      {line !== undefined && <Line class="dim" text={`${line.file.replace(/.*\//, "")}:${line.line}`} />}
+    <td class={isOdd ? "odd" : ""}>
+      {change === undefined ? (
+        value
+      ) : (
+        <button
+          title={line?.code}
+          // The Tab key would have to pass hundreds of values.
+          tabIndex={store.view.variableLanes.includes(path) ? 0 : -1}
+          onClick={() => store.openChange({ path, lane: store.run.model.names.indexOf(node), time: change.time })}
+        >
+          {value}
+          <span class="since dim">
+            <Time at={change.time} /> {line !== undefined && <Line text={formatPlace(line)} />}
+          </span>
+        </button>
+      )}
+      {isOdd && <span class="unseen"> differs</span>}
     </td>
   );
 }
