@@ -12,6 +12,8 @@ import { renderSuite } from "../report/suite/suite-page.ts";
 import { addStatistics, EMPTY_STATISTICS } from "../search/sweep/statistics.ts";
 import { relative } from "../text/paths.ts";
 import { listFacts } from "./page-facts.ts";
+import { isOfScenario } from "../results/properties.ts";
+import { listPropertyFacts } from "./results/suite-facts.ts";
 import type { CommandResults, TestFailure, TestIncidents, TestNote, TestResult } from "./results/test-result.ts";
 
 interface PageOptions {
@@ -79,16 +81,20 @@ function describeScenario(
   tests: readonly TestResult[],
   { folder, failureIndexes }: { readonly folder: string; readonly failureIndexes: ReadonlyMap<string, number> },
 ): SuiteScenario {
-  const { scenario, swept, incidents } = tests[0] as TestResult;
+  const { scenario, file, swept, incidents, facts } = tests[0] as TestResult;
   const cells = tests
     .flatMap((test) => test.cells)
     .map((cell) => ({ ...link(cell, folder), failure: failureIndexes.get(cell.failure ?? "") }));
   const statistics = tests.map((test) => test.statistics ?? EMPTY_STATISTICS).reduce((a, b) => addStatistics(a, b));
   return {
     name: scenario,
+    file,
     counts: sumCounts(tests),
     cells,
     ...listFacts(statistics, swept),
+    // The entries of the scenario's `sometimes` are in the coverage.
+    properties: listPropertyFacts(statistics.properties?.filter((property) => !isOfScenario(property))),
+    ...facts,
     ...(incidents && { incidents: describeIncidents(incidents, folder) }),
   };
 }

@@ -5,6 +5,9 @@ import type { OutageChart } from "../../src/report/suite/suite-model.ts";
 import type { Measurement } from "../../src/results/metrics.ts";
 import type { SuiteResult } from "../../src/suite/suite.ts";
 import { decodeTrace } from "../../src/trace/codec.ts";
+import { formatAmount } from "../../src/suite/incidents/row-words.ts";
+import { formatRounded } from "../../src/text/words.ts";
+import { readPage } from "./read-page.ts";
 import { createFolder } from "../suite/folder.ts";
 
 const SCENARIO = `nodes: [{ name: n, count: 3, run: ./peer.mjs, env: { ID: "{id}", PEERS: "{peers}" } }]
@@ -23,7 +26,9 @@ it("gives ten rows the same figures and verdicts in each output", { retry: 0, ti
   const { rows } = (JSON.parse(folder.run("run cluster.yaml --reporter json").stdout) as { suite: SuiteResult }).suite;
   expect(rows).toHaveLength(10);
   expect(rows.filter(({ worst }) => worst!.metrics!["unserved"]!.value > 0).length).toBeGreaterThanOrEqual(5);
-  for (const { name, worst } of rows) {
+  const table = readPage(folder.read("reports/suite-cluster/index.html"));
+  expect(table.texts("h1")).toEqual(["All 10 tests passed"]);
+  for (const { name, title, worst } of rows) {
     const { seed } = worst!;
     const chart = worst!.chart as Required<OutageChart>;
     const { unserved, downtime } = worst!.metrics as Figures;
@@ -40,5 +45,18 @@ it("gives ten rows the same figures and verdicts in each output", { retry: 0, ti
     const { outage } = decodeTrace(readFileSync(`${folder.path}/${stored}/trace.bin`)).annotations;
     const onTimeline = sum(outage!.downtime.map(({ from, to }) => to - from));
     expect(Math.round(onTimeline / 1_000) * 1_000, name).toBe(downtime.value);
+
+    const cells = table.readRow(title);
+    const length = formatAmount(downtime.value, "us");
+    expect(cells, name).toMatchObject({ "failed requests": String(Math.round(unserved.value)), downtime: length });
+    const page = readPage(folder.read(`${stored}/timeline.html`));
+    const failed = unserved.value === 0 ? [] : [`${cells["failed requests"]} failed`];
+    expect(page.texts(".glance .work .totals .bad").slice(0, 1), name).toEqual(failed);
+    // The chart has the sentences of the console.
+    const [cost = ""] = page.texts(".glance .outage [data-name=Outage]");
+    for (const sentence of cost.split(/(?<=\.) /)) expect(text, name).toContain(sentence);
+    expect(cost, name).toContain(
+      downtime.value === 0 ? "No work was down" : `was down for ${formatRounded(downtime.value)}`,
+    );
   }
 });

@@ -4,6 +4,7 @@ import type { EndedSuite } from "../../suite/tests.ts";
 import { describeChecked } from "../console/checked.ts";
 import { adviseOnUpdate } from "../console/suite-lines.ts";
 import { listSuiteCases } from "./suite-cases.ts";
+import { listPropertyFacts, listRowRules, listStorms } from "./suite-facts.ts";
 import type { Case, TestResult } from "./test-result.ts";
 
 export function fromSuite({ result, outcome, table, explained, startedAt, wallMs }: EndedSuite): TestResult {
@@ -12,6 +13,13 @@ export function fromSuite({ result, outcome, table, explained, startedAt, wallMs
   const count = (state: Case["state"]): number => cases.filter((judged) => judged.state === state).length;
   const warned = table.rows.filter(({ state }) => state === "warned" || state === "known").length;
   const { text, isGeneric } = describeChecked(result.checked);
+  const rows = table.rows.map((row) => {
+    const own = result.rows.find(({ title, target }) => title === row.title && target === row.target);
+    const ids = new Set([...(own?.worst?.failureIds ?? []), ...(own?.cost?.fails ?? [])]);
+    const isKnown = (id: string): boolean =>
+      own?.exitCode === 0 || (own?.known.includes(id) === true && own.worseFailures?.includes(id) !== true);
+    return { ...row, failures: [...ids].map((id) => ({ id, isKnown: isKnown(id) })) };
+  });
   return {
     kind: "suite",
     scenario,
@@ -27,8 +35,13 @@ export function fromSuite({ result, outcome, table, explained, startedAt, wallMs
     notes: doubts.map((message) => {
       return { id: JSON.stringify([path, scenario, message]), verdict: "inconclusive", scenario, message, count: 0 };
     }),
+    facts: {
+      rules: listRowRules(rows, result.checked),
+      properties: listPropertyFacts(result.properties),
+      storms: listStorms(result),
+    },
     incidents: {
-      table,
+      table: { ...table, rows, unlisted: result.rows.length - rows.length },
       checkedOnly: isGeneric ? text : undefined,
       advice: adviseOnUpdate(result),
     },

@@ -1,5 +1,6 @@
 // A sweep or a search as test results, one for each scenario.
 import type { Failure } from "../../examine/failure/failure.ts";
+import type { IncidentTable } from "../../report/suite/suite-model.ts";
 import { listComparisons } from "../../search/sweep/comparisons.ts";
 import {
   countVerdicts,
@@ -11,7 +12,7 @@ import {
 import { EMPTY_STATISTICS } from "../../search/sweep/statistics.ts";
 import { decideSweep } from "../../search/sweep/verdict.ts";
 import { describeChecked, listSearchedRules } from "../console/checked.ts";
-import { findIncidentTable } from "../console/explore-incidents.ts";
+import { findIncidentTable, listShrunkRuns } from "../console/explore-incidents.ts";
 import { repeatLine, replayOf, type ReportedSweep } from "../console/sweep-report.ts";
 import { sweepCases } from "./sweep-cases.ts";
 import { SweptRuns } from "./swept-runs.ts";
@@ -54,13 +55,22 @@ export function fromSweep(sweep: ReportedSweep): TestResults {
       notes: [...doubtNotes, ...runs.listNotes(index)],
       statistics,
       swept,
-      ...(swept.incidents && { incidents: { table: findIncidentTable(sweep, index), advice: [] } }),
+      ...(swept.incidents && { incidents: { table: describeTable(sweep, index), advice: [] } }),
       doubts: doubts.map(({ reason, nextStep }) => `Inconclusive: ${reason}. ${nextStep}`),
       warnings: describeWarnings(statistics),
       uncovered: listUncovered(swept, statistics).map((missing) => `${missing.kind} ${missing.name}`),
     };
   });
   return { tests, sweep: sumUp(sweep, runs.planned) };
+}
+
+function describeTable(sweep: ReportedSweep, scenario: number): IncidentTable {
+  const table = findIncidentTable(sweep, scenario);
+  const shrunk = listShrunkRuns(sweep).flatMap(({ run, shrunkFrom }) =>
+    shrunkFrom === undefined ? [] : (run.report ?? []),
+  );
+  const rows = table.rows.map((row) => (shrunk.includes(row.run?.report ?? "") ? { ...row, isShrunk: true } : row));
+  return { ...table, rows, unlisted: (sweep.result.plan.scenarios[scenario]?.incidents?.length ?? 0) - rows.length };
 }
 
 function sumUp(sweep: ReportedSweep, planned: number): SweepTotals {

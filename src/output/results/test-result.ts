@@ -8,6 +8,7 @@ import type {
   SuiteFailure,
   SuiteModel,
   SuiteNote,
+  SuiteScenario,
   VerdictCounts,
 } from "../../report/suite/suite-model.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
@@ -47,6 +48,8 @@ export interface TestResult {
   readonly notes: readonly TestNote[];
   /** How the rules and faults fared in its runs. A suite has none. */
   readonly statistics?: RunStatistics;
+  /** Of a suite, in place of statistics. */
+  readonly facts?: Pick<SuiteScenario, "rules" | "properties" | "storms">;
   /** Its entry in the plan of a sweep, which lists what could have been covered. */
   readonly swept?: SweptScenario;
   /** Of a suite, and of the search of a service. */

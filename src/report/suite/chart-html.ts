@@ -27,7 +27,7 @@ export function chartHtml(chart: OutageChart | undefined): string {
     .map((where) => `<rect class="span" ${where} height="${HEIGHT}"/><rect class="cap" ${where} height="2"/>`);
   const down = outages.map((outage) => `<rect class="lost" ${place(outage)} y="${HEIGHT - 2}" height="2"/>`);
   const sum = (counts: readonly number[]): string => formatCount(Math.round(counts.reduce((a, b) => a + b, 0)));
-  const label = `${sum(served)} served and ${sum(failed)} failed in ${Math.round(length / 1_000_000)} s`;
+  const label = `${sum(served)} served and ${sum(failed)} failed in the ${Math.round(length / 1_000_000)} s around the faults`;
   const withFailures = totals.map((count, i) => (count === served[i] ? 0 : count));
   return `<svg class="outage" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" role="img"><title>${label}</title>${spans.join("")}<path class="lost" d="${bars(withFailures)}"/><path class="served" d="${bars(served)}"/>${down.join("")}</svg>`;
 }

@@ -56,7 +56,7 @@ function legendHtml({ settings, metrics, rows }: Comparison): string {
   ];
   const keys =
     settings.length === 1 ? ofPlots : ["<span>Each cell has the median. A stronger colour is a higher value.</span>"];
-  return `<p class="keys row dim">${keys.join("")}<span class="end">Click for the command of a run.</span></p>`;
+  return `<p class="keys row dim">${keys.join("")}<span class="end">Click a run, or go there with the arrow keys, for its command.</span></p>`;
 }
 
 /** A plot shows where runs failed, and these lines say what failed there. */
@@ -89,7 +89,7 @@ function foldHtml(comparison: Comparison, { title, isOpen }: { title: string; is
     "",
   ];
   const lineHtml = (row: ComparedRow, name: string, figures: string): string => {
-    const values = row.values.map((value) => `<td>${escapeHtml(value)}</td>`).join("");
+    const values = row.values.map((value) => `<td class="value">${escapeHtml(value)}</td>`).join("");
     return `<tr><td>${escapeHtml(name)}</td>${values}${settings.length > 0 ? verdictsHtml(row) : ""}${figures}</tr>`;
   };
   const lines =
@@ -115,7 +115,7 @@ function figuresHtml(cell: ComparedCell, { unit }: ComparedMetric): string {
   if (cell.figures === undefined) return `${"<td>–</td>".repeat(3)}${gaps}`;
   const { median, p95, worst } = cell.figures;
   const button = `<button ${runAttributes(describePoint(worst, unit), worst.command)}>${formatPoint(worst, unit)}, seed ${escapeHtml(worst.seed)}</button>`;
-  return `<td>${formatPoint(median, unit)}</td><td>${formatPoint(p95, unit)}</td><td>${button}</td>${gaps}`;
+  return `<td data-label="median">${formatPoint(median, unit)}</td><td data-label="95%">${formatPoint(p95, unit)}</td><td data-label="worst">${button}</td>${gaps}`;
 }
 
 function pickedHtml(): string {

@@ -1,48 +1,60 @@
-// The last section of the suite page: folded tables of the rules, the faults and the coverage of each scenario.
+// The last section of the suite page: folded tables of the rules, the assertions, the storms, the faults and the coverage of each scenario.
 import { formatCount, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import type { SuiteFact, SuiteModel } from "./suite-model.ts";
-import { filterAttributes, iconHtml } from "./suite-parts.ts";
+import { commandHtml, filterAttributes, iconHtml } from "./suite-parts.ts";
 
-type Table = "rules" | "faults" | "coverage";
+type Table = "rules" | "properties" | "storms" | "faults" | "coverage";
 
 const NAMES_SHOWN = 2;
 
 export function factsHtml(model: SuiteModel): string {
   const folds = [
     foldHtml(model, { table: "rules", title: "Rules", summarize: summarizeRules }),
+    foldHtml(model, { table: "properties", title: "Assertions", summarize: summarizeProperties }),
+    foldHtml(model, { table: "storms", title: "Storms", summarize: (facts) => plural(facts.length, "storm") }),
     foldHtml(model, { table: "faults", title: "Faults", summarize: summarizeFaults }),
     foldHtml(model, { table: "coverage", title: "Coverage", summarize: summarizeCoverage }),
   ].join("");
   return folds === "" ? "" : `<section class="card facts" aria-label="Rules, faults and coverage">${folds}</section>`;
 }
 
+/** With the file of its scenario, or else that scenario's name. */
+type FactOfFile = SuiteFact & { readonly file: string };
+
 interface Fold {
   readonly table: Table;
   readonly title: string;
   /** @returns HTML. */
-  readonly summarize: (facts: readonly SuiteFact[]) => string;
+  readonly summarize: (facts: readonly FactOfFile[]) => string;
 }
 
 function foldHtml({ scenarios }: SuiteModel, { table, title, summarize }: Fold): string {
-  const listed = scenarios.filter((scenario) => scenario[table].length > 0);
+  const listed = scenarios.filter((scenario) => (scenario[table]?.length ?? 0) > 0);
   if (listed.length === 0) return "";
-  const bodies = listed.map(({ name, [table]: facts }) => {
+  const bodies = listed.map(({ name, [table]: facts = [] }) => {
     const head = scenarios.length > 1 ? `<tr><th colspan="2" scope="rowgroup">${escapeHtml(name)}</th></tr>` : "";
     return `<tbody data-group>${head}${facts.map((fact) => factHtml(fact, name)).join("")}</tbody>`;
   });
-  const summary = summarize(listed.flatMap((scenario) => scenario[table]));
+  const summary = summarize(
+    listed.flatMap(({ name, file = name, [table]: facts = [] }) => facts.map((fact) => ({ ...fact, file }))),
+  );
   return `<details class="fold" id="${table}"><summary class="row">${iconHtml("next")}<b>${title}</b><span class="dim">${summary}</span></summary><table>${bodies.join("")}</table></details>`;
 }
 
-function factHtml({ name, kind, text, state }: SuiteFact, scenario: string): string {
+function factHtml({ name, kind, text, state, command }: SuiteFact, scenario: string): string {
   const label = `${kind === undefined ? "" : `<span class="dim">${escapeHtml(kind)}</span> `}${escapeHtml(name)}`;
-  return `<tr ${filterAttributes([scenario, name])}><td><span class="row">${iconHtml(state)}<span>${label}</span></span></td><td class="${state === "failed" ? "bad" : "dim"}">${escapeHtml(text)}</td></tr>`;
+  const repeat =
+    command === undefined
+      ? ""
+      : `<tr class="remarks" ${filterAttributes([scenario, name])}><td colspan="2">${commandHtml(command)}</td></tr>`;
+  return `<tr ${filterAttributes([scenario, name])}><td><span class="row">${iconHtml(state)}<span>${label}</span></span></td><td class="${state === "failed" ? "bad" : "dim"}">${escapeHtml(text)}</td></tr>${repeat}`;
 }
 
 /** A rule of several scenarios counts once, under the first of these states that it has. */
 const RULE_STATES = [
   ["failed", "failed"],
+  ["known", "failed and accepted"],
   ["inconclusive", "inconclusive"],
   ["passed", "passed"],
   ["untested", "had nothing to check"],
@@ -59,15 +71,28 @@ function summarizeRules(facts: readonly SuiteFact[]): string {
   return parts.join(" · ");
 }
 
-function summarizeFaults(facts: readonly SuiteFact[]): string {
-  const list = (state: SuiteFact["state"], words: string): string[] => {
-    const { length } = facts.filter((fact) => fact.state === state);
-    return length === 0 ? [] : [`${formatCount(length)} ${words}`];
-  };
+function countWords(count: number, words: string): string[] {
+  return count === 0 ? [] : [`${formatCount(count)} ${words}`];
+}
+
+function summarizeProperties(facts: readonly SuiteFact[]): string {
+  const count = (state: SuiteFact["state"]): number => facts.filter((fact) => fact.state === state).length;
   return [
-    plural(facts.length, "distinct fault"),
-    ...list("inconclusive", "had no effect in some runs"),
-    ...list("untested", "had no effect in any run"),
+    ...countWords(count("failed"), "broken").map((text) => `<span class="bad">${text}</span>`),
+    ...countWords(count("untested"), "never reached"),
+    ...countWords(count("passed"), "held or reached"),
+  ].join(" · ");
+}
+
+/** The variants of a matrix have the same faults. */
+function summarizeFaults(facts: readonly FactOfFile[]): string {
+  const faults = [...Map.groupBy(facts, ({ file, name }) => JSON.stringify([file, name])).values()];
+  const idle = faults.filter((own) => own.every(({ state }) => state === "untested")).length;
+  const weak = faults.filter((own) => own.some(({ state }) => state !== "passed")).length - idle;
+  return [
+    plural(faults.length, "distinct fault"),
+    ...countWords(weak, "had no effect in some runs"),
+    ...countWords(idle, "had no effect in any run"),
   ].join(" · ");
 }
 

@@ -1,10 +1,12 @@
 // The sections of a page that say which incidents a service survives, what each costs, and which have changed.
+import { createCatalog } from "../../catalog/catalog.ts";
 import { escapeHtml, formatHref, sentenceHtml } from "../page/escape.ts";
 import { chartHtml } from "./chart-html.ts";
 import {
   countAll,
   formatOtherRows,
   listChangedRows,
+  listFailedRules,
   listMetricColumns,
   WORK_COLUMN,
   type ChangedRow,
@@ -35,6 +37,11 @@ const STATES = {
 const PLAIN_COLUMNS_MAX = 5;
 const DENSE_COLUMNS_MAX = 8;
 
+const ALONE =
+  "The command repeats this timing without comparing it, so it can pass. Compare its costs with the figures above.";
+const SHARED =
+  "These figures are from runs that several incidents share. A row's command runs its incident alone, so its figures can differ.";
+
 const CHART_KEYS = `<span class="swatches"><i class="served"></i>served<i class="lost"></i>failed<i class="span"></i>fault</span>`;
 
 export function listChanges({ scenarios }: SuiteModel): ChangedRow[] {
@@ -49,7 +56,7 @@ export function changesHtml(model: SuiteModel, isBare: boolean): string {
     const actions =
       run === undefined || state !== "failed"
         ? ""
-        : `<div class="row wrap">${timelineHtml(run, "btn main")}${commandHtml(formatOpenCommand(run), run)}</div>`;
+        : `<div class="row wrap">${timelineHtml(run, "btn main")}${commandHtml(formatOpenCommand(run), run)}</div>${change.growth === undefined ? "" : `<p class="dim">${ALONE}</p>`}`;
     return `<article class="card change ${state}" ${filterAttributes([change.title, ...details], filters)}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${isBare ? "" : causeHtml(change)}${actions}</div>${state === "failed" ? growthHtml(change) || chartHtml(chart) : ""}</article>`;
   });
   return cards.length === 0
@@ -88,7 +95,7 @@ function scenarioHtml(
   { scenarios, kind }: SuiteModel,
   isBare: boolean,
 ): string {
-  const { rows, summary, runs = 0, notes, notices = [] } = incidents;
+  const { rows, summary, runs = 0, unlisted = 0, notes, notices = [] } = incidents;
   const columns = listMetricColumns(rows).filter((column) => !isBare || column !== WORK_COLUMN);
   const hasCharts = rows.some(({ chart }) => chart !== undefined);
   const chartTitle = kind === "suite" ? "Worst timing" : "Outage";
@@ -114,7 +121,7 @@ function scenarioHtml(
       failed: count("failed"),
       inconclusive: count("inconclusive"),
       warned: count("warned"),
-      untested: count("untested"),
+      untested: count("untested") + unlisted,
     },
     noticesHtml: isBare ? "" : notices.map(noteHtml).join(""),
     layout: `incidents${chooseLayout(columns.length)}`,
@@ -125,13 +132,24 @@ function scenarioHtml(
     })),
     legend: listLegend(rows, { name, columns, hasCharts, isBare }),
   });
-  return table + notes.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
+  const shared = runs === 0 ? [] : [SHARED];
+  return (
+    table + [...notes, ...shared].map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("")
+  );
 }
 
 function listLegend(rows: readonly SuiteIncident[], { columns, hasCharts }: RowOptions): LegendEntry[] {
   const entries = listColumnMeanings(rows, columns).map(([term, meaning]): LegendEntry => [escapeHtml(term), meaning]);
+  for (const column of columns) {
+    const title = entries.some(([term]) => term === escapeHtml(column))
+      ? undefined
+      : createCatalog().names.metrics?.get(column)?.title;
+    if (title !== undefined) entries.push([escapeHtml(column), title.charAt(0).toLowerCase() + title.slice(1)]);
+  }
+  if (rows.some(({ isExpensive }) => isExpensive === true))
+    entries.push(["expensive", "one of the three rows that cost most"]);
   if (columns.includes(WORK_COLUMN)) entries.push([WORK_COLUMN, "the work that decided these costs"]);
-  if (hasCharts) entries.push([CHART_KEYS, "the work of one timing, over time"]);
+  if (hasCharts) entries.push([CHART_KEYS, "the work of one timing, in the time around its faults"]);
   if (rows.some(({ run }) => run !== undefined && run.report === undefined))
     entries.push(["Show command", "the row has no timeline yet; its command writes and opens one"]);
   return entries;
@@ -160,9 +178,16 @@ function describeRow(row: SuiteIncident, { name, columns, hasCharts, isBare }: R
   const { icon, filters } = STATES[state];
   const reason = isBare ? "" : (row.reason ?? "");
   // A reason may quote the program, whose backticks are its own.
-  const remarks = [escapeHtml(reason), sameFailureHtml(sameFailure), ...(row.advice ?? []).map(sentenceHtml)].filter(
-    (text) => text !== "",
-  );
+  const rules = listFailedRules(row.failures);
+  const unnamed = rules.filter((rule) => !reason.includes(rule));
+  const remarks = [
+    [unnamed.map((rule) => `<code>${escapeHtml(rule)}</code>`).join(", "), escapeHtml(reason)]
+      .filter(Boolean)
+      .join(": "),
+    sameFailureHtml(sameFailure),
+    row.isShrunk === true ? "Its timeline is that of the shrunk run, whose nodes and times may differ." : "",
+    ...(row.advice ?? []).map(sentenceHtml),
+  ].filter((text) => text !== "");
   const cells = [
     `<span class="row">${iconHtml(icon)}<span>${withWholeTimes(escapeHtml(title))}${row.isExpensive === true ? ' <span class="tag">expensive</span>' : ""}</span></span>`,
     state === "failed" ? `<b class="bad">${escapeHtml(verdictText)}</b>` : escapeHtml(verdictText),
@@ -176,7 +201,7 @@ function describeRow(row: SuiteIncident, { name, columns, hasCharts, isBare }: R
     }),
     run === undefined ? "" : timelineHtml(run, "btn") || commandButtonHtml(run, title),
   ];
-  const texts = [name, row.target, title, verdictText, reason];
+  const texts = [name, row.target, title, verdictText, reason, ...rules];
   return { cellsHtml: cells, remarksHtml: remarks, verdicts: filters, texts };
 }
 

@@ -97,11 +97,17 @@ export interface SuiteCell extends RunLink {
 
 export interface SuiteScenario {
   readonly name: string;
+  /** Path of its file, which the variants of a matrix share. */
+  readonly file?: string | undefined;
   readonly counts: VerdictCounts;
   readonly cells: readonly SuiteCell[];
   readonly rules: readonly SuiteFact[];
   readonly faults: readonly SuiteFact[];
   readonly coverage: readonly SuiteFact[];
+  /** The assertions of its programs. */
+  readonly properties?: readonly SuiteFact[];
+  /** Those of its table. */
+  readonly storms?: readonly SuiteFact[];
   /** Of a service's search, and of a scenario with `incidents` or accepted results. That has no cells, and counts its rows. */
   readonly incidents?: IncidentTable;
 }
@@ -110,6 +116,8 @@ export interface IncidentTable {
   readonly rows: readonly SuiteIncident[];
   /** Such as `2 worse, 14 unchanged`. */
   readonly summary: string;
+  /** The incidents that were not tried, and have only a note. */
+  readonly unlisted?: number;
   /** Of a search, which tries several incidents in one run: the number of those runs. */
   readonly runs?: number;
   /** Sentences. Further lines of one are YAML to add to the scenario. */
@@ -129,6 +137,10 @@ export interface SuiteIncident {
   readonly verdictText: string;
   /** The failure, the warning, or why there is no verdict. */
   readonly reason: string | undefined;
+  /** Each id begins with its rule. A known one is in the accepted results. */
+  readonly failures?: readonly { readonly id: string; readonly isKnown: boolean }[];
+  /** True if its timeline is that of the finding after shrinking, whose nodes and times may differ. */
+  readonly isShrunk?: boolean;
   /** The usual remedy, and the way to leave the row out. */
   readonly advice?: readonly string[] | undefined;
   /** The values that were measured, by the titles of their columns. */
@@ -209,8 +221,15 @@ export interface SuiteFact {
   /** Such as `tactic` or `injection point`, where a table has several kinds. */
   readonly kind?: string;
   readonly text: string;
-  /** `untested`: no run checked the rule, felt the fault or reached the situation. */
-  readonly state: "passed" | "failed" | "inconclusive" | "untested";
+  /** `untested`: no run checked the rule, felt the fault or reached the situation. `known`: an accepted failure. */
+  readonly state: "passed" | "failed" | "known" | "inconclusive" | "untested" | "unknown";
+  /** Repeats the run that it is about. */
+  readonly command?: string | undefined;
+}
+
+/** The rules behind some failures of rows. */
+export function listFailedRules(failures: SuiteIncident["failures"] = []): string[] {
+  return [...new Set(failures.map(({ id }) => id.replace(/: .*/s, "")))];
 }
 
 export function sumCounts(scenarios: readonly Pick<SuiteScenario, "counts">[]): VerdictCounts {

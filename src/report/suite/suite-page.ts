@@ -8,7 +8,7 @@ import { builtScript } from "../page/html-page.ts";
 import { factsHtml } from "./facts-html.ts";
 import { failuresHtml } from "./failures-html.ts";
 import { findSharedSeeds, gridHtml } from "./grid-html.ts";
-import { countAll, sumCounts, type SuiteModel, type VerdictCounts } from "./suite-model.ts";
+import { countAll, sumCounts, type SuiteIncident, type SuiteModel, type VerdictCounts } from "./suite-model.ts";
 import { iconHtml } from "./suite-parts.ts";
 import { SUITE_STYLE } from "./suite-style.ts";
 import { changesHtml, incidentsHtml, listChanges } from "./incidents-html.ts";
@@ -23,7 +23,7 @@ export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare
   // Each run is masked already, but the results of earlier versions may not be.
   const model = maskTexts(given, (text) => maskSecrets(text));
   const counts = sumCounts(model.scenarios);
-  const title = model.caveat ?? describeChanges(model) ?? describeCounts(counts, hasRows(model) ? "test" : "run");
+  const title = model.caveat ?? describeChanges(model) ?? describeCounts(counts, model);
   const isOpen = model.caveat !== undefined || counts.inconclusive > 0 || counts.passed === 0;
   const mark = counts.failed > 0 ? "failed" : isOpen ? "inconclusive" : "passed";
   const ofRuns = model.scenarios.filter(({ incidents }) => model.kind !== "suite" || incidents === undefined);
@@ -65,13 +65,23 @@ function describeChanges(model: SuiteModel): string | undefined {
   return others === 0 ? first.change.title : `${first.change.title}, and so did ${plural(others, "more row")}`;
 }
 
-function describeCounts(counts: VerdictCounts, unit: string): string {
-  const { passed, failed, inconclusive, warned } = counts;
+/** The rows that count as tests. Those of a search are parts of its runs. */
+function listRows({ kind, scenarios }: SuiteModel): SuiteIncident[] {
+  return kind === "suite" ? scenarios.flatMap(({ incidents }) => incidents?.rows ?? []) : [];
+}
+
+function describeCounts(counts: VerdictCounts, model: SuiteModel): string {
+  const { passed, failed, inconclusive } = counts;
+  const unit = hasRows(model) ? "test" : "run";
+  const accepted = listRows(model).filter(({ state }) => state === "known").length;
+  const warned = counts.warned - accepted;
   const runs = countAll(counts);
   if (runs === 0) return "Nothing ran";
   if (failed > 0) return `${formatCount(failed)} of ${plural(runs, unit)} failed`;
   if (inconclusive > 0) return `${plural(passed, unit)} passed, ${formatCount(inconclusive)} inconclusive`;
   const warnings = warned === 0 ? "" : `, ${formatCount(warned)} with a warning`;
+  if (accepted > 0)
+    return `${plural(passed - accepted, unit)} passed${warnings}, ${formatCount(accepted)} failed and accepted`;
   return `${runs === 1 ? `1 ${unit}` : `All ${plural(runs, unit)}`} passed${warnings}`;
 }
 
@@ -86,8 +96,13 @@ function describeExtent(model: SuiteModel, counts: VerdictCounts): string {
   const { failures, scenarios, planned } = model;
   const missing = planned - countAll(counts);
   const seeds = findSharedSeeds(model)?.length ?? 0;
+  const ofRows = (model.kind === "suite" ? scenarios : []).flatMap(({ incidents }) => {
+    const failed = incidents?.rows.flatMap((row) => row.failures ?? []) ?? [];
+    return [...new Set(failed.flatMap(({ id, isKnown }) => (isKnown ? [] : id)))];
+  });
+  const distinct = failures.length + ofRows.length;
   const parts = [
-    failures.length === 0 ? "" : plural(failures.length, "distinct failure"),
+    distinct === 0 ? "" : plural(distinct, "distinct failure"),
     plural(scenarios.length, "scenario") + (seeds > 1 ? ` × ${plural(seeds, "seed")}` : ""),
     missing > 0 ? `${formatCount(missing)} of ${plural(planned, "planned run")} did not run` : "",
   ];

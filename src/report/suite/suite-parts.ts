@@ -13,6 +13,7 @@ const ICONS = {
   inconclusive: `${RING}M6.2 6.5a1.8 1.8 0 1 1 2.7 1.5c-.6.4-.9.6-.9 1.2M8 11.4v.01`,
   known: `${RING}M8 4.8v3.8M8 11.2v.01`,
   untested: "M3 8h10",
+  unknown: "M8 8v.01",
   next: "M6 4l4 4-4 4",
   find: "M7 2.5a4.5 4.5 0 1 0 .01 0M10.5 10.5L14 14",
   copy: "M6 6h7.5v7.5H6zM3 10V3h7",

@@ -59,8 +59,8 @@ h2{font-size:14px;margin:22px 0 9px}h3{font-size:16px;letter-spacing:-.01em}.led
 [data-verdict=failed] .cells .cell:not(.failed),[data-verdict=inconclusive] .cells .cell:not(.inconclusive),[data-verdict=passed] .cells .cell:not(.passed,.warned){background:none;border:0;color:var(--ink3);font-weight:400}
 [data-verdict=failed] .cells .i,[data-verdict=inconclusive] .cells .i{color:inherit}
 
-.facts{margin-top:18px}.fold+.fold{border-top:1px solid var(--line)}
-summary{padding:9px 16px}summary::-webkit-details-marker{display:none}summary>b{width:110px;flex:none}[open]>summary>.i{rotate:90deg}
+.facts{margin-top:18px}.facts .remarks td{border:0;padding-top:0}.fold+.fold{border-top:1px solid var(--line)}
+summary{padding:9px 16px}summary::-webkit-details-marker{display:none}summary>b{width:110px;flex:none}summary>strong{flex:none;max-width:60%}[open]>summary>.i{rotate:90deg}
 table{width:calc(100% - 56px);margin:0 16px 10px 40px;border-collapse:collapse;table-layout:fixed}
 th{text-align:left;padding:10px 0 4px}td{padding:4px 0;border-top:1px solid var(--line)}td+td{text-align:right;padding-left:16px}
 
@@ -80,16 +80,17 @@ h2>.dim{font-weight:400;margin-left:6px}.incidents{overflow-x:auto}.incidents ta
 .change ul{margin:0;padding-left:24px;list-style:none;font-size:14px;color:var(--ink2)}.change.failed li b{color:var(--bad)}.change .outage{width:300px;max-width:100%;height:72px}
 
 .compare .card{overflow:clip}.compare>.card>.remark{margin:0 16px 8px}.compare .fold{border-top:1px solid var(--line)}.compare .fold:first-child{border:0}.scroll{overflow-x:auto}.good{color:var(--ok)}
-.about{margin:12px 16px 0;font-size:14px;color:var(--ink2)}.plots{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,460px),1fr));gap:14px 28px;padding:14px 16px 8px}figure{margin:0;min-width:0}figcaption{font-size:14px;margin-bottom:4px}
+.about{margin:12px 16px 0;font-size:14px;color:var(--ink2)}.plots{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,460px),1fr));gap:14px 28px;padding:14px 16px 8px}figure{margin:0;min-width:0;container-type:inline-size}figcaption{font-size:14px;margin-bottom:4px}
 .plot{width:100%;overflow:visible;font-size:11.5px;text-anchor:middle;fill:none}.plot text{fill:currentColor;stroke:var(--bg);stroke-width:3px;paint-order:stroke;pointer-events:none}
-.plot .tick{text-anchor:end}.plot :is(.tick,.worst){color:var(--ink3)}.plot .value{font-size:13px;font-weight:600}.plot .beside{text-anchor:start}.plot .name{font:13px var(--mono)}
+.spread{width:calc(100% - 56px);margin-left:52px}.spread svg{overflow:visible}.plot .small{display:none}@container(max-width:459px){.plot .broad{display:none}.plot .small{display:inline}}
+.plot [data-run]:focus{outline:0}.plot .tick{text-anchor:end}.plot :is(.tick,.worst){color:var(--ink3)}.plot .value{font-size:13px;font-weight:600}.plot .beside{text-anchor:start}.plot .name{font:13px var(--mono)}
 .rule{stroke:var(--line)}.trend,.whisker{stroke:var(--lead);opacity:.5}.range{fill:var(--lead-t)}.median{stroke:var(--ink);stroke-width:2.5}
-.point{fill:var(--lead);fill-opacity:.6;stroke:transparent;stroke-width:4}.point.bad{fill:none;stroke:var(--bad);stroke-width:1.5;pointer-events:all}[data-run]{cursor:pointer}.plot [data-run]:is(:hover,.on){stroke:var(--ink);stroke-width:3}
+.point{fill:var(--lead);fill-opacity:.6;stroke:transparent;stroke-width:4}.point.bad{fill:none;stroke:var(--bad);stroke-width:1.5;pointer-events:all}[data-run]{cursor:pointer}.plot [data-run]:is(:hover,.on,:focus){stroke:var(--ink);stroke-width:3}.plot .median[data-run]:is(.on,:focus){stroke-width:6}
 .keys{flex-wrap:wrap;gap:4px 16px;margin:0 16px 10px;font-size:12px}.keys .row{gap:5px}.keys .plot{width:14px}
 .heat{width:100%;margin:0;table-layout:auto;border-collapse:separate;border-spacing:2px}.heat :is(th,td){padding:3px 2px;border:0;text-align:center;white-space:nowrap}.heat .name{font:13px var(--mono);vertical-align:bottom}
 .heat td{height:46px;border-radius:4px;background:color-mix(in srgb,var(--lead) var(--heat,0%),var(--panel))}.heat button{width:100%;height:100%}.heat b{font-size:14px}.heat small{display:block;font-size:11px;white-space:normal;overflow-wrap:normal}.heat th[scope=col]{min-width:84px}.heat th[rowspan]{width:1%}.heat .verdict{background:var(--bg);border-radius:3px;font-weight:600}.heat td:has(.on){outline:2px solid var(--ink)}
 table.figures{table-layout:auto}.figures :is(th,td){text-align:left;padding:4px 16px 4px 0;white-space:nowrap;font-variant-numeric:tabular-nums}.figures button{text-decoration:underline dotted}
-.run{position:sticky;bottom:0;padding:8px 16px;border-top:1px solid var(--edge);background:var(--bg)}
+html:has(.run:not([hidden])){scroll-padding-bottom:150px}.run{position:sticky;bottom:0;padding:8px 16px;border-top:1px solid var(--edge);background:var(--bg)}
 
 @media(min-width:1101px){.aligned .cells{display:grid;grid-template-columns:repeat(20,minmax(0,1fr))}.aligned .cells .cell{min-height:26px;min-width:0;padding:0}.aligned small{display:none}}
 @media(max-width:1100px){.grid thead{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}.wrap{flex-wrap:wrap}.group{grid-template-columns:minmax(0,1fr)}.group>.faults{border:0}}
@@ -101,8 +102,10 @@ ${styleAsCards(".incidents.cards")}
 main{padding:16px}h1{font-size:21px}h3{font-size:15px}.lede{font-size:14px}.plan svg{display:none}
 main .btn,main .btn.main,.field{height:40px;min-width:40px}.set,.main,.field,.wrap>.cmd,.note .cause{flex:1 0 100%}.btn.main{width:100%}
 .set>.btn{flex:auto;padding:0 4px;gap:4px}.set:has(>:nth-child(5))>.btn{flex-direction:column;gap:0;padding:0 2px;font-size:11.5px;line-height:1.2}
-.grid tr{grid-template-columns:auto 1fr;padding:8px 12px;gap:6px 12px}.grid td:nth-child(2){grid-area:2/1/3/3}.cells .cell{min-height:42px;min-width:42px}
+.grid tr{grid-template-columns:fit-content(60%) minmax(0,1fr);padding:8px 12px;gap:6px 12px}.grid td:nth-child(2){grid-area:2/1/3/3}.cells .cell{min-height:42px;min-width:42px}
 .aligned .cells{display:grid;grid-template-columns:repeat(auto-fill,minmax(42px,1fr))}
-summary>b{width:70px}table{width:calc(100% - 32px);margin-left:16px}}
+summary>b{width:76px}table{width:calc(100% - 32px);margin-left:16px}}
+@media(max-width:560px){.figures,.figures tbody{display:block}.figures thead{display:none}.figures tr{display:flex;flex-wrap:wrap;gap:0 10px;padding:6px 0;border-top:1px solid var(--line)}.figures td{padding:0;border:0;white-space:normal}
+.figures td:is(:first-child,.value){font-weight:600}.figures tr:before{content:"";order:1;width:100%}.figures td:is([data-label],:last-child){order:2}.figures td[data-label]:before{content:attr(data-label) " ";color:var(--ink3)}}
 @media print{button.sq,.set,.field{display:none}.card{break-inside:avoid}*{print-color-adjust:exact}}
 @media(forced-colors:active){.cell{border:1px solid}}`;

@@ -84,6 +84,8 @@ function showRun(point: HTMLElement): void {
   point.classList.add("on");
   const { label = "", run: command = "" } = point.dataset;
   fillCommand(one(".run", point.closest(".compare") as HTMLElement) as HTMLElement, { label, command });
+  // The bar of the command may have come to lie over it.
+  point.scrollIntoView({ block: "nearest" });
 }
 
 function fillCommand(box: HTMLElement, { label, command }: { readonly label: string; readonly command: string }): void {
@@ -116,21 +118,47 @@ function click(target: Element): void {
   else chooseVerdict(button);
 }
 
-/** A row of seeds is one stop of the Tab key. */
+/** In a plot, left and right go from median to median, and up and down through the runs of one column by their height. */
+function findInPlot(point: HTMLElement, key: string): HTMLElement | undefined {
+  const column = point.closest("[data-column]") as HTMLElement;
+  const columns = all("[data-column]", column.closest(".plot") as Element);
+  const heightOf = (run: HTMLElement): number => {
+    const { top, bottom } = run.getBoundingClientRect();
+    return top + bottom;
+  };
+  const runs = all("[data-run]", column).sort((a, b) => heightOf(a) - heightOf(b));
+  if (key === "ArrowUp" || key === "ArrowDown")
+    return runs[runs.indexOf(point) + (key === "ArrowUp" ? -1 : 1)] ?? point;
+  const next = findInRow(columns, column, key);
+  return next && (one(".median", next) ?? undefined);
+}
+
+function findInRow(cells: readonly HTMLElement[], cell: HTMLElement, key: string): HTMLElement | undefined {
+  const at = cells.indexOf(cell);
+  const places: Readonly<Record<string, number>> = {
+    ArrowLeft: at - 1,
+    ArrowRight: at + 1,
+    Home: 0,
+    End: cells.length - 1,
+  };
+  return cells[places[key] ?? -1];
+}
+
+/** A row of seeds is one stop of the Tab key, and so is a plot. */
 function listenToArrows(row: HTMLElement): void {
-  const cells = all("a, button", row);
+  const isPlot = row.matches("svg");
+  const cells = all("a, button, [data-run]", row);
   const select = (chosen: unknown): void => cells.forEach((cell) => (cell.tabIndex = cell === chosen ? 0 : -1));
-  select(cells[0]);
-  row.addEventListener("focusin", ({ target }) => select(target));
+  select(one(".median", row) ?? cells[0]);
+  // Chromium makes an SVG element with a listener for the focus a stop of the Tab key.
+  row.parentElement?.addEventListener("focusin", ({ target }) => {
+    if (!cells.includes(target as HTMLElement)) return;
+    select(target);
+    if (isPlot) showRun(target as HTMLElement);
+  });
   row.addEventListener("keydown", (event) => {
-    const at = cells.indexOf(event.target as HTMLElement);
-    const places: Readonly<Record<string, number>> = {
-      ArrowLeft: at - 1,
-      ArrowRight: at + 1,
-      Home: 0,
-      End: cells.length - 1,
-    };
-    const next = cells[places[event.key] ?? -1];
+    const cell = event.target as HTMLElement;
+    const next = isPlot ? findInPlot(cell, event.key) : findInRow(cells, cell, event.key);
     if (next === undefined || event.altKey || event.metaKey) return;
     event.preventDefault();
     next.focus();

@@ -58,6 +58,14 @@ describe("a matrix of two election timeouts", () => {
       const { stdout } = await run(`${command} --reporter verbose --verify --no-report`);
       expect(stdout).toMatch(new RegExp(`failover +${time}`));
       expect(stdout).toContain("the same in a second process");
+
+      // On a phone, the arrow keys lead to a median of the same variant, and the text keeps its size.
+      await page.setViewportSize({ width: 390, height: 844 });
+      await page.locator(".plot:visible [tabindex='0']").first().focus();
+      await page.keyboard.press("End");
+      expect(await page.locator(".run b").innerText()).toMatch(/^Median, seed/);
+      expect(await page.locator(".run code").innerText()).toContain("--variant electionTimeout=1s");
+      expect((await page.locator(".tick:visible").first().boundingBox())!.height).toBeGreaterThan(11);
     } finally {
       await browser.close();
     }
