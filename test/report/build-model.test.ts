@@ -2,6 +2,7 @@ import { readAccount } from "../../src/results/account.ts";
 import { describe, expect, it } from "vitest";
 import { PointFold } from "../../src/report/model/fold-points.ts";
 import { encodeModel } from "../../src/report/packed/data-block.ts";
+import { describeCallEnd } from "../../src/report/viewer/event-text.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import type { ReportModel } from "../../src/report/model/model.ts";
 import { stateTable } from "../../src/report/model/state-table.ts";
@@ -207,6 +208,15 @@ describe("clients", () => {
       record: [0],
     });
     expect(open.operationWords).toEqual(["x=1"]);
+  });
+
+  it("keep the status of an answer that leaves the effect open", () => {
+    const model = modelOf(["a"], 100, (writer) => {
+      for (const value of [{ status: 503 }, { error: "timeout" }])
+        writer.complete("c", writer.invoke("c", "write", "x", { value: 1 }), "info", value);
+    });
+    const { operations } = model.clients[0]!;
+    expect([0, 1].map((place) => describeCallEnd(operations, place))).toEqual(["answered 503", "no answer"]);
   });
 
   it("add up to the acknowledged writes of each second", () => {
