@@ -1,8 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { explainRun } from "../../src/examine/explain-run.ts";
+import { writeRun } from "../../src/report/write-run.ts";
 import { runFile } from "../packs/http/stack.ts";
 import { formatAccount } from "./screen.ts";
 
@@ -11,9 +12,9 @@ async function explain(yaml: string, program: string) {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "a.mjs"), program);
   writeFileSync(join(folder, "case.yaml"), yaml);
-  const { result } = await explainRun(await runFile(join(folder, "case.yaml")));
+  const { result, trace } = await explainRun(await runFile(join(folder, "case.yaml")));
   const text = result.outcome === "violated" ? formatAccount(result) : "";
-  return { result, text, lines: result.account?.code.map(({ line }) => line) };
+  return { result, trace, folder, text, lines: result.account?.code.map(({ line }) => line) };
 }
 
 const STORE = `import { createServer } from "node:http";
@@ -119,6 +120,22 @@ setInterval(() => { try { check(); } catch {} }, 330);`;
     expect(text).toMatch(/n1 sets accessToken to ‹\d+› in renew\(\)/);
     expect(text).not.toContain("14133");
     expect(lines![0]).toBe(5);
+  });
+
+  it("leaves a secret of the scenario out of every file, also where the source spells it", async () => {
+    const spelled = program.replace(
+      "state.length > 2",
+      'state.length > 2 && process.env.DB_PASSWORD === "mauve-otter"',
+    );
+    const yaml = "nodes: [{ run: a.mjs, env: { DB_PASSWORD: mauve-otter } }]\nduration: 1s";
+    const { result, trace, folder } = await explain(yaml, spelled);
+    const { directory } = await writeRun(folder, result, trace);
+    const { facts } = JSON.parse(readFileSync(join(directory, "origins.json"), "utf8")) as { facts: object };
+    const { account } = JSON.parse(readFileSync(join(directory, "result.json"), "utf8")) as { account: object };
+    for (const stored of [facts, account].map((part) => JSON.stringify(part))) {
+      expect(stored).toContain("after state.length > 2");
+      expect(stored).not.toContain("mauve-otter");
+    }
   });
 
   it("keeps its facts if Node.js quotes its source", async () => {

@@ -5,7 +5,7 @@ import type { Origins } from "../../trace/origins.ts";
 import type { Message, Plain } from "../../data/plain.ts";
 import { replaceJsonSecrets } from "../../text/secrets/fields.ts";
 import { maskSource } from "../../text/secrets/masks.ts";
-import type { Secrets } from "../../text/secrets/secrets.ts";
+import { maskTexts, type Secrets } from "../../text/secrets/secrets.ts";
 import { Trace } from "../../trace/trace.ts";
 import { isSegment } from "./record-secrets.ts";
 
@@ -122,6 +122,7 @@ export function maskOrigins(origins: Origins, secrets: Secrets): Origins {
       unsent: origins.unsent.map((call) => ({ ...call, kind: secrets.maskValues(call.kind) })),
     }),
     ...(origins.variables && { variables: maskVariables(origins.variables, secrets) }),
+    ...(origins.facts && { facts: maskTexts(origins.facts, secrets.maskValues) }),
     faults: origins.faults.map((one) => ({
       ...one,
       text: secrets.maskValues(one.text),

@@ -101,6 +101,9 @@ export class StepProber {
 
   #visitValue(node: AnyNode, parent: AnyNode): void {
     const [target] = listWritten(node);
+    // The next line must not continue a probe.
+    if (node.type === "ExpressionStatement" && this.#file.text[node.end - 1] !== ";")
+      this.#file.insertions.add(node.end, Order.statement, ";");
     if (node.type === "Identifier") this.#visitIdentifier(node, parent);
     else if (node.type === "CatchClause") this.#visitCatch(node);
     else if (node.type === "CallExpression") this.#visitCall(node, parent, target);
