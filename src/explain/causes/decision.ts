@@ -121,7 +121,7 @@ function endsWithFault({ rhythm, set, time }: Step, starts: readonly Micros[]): 
 function tellOldWrite(reader: StepReader, read: Step): CodeFact {
   const { set = read, rhythm, rival = read } = read;
   const words = isOverdue(read)
-    ? `sets ${set.place.name}{} for the last time before it reads it. Until the fault it did so at least every ${formatLength(rhythm?.longestGap ?? 0)}`
+    ? `${set.value === undefined ? "changes" : "sets"} ${set.place.name}{} for the last time before it reads it. Until the fault it did so at least every ${formatLength(rhythm?.longestGap ?? 0)}`
     : `sets ${set.place.name} to ${reader.log.show(set) ?? "an object"}{}. ${rival.life.node} sets its own to ${reader.log.show(rival) ?? "an object"} at ${formatSeconds(rival.time)}`;
   return reader.tell(set, words);
 }

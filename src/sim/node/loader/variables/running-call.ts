@@ -137,7 +137,7 @@ export class RunningCall implements Call {
               before: earlier.has(key) ? { value: earlier.get(key) } : undefined,
             });
         });
-    } else {
+    } else if (!isIdle(site.method, result, values)) {
       const removed = REMOVERS.test(site.method ?? "") ? result : before?.value;
       this.#sink.onWrite({ site, call: this, owner: object, key: ANY_KEY, before: removed, value: values, growth: 0 });
     }
@@ -198,6 +198,12 @@ export class RunningCall implements Call {
   #site(index: number): StepSite {
     return this.#sites[index] as StepSite;
   }
+}
+
+/** True for a call that has taken nothing out of an array, and put nothing in. */
+function isIdle(method: string | undefined, result: unknown, values: readonly unknown[]): boolean {
+  if (method === "splice") return values.length <= 2 && (result as readonly unknown[]).length === 0;
+  return (method === "pop" || method === "shift") && result === undefined;
 }
 
 /** @returns `undefined` for an object that is too large. */
