@@ -42,36 +42,95 @@ export function hasUnreadPart(text: string, shape: unknown): boolean {
 }
 
 /** @returns `undefined` if the data has more than {@link HASHED_ENTRIES_MAX} entries. */
-export function encodeData(data: object, readInstance = readOwnFields): EncodedData | undefined {
-  const open: object[] = [];
-  let count = 0;
+export function encodeData(data: object): EncodedData | undefined {
+  return new DataEncoder().encode(data);
+}
 
-  const encode = (value: unknown): EncodedData => {
+/** One entry of a container, as it was last seen. */
+interface Part extends EncodedData {
+  readonly key: unknown;
+  /** A primitive value, or the encoding of an object. */
+  readonly source: unknown;
+  /** By which it is sorted. */
+  readonly name: string;
+}
+
+/** Encodes the same data again and again. It only compares what has not changed, and then returns the same object as before. */
+export class DataEncoder {
+  readonly #readInstance: InstanceReader;
+  readonly #known = new WeakMap<object, { readonly parts: readonly Part[]; readonly encoded: EncodedData }>();
+  readonly #hashes = new WeakMap<EncodedData, EncodedData>();
+  readonly #open: object[] = [];
+  #count = 0;
+
+  constructor(readInstance = readOwnFields) {
+    this.#readInstance = readInstance;
+  }
+
+  /** @returns `undefined` if the data has more than {@link HASHED_ENTRIES_MAX} entries. */
+  encode(data: object): EncodedData | undefined {
+    this.#count = 0;
+    const encoded = this.#encode(data);
+    const count = this.#count;
+    if (count <= DATA_ENTRIES_MAX) return encoded;
+    if (count > HASHED_ENTRIES_MAX) return undefined;
+    return this.#hashes.getOrInsertComputed(encoded, () => {
+      const text = JSON.stringify(`${count} entries, hash ${hash("sha256", encoded.text).slice(0, 16)}`);
+      return encoded.text.includes(CLOSED.text)
+        ? { text: `[${text},${CLOSED.text}]`, shape: "a" }
+        : { text, shape: "" };
+    });
+  }
+
+  #encode(value: unknown): EncodedData {
     if (!isObject(value)) return { text: formatPrimitive(value), shape: "" };
-    if (types.isDate(value)) return encode(Reflect.apply(readTime, value, []));
-    if (types.isUint8Array(value)) return encode(Buffer.copyBytesFrom(value).toString("hex"));
-    if (types.isTypedArray(value))
-      return encode(Array.from(Reflect.apply(readElements, value, []) as Iterable<unknown>));
     const kind = findKind(value);
-    if (kind === "closed" || open.length >= DEPTH_MAX || open.includes(value)) return CLOSED;
-    const entries: [key: unknown, value: EncodedData][] = [];
-    const add: EntryListener = (key, part) => {
-      if (++count <= HASHED_ENTRIES_MAX) entries.push([key, encode(kind === "set" ? key : part)]);
-    };
-    open.push(value);
-    if (kind !== "instance") forEachEntry(value, kind, add);
-    const isRead = kind !== "instance" || readInstance(value, add);
-    open.pop();
-    if (!isRead) return CLOSED;
-    const nameKey = (key: unknown): string => (typeof key === "string" ? key : encode(key).text);
-    return join(kind, entries, nameKey);
-  };
+    if (kind === "instance" || kind === "closed") {
+      if (types.isDate(value)) return this.#encode(Reflect.apply(readTime, value, []));
+      if (types.isUint8Array(value)) return this.#encode(Buffer.copyBytesFrom(value).toString("hex"));
+      if (types.isTypedArray(value))
+        return this.#encode(Array.from(Reflect.apply(readElements, value, []) as Iterable<unknown>));
+    }
+    const isClosed = kind === "closed" || this.#open.length >= DEPTH_MAX || this.#open.includes(value);
+    return isClosed ? CLOSED : this.#encodeContainer(value, kind);
+  }
 
-  const encoded = encode(data);
-  if (count <= DATA_ENTRIES_MAX) return encoded;
-  if (count > HASHED_ENTRIES_MAX) return undefined;
-  const text = JSON.stringify(`${count} entries, hash ${hash("sha256", encoded.text).slice(0, 16)}`);
-  return encoded.text.includes(CLOSED.text) ? { text: `[${text},${CLOSED.text}]`, shape: "a" } : { text, shape: "" };
+  #encodeContainer(container: object, kind: ObjectKind): EncodedData {
+    const known = this.#known.get(container);
+    const before = known?.parts ?? [];
+    /** Set from the first difference on. */
+    let parts: Part[] | undefined;
+    let index = 0;
+    const add: EntryListener = (key, entry) => {
+      if (++this.#count > HASHED_ENTRIES_MAX) return;
+      const value = kind === "set" ? key : entry;
+      const source = isObject(value) ? this.#encode(value) : value;
+      const old = before[index];
+      // An object as a key may have changed inside.
+      const isSameKey = old !== undefined && old.key === key && (kind === "set" || !isObject(key));
+      const isSame = isSameKey && old.source === source;
+      if (!isSame) parts ??= before.slice(0, index);
+      parts?.push(isSame ? old : this.#createPart(kind, key, source));
+      index++;
+    };
+    this.#open.push(container);
+    if (kind !== "instance") forEachEntry(container, kind, add);
+    const isRead = kind !== "instance" || this.#readInstance(container, add);
+    this.#open.pop();
+    if (!isRead) return CLOSED;
+    if (known !== undefined && parts === undefined && index === before.length) return known.encoded;
+    parts ??= before.slice(0, index);
+    const encoded = join(kind, parts);
+    this.#known.set(container, { parts, encoded });
+    return encoded;
+  }
+
+  #createPart(kind: ObjectKind, key: unknown, source: unknown): Part {
+    const { text, shape } = isObject(source) ? (source as EncodedData) : this.#encode(source);
+    if (kind === "array" || kind === "set") return { key, source, name: text, text, shape };
+    const name = typeof key === "string" ? key : this.#encode(key).text;
+    return { key, source, name, text: `${JSON.stringify(name)}:${text}`, shape };
+  }
 }
 
 function formatPrimitive(value: unknown): string {
@@ -79,20 +138,12 @@ function formatPrimitive(value: unknown): string {
   return ["string", "number", "boolean"].includes(typeof value) ? JSON.stringify(value) : "null";
 }
 
-function join(
-  kind: ObjectKind,
-  entries: readonly (readonly [unknown, EncodedData])[],
-  nameKey: (key: unknown) => string,
-): EncodedData {
-  const isList = kind === "array" || kind === "set";
-  const parts = entries.map(([key, { text, shape }]) => {
-    const name = isList ? text : nameKey(key);
-    return { name, shape, text: isList ? text : `${JSON.stringify(name)}:${text}` };
-  });
-  if (kind !== "array") parts.sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
-  const ofMap = entries.length > 0 && entries.every(([key]) => typeof key === "number") ? "n" : "m";
+function join(kind: ObjectKind, given: readonly Part[]): EncodedData {
+  const parts = kind === "array" ? given : given.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
+  const ofMap = parts.length > 0 && parts.every(({ key }) => typeof key === "number") ? "n" : "m";
   const letter = { array: "a", set: "s", map: ofMap, plain: "o", instance: "o", closed: "" }[kind];
   const text = parts.map((part) => part.text).join();
+  const isList = kind === "array" || kind === "set";
   return { text: isList ? `[${text}]` : `{${text}}`, shape: letter + parts.map(({ shape }) => shape).join("") };
 }
 

@@ -60,8 +60,17 @@ export function learnVariableSecrets(trace: Trace, scenario: unknown, nodes: Ite
 
 /** The entry in the name of a state, and all keys and values of its data. */
 function listParts({ key, value, fields }: StateRecord): (string | number)[] {
-  const flatten = (data: unknown): unknown[] =>
-    isObject(data) ? Object.entries(data).flat().flatMap(flatten) : [data];
-  const parts = [...key.split(">").slice(1), ...flatten(fields[SHAPE_FIELD] === undefined ? value : JSON.parse(value))];
-  return parts.map(String).map((text) => (String(Number(text)) === text ? Number(text) : text));
+  const parts: (string | number)[] = [];
+  const add = (data: unknown): void => {
+    if (!isObject(data))
+      parts.push(typeof data === "number" || String(Number(data)) === data ? Number(data) : String(data));
+    else
+      for (const name in data) {
+        add(name);
+        add((data as Record<string, unknown>)[name]);
+      }
+  };
+  for (const entry of key.split(">").slice(1)) add(entry);
+  add(fields[SHAPE_FIELD] === undefined ? value : JSON.parse(value));
+  return parts;
 }

@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import type { Fields } from "../../data/plain.ts";
 import type { Micros, PointRecord, RecordId, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -5,6 +6,7 @@ import type { Band, ProcessSpan, StateTrack, StepLine } from "./model.ts";
 import { createDescriber, splitKey, type ComponentLooks, type Describe, type StateLook } from "./state-looks.ts";
 import { shorten } from "../../text/words.ts";
 
+const VALUE_LENGTH_MAX = 1_000;
 /** A state of a program's own with more values than this at one node is a counter. */
 const VALUES_MAX = 24;
 
@@ -86,7 +88,7 @@ export class NodeStates {
       bands.push({
         from: change.time,
         to,
-        value: change.value,
+        value: shortenValue(change.value),
         ...open.look,
         words: shorten(open.look.words, 60),
         record: change.record,
@@ -133,6 +135,13 @@ export class NodeStates {
     });
     return spans;
   }
+}
+
+/** A page would otherwise have a large collection once for each of its changes. Equal values stay equal. */
+function shortenValue(value: string): string {
+  return value.length <= VALUE_LENGTH_MAX
+    ? value
+    : `${shorten(value, VALUE_LENGTH_MAX)} ${hash("sha256", value).slice(0, 8)}`;
 }
 
 function push(line: { at: Micros[]; value: number[] }, at: Micros, value: number): void {

@@ -1,6 +1,6 @@
 // Turns the entries of `observe` with `variable` or `expression` into states.
 import { findKind, forEachEntry, isObject } from "../../../../data/read-safely.ts";
-import { encodeData, NO_VALUE, SHAPE_FIELD, UNREAD } from "../../../../data/state-data.ts";
+import { DataEncoder, NO_VALUE, SHAPE_FIELD, UNREAD, type EncodedData } from "../../../../data/state-data.ts";
 import type { MachineService, ServiceDefinition } from "../../../../ports/machine.ts";
 import type { ProcessTimer } from "../../../../ports/scheduler.ts";
 import type { Timers } from "../../../../ports/timers.ts";
@@ -24,8 +24,8 @@ interface Entry {
   /** As in `observe`: `leads`, or `job>{id}` for each entry of a collection. */
   readonly name: string;
   readonly read: () => Evaluation;
-  /** Its states, with their last values unless those are data. */
-  values: Map<string, unknown> | undefined;
+  /** Its states, with their last texts. */
+  values: Map<string, EncodedData> | undefined;
 }
 
 export class NamedStates {
@@ -34,12 +34,14 @@ export class NamedStates {
   readonly #process: NodeProcess;
   readonly #roots: Roots;
   readonly #entries: readonly Entry[];
+  readonly #encoder: DataEncoder;
   #isLoading = true;
   #timer: ProcessTimer | undefined;
 
   constructor(process: NodeProcess, roots: Roots, named: readonly (readonly [string, NamedVariable])[]) {
     this.#process = process;
     this.#roots = roots;
+    this.#encoder = new DataEncoder(roots.readInstance);
     this.#entries = named.map(([name, source]) => ({ name, read: this.#createReader(source), values: undefined }));
     process.onEnd.push(() => this.#timer?.cancel());
   }
@@ -61,13 +63,14 @@ export class NamedStates {
         this.missing.set(entry.name, found.path);
         continue;
       }
-      const before = entry.values ?? new Map<string, unknown>();
-      entry.values = this.#listStates(entry.name, found.type === "value" ? found.value : undefined);
+      const before = entry.values ?? new Map<string, EncodedData>();
+      const values = this.#listStates(entry.name, found.type === "value" ? found.value : undefined);
+      entry.values = values;
       this.missing.delete(entry.name);
-      const gone = [...before.keys()].filter((key) => entry.values?.has(key) !== true);
-      for (const [key, value] of [...entry.values, ...gone.map((key) => [key, undefined] as const)]) {
-        if (before.has(key) && Object.is(before.get(key), value) && !isObject(value) && !gone.includes(key)) continue;
-        const { text, shape } = this.#format(value);
+      const gone = [...before.keys()].filter((key) => !values.has(key));
+      for (const [key, { text, shape }] of [...values, ...gone.map((key) => [key, this.#format(undefined)] as const)]) {
+        const last = before.get(key);
+        if (last?.text === text && last.shape === shape) continue;
         perform(() => observer.state(key, text, shape === "" ? undefined : { [SHAPE_FIELD]: shape }));
       }
     }
@@ -79,21 +82,21 @@ export class NamedStates {
     this.#timer?.armMicros(Math.round(Math.min(nextMs, WAIT_MS_MAX) * 1_000) + 1);
   }
 
-  #listStates(name: string, value: unknown): Map<string, unknown> {
-    if (!name.includes("{")) return new Map([[name, value]]);
-    const states = new Map<string, unknown>();
+  #listStates(name: string, value: unknown): Map<string, EncodedData> {
+    if (!name.includes("{")) return new Map([[name, this.#format(value)]]);
+    const states = new Map<string, EncodedData>();
     if (isObject(value))
       forEachEntry(value, findKind(value), (key, entry) => {
         if (typeof key === "string" || typeof key === "number")
           states.set(
             name.replace(PLACEHOLDERS, () => `${key}`),
-            entry,
+            this.#format(entry),
           );
       });
     return states;
   }
 
-  #format(value: unknown): { readonly text: string; readonly shape: string } {
+  #format(value: unknown): EncodedData {
     if (!isObject(value)) {
       const isPlain = ["string", "number", "boolean", "bigint"].includes(typeof value);
       return {
@@ -101,7 +104,7 @@ export class NamedStates {
         shape: "",
       };
     }
-    const data = encodeData(value, this.#roots.readInstance) ?? { text: UNREAD.large, shape: "" };
+    const data = this.#encoder.encode(value) ?? { text: UNREAD.large, shape: "" };
     // A socket or a timer only says that the variable is not empty.
     return data.text === '"{…}"' ? { text: UNREAD.closed, shape: "" } : data;
   }
