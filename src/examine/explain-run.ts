@@ -173,7 +173,12 @@ async function explainAsCluster(
   const suspects = ranked.slice(-TRIALS_MAX).map(({ id }) => id);
   if (suspects.length * trace.count > TRIAL_RECORDS_MAX) return first;
   const trials = await tryWithout(suspects, result, related);
-  return trials === undefined ? first : explainCluster(run, result.explanation, trials);
+  const tried = trials === undefined ? first : explainCluster(run, result.explanation, trials);
+  if (tried?.context?.[0] === undefined || tried.steps.some(({ marks }) => marks.some(({ type }) => type === "fault")))
+    return tried;
+  // Each of several faults may be enough by itself, or the failure may need none.
+  const necessity = await failsWithout(related.failed, "all", { signal: related.signal, cache: related.cache });
+  return necessity === "unknown" ? tried : { ...tried, failsWithoutFaults: necessity === "fails too" };
 }
 
 async function addStatus(result: RunResult, signal: AbortSignal | undefined): Promise<RunResult> {

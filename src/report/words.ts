@@ -117,6 +117,7 @@ export function describeOmitted({
   steps,
   context = [],
   trials = [],
+  failsWithoutFaults,
 }: LaneFigure): string | undefined {
   const hasFault = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const parts = [faults > 0 && plural(faults, "more fault"), nodes > 0 && plural(nodes, "more node")];
@@ -124,6 +125,8 @@ export function describeOmitted({
   const remarks = [
     !hasFault && context.length === 0 && "No fault is involved.",
     !hasFault && context.length > 0 && "No fault is shown to be a cause: no record links one to the violation.",
+    failsWithoutFaults === true && "A run without any fault fails too.",
+    failsWithoutFaults === false && "A run without any fault has no such failure, so each of several may be enough.",
     ...describeTrials(trials),
     named.length > 0 && `The timeline has ${named.join(" and ")}.`,
   ];

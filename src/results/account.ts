@@ -43,8 +43,20 @@ function readExhibits(
   { clusterExplanation, explanation }: RunResult,
 ): Exhibits {
   if (figure === "lanes" && clusterExplanation !== undefined) {
-    const { lanes, omitted, trials = [], chart, stack = [], printed } = clusterExplanation;
-    return { lanes: { steps, context, lanes, omitted, trials, ...(chart && { chart }) }, stack, printed };
+    const { lanes, omitted, trials = [], failsWithoutFaults, chart, stack = [], printed } = clusterExplanation;
+    return {
+      lanes: {
+        steps,
+        context,
+        lanes,
+        omitted,
+        trials,
+        ...(chart && { chart }),
+        ...(failsWithoutFaults !== undefined && { failsWithoutFaults }),
+      },
+      stack,
+      printed,
+    };
   }
   return { ...(figure === "requests" && explanation && { requests: explanation }), stack: [], printed: [] };
 }

@@ -144,6 +144,8 @@ export interface ClusterExplanation {
   readonly context?: readonly ContextLine[];
   /** The faults without which the failure vanished: the start of each, the number of those runs, and whether they rule out chance. */
   readonly trials?: readonly { readonly time: Micros; readonly runs: number; readonly isNeeded: boolean }[];
+  /** If no fault is a step: whether a run without any has the same failure. */
+  readonly failsWithoutFaults?: boolean;
   /** Of a process that failed: the frames that it printed, the innermost first. */
   readonly stack?: readonly string[];
   /** Of a stall. */

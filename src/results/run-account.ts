@@ -28,7 +28,10 @@ export interface Contribution {
 export type Figure = "lanes" | "requests" | "none";
 
 /** The steps of an account in a picture, with a lane for each node. */
-export type LaneFigure = Pick<ClusterExplanation, "steps" | "context" | "lanes" | "omitted" | "trials" | "chart">;
+export type LaneFigure = Pick<
+  ClusterExplanation,
+  "steps" | "context" | "lanes" | "omitted" | "trials" | "failsWithoutFaults" | "chart"
+>;
 
 export interface RunAccount {
   /** Name of the rule of the main failure. */

@@ -163,6 +163,25 @@ duration: 1s`,
   });
 });
 
+describe("a failure that needs no single fault", () => {
+  const run = (condition: string) =>
+    explain(
+      `nodes: [{ name: n, count: 2, run: a.mjs }]
+faults: [{ kind: kill, node: n1, at: 1s, for: 100ms }, { kind: kill, node: n1, at: 2s, for: 100ms }]
+duration: 4s`,
+      `import assert from "node:assert";
+import { appendFileSync, readFileSync } from "node:fs";
+appendFileSync("starts", "x");
+const began = Date.UTC(2026, 0, 1);
+setInterval(() => { try { assert(Date.now() - began < 3000 || ${condition}, "all is well"); } catch {} }, 500);`,
+    );
+
+  it("says whether a run without any fault has it too", async () => {
+    expect((await run("false")).text).toContain("A run without any fault fails too.");
+    expect((await run('readFileSync("starts").length === 1')).text).toContain("so each of several may be enough.");
+  });
+});
+
 describe("a stall", () => {
   it("names the link and the function that went quiet", async () => {
     const program = `import { createServer } from "node:http";

@@ -111,12 +111,7 @@ export class Trail {
     }
     const action =
       removal.holds & Holds.shown ? `replaces ${this.#value} by ${shown} in` : `removes ${this.#value} from`;
-    const callers = this.#reader.listCallers(removal).filter(({ place }) => place.file !== removal.place.file);
-    return [
-      this.#reader.tell(removal, `${action} ${removal.place.name}{}`),
-      ...this.#tellReasons(removal),
-      ...callers.slice(0, 1).map((call) => this.#reader.tell(call, `calls ${call.place.name}() for that{}`)),
-    ];
+    return [this.#reader.tell(removal, `${action} ${removal.place.name}{}`), ...this.#tellReasons(removal)];
   }
 
   /** The write that has stored the shown value again, or a second time. */
@@ -137,12 +132,18 @@ export class Trail {
       : [this.#reader.tell(set, `last changes ${this.#subject.key} in ${set.place.name}{}`)];
   }
 
-  /** The conditions of its event that led to a write, in other functions than that of the write. */
+  /** The call that led to a write, and the conditions on its way there. A function that has returned before is not on that way. */
   #tellReasons(write: Step): CodeFact[] {
-    const before = this.#reader.listEvent(write).filter(({ index }) => index < write.index);
-    return this.#listReasons(before).map((test) =>
-      this.#reader.tell(test, `does so because ${this.#reader.describeTest(test)}{}`),
-    );
+    const callers = this.#reader.listCallers(write);
+    const way = new Set([write, ...callers].map(({ call }) => call));
+    const before = this.#reader.listEvent(write).filter(({ index, call }) => index < write.index && way.has(call));
+    const caller = callers.find(({ place }) => place.file !== write.place.file) ?? callers[0];
+    return [
+      ...(caller ? [this.#reader.tell(caller, `calls ${caller.place.name}() for that{}`)] : []),
+      ...this.#listReasons(before).map((test) =>
+        this.#reader.tell(test, `finds on its way there: ${this.#reader.describeTest(test)}{}`),
+      ),
+    ];
   }
 
   /** The last condition that looked at the value or its key, and the last one with an outcome that was new since the fault. */

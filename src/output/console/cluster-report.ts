@@ -24,7 +24,7 @@ export function describeCluster({ survey }: SweptScenario): string[] {
   const replaced =
     failover === undefined
       ? "No other node replaced it while it was cut off."
-      : `Replacing it took ${shortSeconds(failover)}.`;
+      : `After its loss, clients were served again within ${shortSeconds(failover)}.`;
   let leader = evidence === undefined ? NO_LEADER : `${LEADERS[evidence]} ${replaced}`;
   // The middle of a chain has the most messages too.
   if (evidence === "messages" && failover === undefined)
