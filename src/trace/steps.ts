@@ -48,10 +48,22 @@ export interface StepCall {
 }
 
 /** How often something happened before the first fault. */
-export interface Rhythm {
+export interface Rhythm<Event = Step> {
   count: number;
   longestGap: Micros;
-  last: Step;
+  last: Event;
+}
+
+/** The rest before the fault is a gap too, so that a burst at the start is no rhythm. */
+export function addBeat<Event extends { readonly time: Micros }>(
+  rhythm: Rhythm<Event>,
+  event: Event,
+  faultAt: Micros,
+): void {
+  const gap = Math.min(event.time, faultAt) - rhythm.last.time;
+  if (gap > 0 && event.time < faultAt) rhythm.count++;
+  rhythm.longestGap = Math.max(rhythm.longestGap, gap);
+  rhythm.last = event;
 }
 
 export interface Step {

@@ -194,6 +194,9 @@ async function beat() {
 }
 createServer((_, response) => { seenAt = performance.now(); response.end(); }).listen(8000);
 setTimeout(beat, 200);
+function warmUp() { seenAt = performance.now(); }
+for (let i = 0; i < 6; i++) setTimeout(warmUp, 100 + 10 * i);
+setTimeout(warmUp, 2500);
 setInterval(() => { isFresh = performance.now() - seenAt < 1000; }, 100);`;
     const yaml = `nodes: [{ name: n, count: 2, run: a.mjs, env: { PEERS: "{peers}" }, observe: { fresh: { variable: isFresh } } }]
 faults: [{ kind: partition, shape: isolate, node: n1, at: 2s, for: 2s }]
@@ -201,8 +204,9 @@ checks: [{ eventually: { state: { fresh: true }, within: 3s } }]
 duration: 10s`;
     const { text } = await explain(yaml, program);
     expect(text).toMatch(
-      /n\d sends data to n\d for the last time\. Before the fault it did so at least every 2\d\d ms/,
+      /n\d sends data to n\d for the last time before the failure\. Until the fault it did so at least every 2\d\d ms/,
     );
-    expect(text).toMatch(/runs beat\(\) for the last time\..* This time answer === undefined is true\. +\S*a\.mjs:5/);
+    expect(text).not.toContain("warmUp");
+    expect(text).toMatch(/runs beat\(\) for the last time .* This time answer === undefined is true\. +\S*a\.mjs:5/);
   });
 });

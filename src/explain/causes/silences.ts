@@ -1,7 +1,7 @@
 // What went quiet: the functions and the links that were regular before the first fault, and never came back.
 import type { CodeFact } from "../../trace/origins.ts";
 import type { Micros, SentRecord } from "../../trace/record.ts";
-import type { Rhythm } from "../../trace/steps.ts";
+import { addBeat, type Rhythm } from "../../trace/steps.ts";
 import { formatLength } from "../diagnosis.ts";
 import { GAPS_MIN, OVERDUE } from "./decision.ts";
 import type { StepReader } from "./step-reader.ts";
@@ -14,9 +14,11 @@ export function listSilences(reader: StepReader, subject: Subject): CodeFact[] {
   const { until, faultAt, violation } = subject;
   const { rhythms } = reader.log;
   const isQuiet = ({ count, longestGap }: Beat, last: Micros): boolean =>
-    count >= GAPS_MIN && until - Math.max(last, faultAt) > OVERDUE * longestGap;
+    count >= GAPS_MIN &&
+    faultAt - last <= OVERDUE * longestGap &&
+    until - Math.max(last, faultAt) > OVERDUE * longestGap;
   const describe = ({ longestGap }: Beat): string =>
-    `for the last time. Before the fault it did so at least every ${formatLength(longestGap)}`;
+    `for the last time before the failure. Until the fault it did so at least every ${formatLength(longestGap)}`;
   const lives = new Map(rhythms.map(({ last: { life } }) => [life.node, life]));
   // If another node has taken a function over, it has not gone quiet.
   const alive = new Set(
@@ -50,8 +52,8 @@ export function listSilences(reader: StepReader, subject: Subject): CodeFact[] {
 }
 
 /** The messages with data between two members. The records have them also if a package sends them. */
-function listLinks({ trace, members, faultAt, until }: Subject): (Beat & { last: SentRecord })[] {
-  const links = new Map<string, { count: number; longestGap: Micros; last: SentRecord }>();
+function listLinks({ trace, members, faultAt, until }: Subject): Rhythm<SentRecord>[] {
+  const links = new Map<string, Rhythm<SentRecord>>();
   for (const record of trace) {
     if (record.time > until) break;
     if (record.kind !== "sent" || !members.has(record.node) || !members.has(record.to)) continue;
@@ -61,11 +63,7 @@ function listLinks({ trace, members, faultAt, until }: Subject): (Beat & { last:
       longestGap: 0,
       last: record,
     }));
-    if (record.time < faultAt && record.time > link.last.time) {
-      link.count++;
-      link.longestGap = Math.max(link.longestGap, record.time - link.last.time);
-    }
-    link.last = record;
+    addBeat(link, record, faultAt);
   }
   return [...links.values()];
 }

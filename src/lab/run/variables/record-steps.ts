@@ -16,6 +16,7 @@ import type { SimWorld } from "../../../sim/world.ts";
 import { maskSource } from "../../../text/secrets/masks.ts";
 import type { Micros } from "../../../trace/record.ts";
 import {
+  addBeat,
   Holds,
   type Inquiry,
   type Life,
@@ -235,12 +236,8 @@ export class StepRecorder {
 
   #beat<Key>(rhythms: Map<Key, Rhythm>, key: Key, step: Step): void {
     const rhythm = rhythms.getOrInsertComputed(key, () => ({ count: 0, longestGap: 0, last: step }));
-    const { time } = rhythm.last;
-    if (step.time < this.#inquiry.faultAt && time > step.life.startedAt + START_UP && step.time > time) {
-      rhythm.count++;
-      rhythm.longestGap = Math.max(rhythm.longestGap, step.time - time);
-    }
-    rhythm.last = step;
+    if (rhythm.last.time > step.life.startedAt + START_UP) addBeat(rhythm, step, this.#inquiry.faultAt);
+    else rhythm.last = step;
   }
 
   /** @returns true if the site has had few outcomes before the first fault, and never this one. */
