@@ -32,6 +32,8 @@ export class RowRun {
   needed: number;
   /** How far the job that is now running has come. */
   progress: JobProgress | undefined;
+  /** See {@link JobProgress.failed}. */
+  #failed: PlayedTiming | undefined;
   #settings: RowSettings;
   /** The timings of its sample; empty if it runs all timings. */
   #sampled: readonly number[];
@@ -88,7 +90,8 @@ export class RowRun {
   async runNext(): Promise<boolean> {
     const { survey, accepted, isUpdate } = this.#settings;
     const startedAtMs = performance.now();
-    const played = await this.#doJob("timing", {
+    this.#failed = undefined;
+    const answer = await this.#doJob("timing", {
       row: this.planned,
       timing: this.#sampled[this.played.length] ?? this.played.length + 1,
       survey,
@@ -102,13 +105,14 @@ export class RowRun {
         key === undefined ? [] : { key, failures },
       ),
     });
+    const played = answer ?? this.#failed;
     if (played === undefined) return false;
     this.firstResult ??= played.result;
     this.played.push(played);
     this.wallTimesMs.push(performance.now() - startedAtMs);
     if (this.#sampled.length > 0) this.#reviewSample();
     if (this.#sampled.length === 0) this.needed = countNeededTimings(this.planned, this.outcomes, this.#settings);
-    return true;
+    return answer !== undefined;
   }
 
   /** A row that its sample does not clear goes on from timing 2, and so gets the same result as without `--quick`. */
@@ -150,7 +154,10 @@ export class RowRun {
 
   readonly #doJob: DoJob = (type, job) =>
     this.#settings
-      .doJob(type, job, (progress) => (this.progress = progress))
+      .doJob(type, job, (progress) => {
+        this.progress = progress;
+        this.#failed = progress.failed;
+      })
       .finally(() => (this.progress = undefined));
 }
 

@@ -72,7 +72,14 @@ export interface PlayedTiming {
 }
 
 /** The simulation that a job is making. */
-export type JobProgress = Simulation;
+export interface JobProgress extends Simulation {
+  /** Present once a timing has failed for certain. It stands if the job is interrupted, but its ids lack their calls and lines. */
+  readonly failed?: PlayedTiming | undefined;
+}
+
+interface TimingWatch extends JobWatch {
+  readonly onFailed: (failed: PlayedTiming) => void;
+}
 
 const SUITE_JOBS = {
   plan: planSuite,
@@ -100,9 +107,11 @@ export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal, shr
   return async (type, job, onProgress) => {
     const counter = process.env[COVERAGE_VARIABLE] === "on" ? await import("./coverage/count.ts") : undefined;
     await counter?.startCounting();
-    const unwatch = watchSimulations({ ...(onProgress && { onProgress }) });
+    let failed: PlayedTiming | undefined;
+    const onFailed = (played: PlayedTiming): void => void (failed ??= played);
+    const unwatch = watchSimulations({ onProgress: (simulation) => onProgress?.({ ...simulation, failed }) });
     try {
-      const answer = await SUITE_JOBS[type](loaded, job as never, { signal, shrinkStorm });
+      const answer = await SUITE_JOBS[type](loaded, job as never, { signal, shrinkStorm, onFailed });
       if (signal.aborted) return undefined;
       const hasCoverage = counter !== undefined && (type === "timing" || type === "plan");
       return (hasCoverage ? { ...(answer as object), coverage: await counter.takeCoverage() } : answer) as never;
@@ -136,8 +145,7 @@ async function makeSharedRuns(
   return exportSharedRuns(loaded.scenario.catalog);
 }
 
-async function runTiming(loaded: LoadedScenario, job: TimingJob, { signal }: JobWatch): Promise<PlayedTiming> {
-  const watch = { signal };
+async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: TimingWatch): Promise<PlayedTiming> {
   if (job.sharedRuns !== undefined) importSharedRuns(loaded.scenario.catalog, job.sharedRuns);
   if (job.row.control !== undefined) return runControl(loaded, job, watch);
   const parts = await playParts(
@@ -166,7 +174,7 @@ async function runControl(loaded: LoadedScenario, job: TimingJob, { signal }: Jo
 async function runPart(
   loaded: LoadedScenario,
   job: TimingJob & Pick<Incident, "finishedSites">,
-  watch: JobWatch,
+  watch: TimingWatch,
 ): Promise<PlayedTiming> {
   const { row, timing, survey, known, confirmed, confirmedCounts, identified = [] } = job;
   const { signal } = watch;
@@ -192,7 +200,7 @@ async function runPart(
     strict: timing === 1,
     confirmedRules: confirmed.map(({ rule }) => rule),
     confirmedCounts,
-    ...watch,
+    signal,
   };
   const run = await (subject
     ? playTiming(subject.base, { incident: subject.incident, timing }, options)
@@ -220,24 +228,32 @@ async function runPart(
   if (outcome.verdict !== "failed" || signal.aborted) return finish({});
   if (result.outcome !== "violated") return finish({ exitCode: result.exitCode });
 
+  /** @returns the outcome of a failure that does not need the incident. */
+  const blameOthers = async (): Promise<Partial<TimingOutcome> | undefined> => {
+    if (base !== undefined) return judgeLoad(run.trial, base, signal);
+    if ((await failsWithout({ written, result }, "all", { signal })) !== "fails too") return undefined;
+    const reason = `it fails without faults too, which cannot be accepted: ${outcome.reason ?? ""}`;
+    return { exitCode: result.exitCode, reason };
+  };
+  const identify = (cpuMsMax: number): Promise<IdentifiedFailure[]> =>
+    identifyFailures(run.trial, { written, known, signal, cpuMsMax, isAimed: incident?.ways !== undefined });
+
+  // The first failure of a row needs its proof whatever its ids are. With the proof first, the verdict does not wait for them.
+  const isFirst = confirmed.length === 0;
+  const ofFirst = isFirst ? await blameOthers() : undefined;
+  if (ofFirst !== undefined) return finish(ofFirst);
+  if (isFirst && job.mayLackIds === true && !signal.aborted) watch.onFailed(finish({ failures: await identify(0) }));
+
   const failureKey = nameFailedCalls(result);
-  const cpuMsMax = job.mayLackIds === true ? EXPLANATION_CPU_MS : undefined;
   const failures =
     identified.find(({ key }) => key === failureKey)?.failures ??
-    (await identifyFailures(run.trial, { written, known, signal, cpuMsMax, isAimed: incident?.ways !== undefined }));
+    (await identify(job.mayLackIds === true ? EXPLANATION_CPU_MS : Infinity));
   const failed = { ...finish({ failures }), failureKey };
-  if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
+  if (isFirst || failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
   if (result.verdicts.some(({ violation }) => violation?.facts?.isProvisional === true))
     return runPart(loaded, { ...job, confirmed: [] }, watch);
-  if (base !== undefined) {
-    const ofLoad = await judgeLoad(run.trial, base, signal);
-    return ofLoad === undefined ? failed : finish(ofLoad);
-  }
-  if ((await failsWithout({ written, result }, "all", { signal })) !== "fails too") return failed;
-  return finish({
-    exitCode: result.exitCode,
-    reason: `it fails without faults too, which cannot be accepted: ${outcome.reason ?? ""}`,
-  });
+  const ofLater = await blameOthers();
+  return ofLater === undefined ? failed : finish(ofLater);
 }
 
 /** Runs a timing that another version of the code has written out. */

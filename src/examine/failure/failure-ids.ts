@@ -112,6 +112,7 @@ async function followCode(
   const hasCode = written.scenario.nodes.some(({ run }) => run !== undefined);
   if (!hasCode || result.counts.records > FOLLOWED_RECORDS_MAX) return undefined;
   if (trace?.origins !== undefined) return trace;
+  if (limitMs === 0) return undefined;
   const detail = { keepTrace: true, notesOrigins: true, createOtherRuns: undefined, strict: false };
   const { value, isReached } = await withCpuLimit({ limitMs, signal }, (limited) =>
     startRun(written, { ...detail, purpose: "trace of tasks", seed: result.seed, signal: limited }),
