@@ -87,14 +87,21 @@ export class StepLog {
   }
 
   #findTally(step: Step): Tally {
+    const key = step.site === undefined ? step.kind : `${step.kind}\n${step.site}`;
+    return this.#tallies.get(step.from)?.get(step.to)?.get(key) ?? this.#addTally(step, key);
+  }
+
+  #addTally(step: Step, key: string): Tally {
     const { type, from, to, kind } = step;
+    const site = this.#formatSite(step, (node) => this.#names(node)[1] ?? node);
     const byReceiver = this.#tallies.getOrInsertComputed(from, () => new Map<string, Map<string, Tally>>());
     const byKind = byReceiver.getOrInsertComputed(to, () => new Map<string, Tally>());
-    const key = step.site === undefined ? kind : `${kind}\n${step.site}`;
-    let tally = byKind.get(key);
-    if (tally !== undefined) return tally;
-    const site = this.#formatSite(step, (node) => this.#names(node)[1] ?? node);
-    tally = { site, step: { type, from, to, kind, operation: kind, site: step.site }, count: 0, operations: [] };
+    const tally: Tally = {
+      site,
+      step: { type, from, to, kind, operation: kind, site: step.site },
+      count: 0,
+      operations: [],
+    };
     byKind.set(key, tally);
     this.#all.push(tally);
     return tally;

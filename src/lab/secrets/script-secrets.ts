@@ -12,6 +12,8 @@ const INSERT = /\bINSERT\s+INTO\s+[^\s(]+\s*\(([^)]*)\)\s*VALUES((?:'[^']*'|[^;'
 const SQL_TOKEN = /(?:'[^']*')+|[(),]/g;
 
 export function findScriptSecrets(script: string): string[] {
+  // Most texts of a scenario are single words, and each `matchAll` copies its pattern.
+  if (!/[\s(]/.test(script)) return [];
   const passwords = COMMANDS.flatMap((command) => [...script.matchAll(command)].map((match) => match.at(-1) as string));
   const inserted = [...script.matchAll(INSERT)].flatMap(([, columns = "", rows = ""]) =>
     listInsertedSecrets(columns.split(","), rows),

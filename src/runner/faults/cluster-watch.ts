@@ -26,6 +26,14 @@ const RARE = { count: 4, time: 1_500_000 };
 /** Longer than the usual intervals of heartbeats. */
 const SILENCE: Micros = 2_500_000;
 
+/** The latest message of a member to another one, and the time of its latest to each. */
+interface Sends {
+  site: string;
+  to: string;
+  time: Micros;
+  readonly linkTimes: Map<string, Micros>;
+}
+
 export class ClusterWatch {
   readonly leaders: LeaderWatch;
   readonly log: StepLog;
@@ -41,10 +49,8 @@ export class ClusterWatch {
   /** The end of the latest operation that did not succeed. */
   #failedAt: Micros = -1;
   readonly #run: Steering;
-  readonly #members: ReadonlySet<string>;
   readonly #counts = new Map<string, number>();
-  readonly #linkTimes = new Map<string, Micros>();
-  readonly #lastSends = new Map<string, { readonly site: string; readonly to: string; readonly time: Micros }>();
+  readonly #members: ReadonlyMap<string, Sends>;
   readonly #writes = new Map<RecordId, InvokeRecord>();
   /** For each client that makes operations: true if its latest one is a write. */
   readonly #isWriting = new Map<string, boolean>();
@@ -57,7 +63,9 @@ export class ClusterWatch {
   ) {
     const { trace, kernel } = run.cluster;
     this.#run = run;
-    this.#members = new Set(scenario.nodeList.memberIds);
+    this.#members = new Map(
+      scenario.nodeList.memberIds.map((id) => [id, { site: "", to: "", time: -Infinity, linkTimes: new Map() }]),
+    );
     this.log = new StepLog(scenario);
     this.leaders = new LeaderWatch(peers, { readsMessages: evidence === "messages" });
     // An error in an observer would otherwise count as one of the program in whose event it was called.
@@ -112,20 +120,23 @@ export class ClusterWatch {
     const { from, to, request } = step;
     const { now } = this.#run.cluster.kernel;
     const site = this.log.count(step);
-    const isBetweenMembers = from !== to && this.#members.has(from) && this.#members.has(to);
-    if (request?.isHandshake === true || (!this.#members.has(from) && !this.#members.has(to))) return undefined;
+    const sends = this.#members.get(from);
+    const isToMember = this.#members.has(to);
+    if (request?.isHandshake === true || (sends === undefined && !isToMember)) return undefined;
     const count = (this.#counts.get(site) ?? 0) + 1;
     const isRare = count <= RARE.count + now / RARE.time;
     this.#counts.set(site, count);
     if (count > RARE.count) this.usualSites.add(site);
     if (count > 1 && step.type === "disk") this.diskSites.add(site);
-    if (!isBetweenMembers) return { step, site, isInBroadcast: false, isUnusual: isRare && this.#members.has(from) };
+    if (sends === undefined || !isToMember || from === to)
+      return { step, site, isInBroadcast: false, isUnusual: isRare && sends !== undefined };
 
-    const last = this.#lastSends.get(from);
-    const isInBroadcast = last?.site === site && last.to !== to && now - last.time <= BROADCAST;
-    const wasSilent = now - (this.#linkTimes.get(`${from} ${to}`) ?? -Infinity) > SILENCE;
-    this.#lastSends.set(from, { site, to, time: now });
-    this.#linkTimes.set(`${from} ${to}`, now);
+    const isInBroadcast = sends.site === site && sends.to !== to && now - sends.time <= BROADCAST;
+    const wasSilent = now - (sends.linkTimes.get(to) ?? -Infinity) > SILENCE;
+    sends.site = site;
+    sends.to = to;
+    sends.time = now;
+    sends.linkTimes.set(to, now);
     if (isInBroadcast && count > RARE.count) this.broadcastSites.add(site);
     return { step, site, isInBroadcast, isUnusual: isRare || wasSilent };
   }

@@ -18,13 +18,10 @@ import { isAtCall, isTriggered } from "./trigger.ts";
 export function listContradictions(faults: readonly KnownFault[]): Contradiction[] {
   return [
     ...faults.flatMap(({ spec, kind }, i) =>
-      [
-        ...timeProblems(spec, kind),
-        ...kind.problems(
-          spec as never,
-          faults.filter((_, other) => other !== i),
-        ),
-      ].map((found) => ({ ...found, path: [i, ...found.path] })),
+      [...timeProblems(spec, kind), ...kind.problems(spec as never, faults.toSpliced(i, 1))].map((found) => ({
+        ...found,
+        path: [i, ...found.path],
+      })),
     ),
     ...sameIds(faults),
     ...outageClashes(faults),
@@ -92,14 +89,16 @@ function outagesIn(faults: readonly KnownFault[]): PlacedOutage[] {
 
 /** Nodes that are taken down or paused while another fault has them down or paused already. */
 function outageClashes(faults: readonly KnownFault[]): Contradiction[] {
+  const starts = faults.filter(isStart);
   const outages = outagesIn(faults)
-    .map((outage) => ({ ...outage, to: Math.min(outage.to, startOf(faults, outage) ?? Infinity) }))
+    .map((outage) => ({ ...outage, to: Math.min(outage.to, startOf(starts, outage) ?? Infinity) }))
     .sort((a, b) => a.from - b.from || a.index - b.index);
   const blamed = new Set<number>();
   const found: Contradiction[] = [];
   for (const [i, first] of outages.entries()) {
     for (const second of outages.slice(i + 1)) {
-      if (second.from >= first.to || blamed.has(second.index) || second.index === first.index) continue;
+      if (second.from >= first.to) break;
+      if (blamed.has(second.index) || second.index === first.index) continue;
       if (first.isFromReady !== second.isFromReady) continue;
       const isSameNode = first.node === second.node || first.node === "all" || second.node === "all";
       // A paused machine can lose its power; a machine that is down can neither pause nor go down.
@@ -123,8 +122,8 @@ function outageClashes(faults: readonly KnownFault[]): Contradiction[] {
 }
 
 /** When another fault starts the node of an outage; `undefined` when none does. */
-function startOf(faults: readonly KnownFault[], outage: PlacedOutage): number | undefined {
-  const starts = faults.filter(isStart).map((fault) => ({
+function startOf(starting: readonly KnownFault[], outage: PlacedOutage): number | undefined {
+  const starts = starting.map((fault) => ({
     at:
       isTriggered(fault.spec) || countsFromReady(fault.spec) !== outage.isFromReady
         ? outage.from + 1

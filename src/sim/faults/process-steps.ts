@@ -15,38 +15,68 @@ import { outsideNodes } from "../node/patches/sandbox.ts";
 
 /** The random part in the temporary file of a component, `bound.HEX.new`. A pattern may call that file `bound.new`. */
 const DRAFT_SUFFIX = /\.[0-9a-f]{16}\.new$/;
+/** Paths and states may have ids, so that their names never repeat. */
+const NAMES_MAX = 4_096;
 
 export function tapMessages(cluster: SimWorld, match: MatchStep): void {
   const operations = new Map<string, string>();
   cluster.network.onSend = (from, to, { type, [UDP_DATAGRAM]: data }) => {
     let operation = operations.get(type);
     if (operation === undefined) operations.set(type, (operation = `message ${type}`.trimEnd()));
+    const step: Step = { type: "message", from, to, operation, kind: operation };
     const message = nameDatagram(data);
-    const named = message && { operation: `message ${describeMessage(message)}`, message };
-    startFaults(cluster, match, { type: "message", from, to, operation, kind: operation, ...named });
+    startFaults(
+      cluster,
+      match,
+      message ? { ...step, operation: `message ${describeMessage(message)}`, message } : step,
+    );
   };
 }
 
 export function tapDisks(cluster: SimWorld, match: MatchStep): void {
+  const name = reuseNames((call, path) => {
+    const operation = `disk ${call === "syncDirectory" ? "sync" : call} ${path}`.trimEnd();
+    const rawKind = DRAFT_SUFFIX.test(path) ? operation.replace(DRAFT_SUFFIX, ".new") : undefined;
+    return { operation, kind: maskIds(operation), rawKind };
+  });
   for (const { id, disk } of cluster.nodes) {
     disk.watch((call, path) => {
       if (call === "read" || call === "list") return;
-      const operation = `disk ${call === "syncDirectory" ? "sync" : call} ${path}`.trimEnd();
-      const rawKind = DRAFT_SUFFIX.test(path) ? operation.replace(DRAFT_SUFFIX, ".new") : undefined;
-      startFaults(cluster, match, { type: "disk", from: id, to: id, operation, kind: maskIds(operation), rawKind });
+      const { operation, kind, rawKind } = name(call, path);
+      startFaults(cluster, match, { type: "disk", from: id, to: id, operation, kind, rawKind });
     });
   }
 }
 
 export function tapStates(cluster: SimWorld, match: MatchStep): void {
+  const name = reuseNames((key, value) => ({
+    operation: `state ${key}=${value}`,
+    kind: `state ${key.split(">").map(maskIds).join(">")}=${maskIds(value)}`,
+  }));
   cluster.trace.listen({
     triggers: ["state"],
     on: ({ node, key, value, origin }: StateRecord) => {
       if (origin !== "program") return;
-      const kind = `state ${key.split(">").map(maskIds).join(">")}=${maskIds(value)}`;
-      startFaults(cluster, match, { type: "state", from: node, to: node, operation: `state ${key}=${value}`, kind });
+      const { operation, kind } = name(key, value);
+      startFaults(cluster, match, { type: "state", from: node, to: node, operation, kind });
     },
   });
+}
+
+type NameStep = (first: string, second: string) => Pick<Step, "operation" | "kind" | "rawKind">;
+
+/** A search looks up the names of each step in several maps, and V8 must flatten and hash a new string for that. */
+function reuseNames(create: NameStep): NameStep {
+  const known = new Map<string, Map<string, ReturnType<NameStep>>>();
+  let count = 0;
+  return (first, second) => {
+    const found = known.get(first)?.get(second);
+    if (found !== undefined) return found;
+    if (++count % NAMES_MAX === 0) known.clear();
+    const names = create(first, second);
+    known.getOrInsertComputed(first, () => new Map()).set(second, names);
+    return names;
+  };
 }
 
 export function tapOutput(cluster: SimWorld, match: MatchStep): void {

@@ -21,6 +21,7 @@ export const LEADING_ROLES: readonly string[] = [...ELECTED.leads, ...REPLICATED
 const OF_CLUSTER = new RegExp(String.raw`^(${[...CLUSTER_ROLES, PRIMARY].join("|")})\((\w[\w.-]{0,255})\)$`);
 /** The two ends of the call at which a fault starts. */
 export const CALL_ROLES: readonly string[] = ["caller", "callee"];
+const BARE_ROLES: ReadonlySet<string> = new Set([...ROLES, ...CALL_ROLES]);
 const RANDOM = /^random\((\d+)\)$/;
 const HOLDER = /^holder\((.{1,256})\)$/;
 const PROGRAM = /^program\(([a-z][a-z0-9-]*)\)$/;
@@ -71,16 +72,8 @@ export function parseHolder(target: Target): string | undefined {
 
 /** True if a target is known only when its fault starts. */
 export function isRole(target: Target): boolean {
-  const { role, cluster } = parseRole(target);
-  return (
-    cluster !== undefined ||
-    ROLES.some((known) => known === role) ||
-    CALL_ROLES.includes(target) ||
-    RANDOM.test(target) ||
-    HOLDER.test(target) ||
-    STATE.test(target) ||
-    PROGRAM.test(target)
-  );
+  if (!target.endsWith(")")) return BARE_ROLES.has(target);
+  return [OF_CLUSTER, RANDOM, HOLDER, STATE, PROGRAM].some((pattern) => pattern.test(target));
 }
 
 /** True if a target is a role in a scenario that has no node of that name. */
@@ -141,26 +134,33 @@ export function resolveTargets(
   random: RngStream,
   ends: CallEnds = {},
 ): ResolvedTargets | { readonly unmatched: Target; readonly groups?: undefined } {
-  const resolution = new Resolution(cluster, random, groups.flat());
-  for (const [role, node] of Object.entries(ends)) if (groups.flat().includes(role)) resolution.fix(role, node);
   const meanings = groups.map((group) =>
     group.map((target) => (isName(cluster, target) ? nodesNamed(cluster, target) : undefined)),
   );
-  for (const roles of ORDER) {
-    for (const [g, group] of groups.entries()) {
-      for (const [t, target] of group.entries()) {
-        const { role } = parseRole(target);
-        if (isName(cluster, target) || !roles.includes(role.replace(/\(.*/, ""))) continue;
-        const meant = resolution.resolve(target);
-        if (meant === undefined) return { unmatched: target };
-        (meanings[g] as (readonly NodeId[])[])[t] = meant;
-      }
-    }
+  const open = groups.flatMap((group, g) =>
+    group.flatMap((target, t) => (meanings[g]?.[t] === undefined ? { target, g, t, rank: rankRole(target) } : [])),
+  );
+  const resolution = new Resolution(
+    cluster,
+    random,
+    meanings.flat().flatMap((ids) => ids ?? []),
+  );
+  for (const [role, node] of Object.entries(ends))
+    if (open.some(({ target }) => target === role)) resolution.fix(role, node);
+  for (const { target, g, t } of open.sort((a, b) => a.rank - b.rank)) {
+    const meant = resolution.resolve(target);
+    if (meant === undefined) return { unmatched: target };
+    (meanings[g] as (readonly NodeId[])[])[t] = meant;
   }
   return {
     groups: meanings.map((group) => [...new Set((group as (readonly NodeId[])[]).flat())]),
     roles: Object.fromEntries(resolution.roles),
   };
+}
+
+function rankRole(target: Target): number {
+  const role = parseRole(target).role.replace(/\(.*/, "");
+  return ORDER.findIndex((roles) => roles.includes(role));
 }
 
 /** Why a role matches no node, as a clause. */
@@ -206,13 +206,11 @@ class Resolution {
   readonly #named: Set<string>;
   #inferred: NodeId | undefined;
 
-  constructor(cluster: TargetWorld, random: RngStream, targets: readonly Target[]) {
+  constructor(cluster: TargetWorld, random: RngStream, named: readonly NodeId[]) {
     this.#cluster = cluster;
     this.#random = random;
     this.#members = membersOf(cluster).flatMap(({ id, standing }) => (standing === "spare" ? [] : id));
-    this.#named = new Set(
-      targets.filter((target) => isName(cluster, target)).flatMap((name) => nodesNamed(cluster, name)),
-    );
+    this.#named = new Set(named);
   }
 
   fix(role: Target, node: NodeId): void {
