@@ -31,6 +31,7 @@ import { requireListedRules } from "../lab/run/listed-rules.ts";
 import { NOT_REPEATABLE } from "../results/live-words.ts";
 import { parseRealTime, UsageError } from "./usage.ts";
 import { join } from "../text/paths.ts";
+import type { ResolvedTiming } from "../suite/suite-jobs.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
 import { describeSimulation, listingSimulations } from "../output/console/simulation-lines.ts";
@@ -171,9 +172,18 @@ async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd
  * Runs a scenario once. The result is printed before the report is written, because a signal can interrupt the
  * writing.
  */
-async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Promise<TestEnd> {
+async function runOne(planned: SingleTest, context: RunContext, mayBeKept = !context.live): Promise<TestEnd> {
+  const timing = await resolveTimingSeed(planned.loaded, planned.seed, { isJudged: true, mayBeKept });
+  return (await runResolved(planned, timing, context)) ?? runOne(planned, context, false);
+}
+
+/** @returns `undefined`, without a report, if a timing from the cache turns out to be outdated. */
+async function runResolved(
+  planned: SingleTest,
+  { loaded, row, doubt, confirm }: ResolvedTiming,
+  { onTest, ...args }: RunContext,
+): Promise<TestEnd | undefined> {
   const { seed, folder } = planned;
-  const { loaded, row, doubt } = await resolveTimingSeed(planned.loaded, seed, { isJudged: true });
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;
@@ -221,6 +231,7 @@ async function runOne(planned: SingleTest, { onTest, ...args }: RunContext): Pro
       guardsMemory: true,
       live: args.live,
     }));
+    if (!signal.aborted && confirm?.(result) === false) return undefined;
     const slowness = args.live
       ? undefined
       : describeSlowRun(readCpu(), result, { startUp: startUp.times, longestTime });

@@ -16,6 +16,7 @@ import { verifyRun } from "../runner/verify.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
 import { buildSuiteTable } from "../suite/suite-table.ts";
 import { judgeSuite } from "../suite/judge-suite.ts";
+import { keepWorstTimings } from "./kept-timings.ts";
 import { nameShard } from "../suite/shard.ts";
 import { isUnfinished, type SuiteResult } from "../suite/suite.ts";
 import type { EndedSuite, ReadyTest, SingleTest, SuiteTest } from "../suite/tests.ts";
@@ -47,6 +48,8 @@ export async function concludeSuite(test: SuiteTest, suite: SuiteRun, ending: En
   if (suite.isBroken) return [replaceBrokenSuite(test, suite, isUpdate)];
   if (isUpdate && signalExitCode === 0)
     await writing(findAcceptedPath(test.loaded) ?? test.loaded.scenario.name, () => suite.update());
+  // An update changes the accepted results, on which the lengths of faults depend.
+  if (!isUpdate && suite.plan.survey !== undefined) keepWorstTimings(suite);
   const { parts } = suite;
   const judged = judgeSuite(parts, { isShard: shard !== undefined });
   const result = { ...judged, exitCode: decideExitCode(judged, signalExitCode) };

@@ -7,13 +7,18 @@ export function isTableSeed(seed: string): boolean {
   return /^incident\..+\.\d+$/.test(seed) || parseControlSeed(seed) !== undefined;
 }
 
-/** The scenario that a seed runs. A finding has already written out the run of a table. */
+/**
+ * The scenario that a seed runs. A finding has already written out the run of a table.
+ *
+ * @param options.mayBeKept  The caller calls {@link ResolvedTiming.confirm} after its run.
+ */
 export async function resolveTimingSeed(
   loaded: LoadedScenario,
   seed: string,
-  options = { isJudged: false },
+  { isJudged = false, mayBeKept = false } = {},
 ): Promise<ResolvedTiming> {
   if (!isTableSeed(seed) || loaded.input.found !== undefined) return { loaded };
   await import("../catalog/all-packs.ts");
-  return (await import("../suite/suite-jobs.ts")).writeOutTiming(loaded, seed, options);
+  const kept = mayBeKept ? (await import("./kept-timings.ts")).findKeptTiming(loaded, seed) : undefined;
+  return kept ?? (await import("../suite/suite-jobs.ts")).writeOutTiming(loaded, seed, { isJudged });
 }

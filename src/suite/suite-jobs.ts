@@ -63,8 +63,8 @@ export interface PlayedTiming {
   readonly outcome: TimingOutcome;
   /** The run as an ordinary scenario. */
   readonly written: ScenarioInput;
-  /** The files that it has loaded. Of a package, only its `package.json`. */
-  readonly files: readonly string[];
+  /** What its replay repeats. */
+  readonly identity: Pick<RunResult, "digest" | "outcome" | "files">;
   /** Of the first timing of written faults. */
   readonly result?: RunResult;
   /** See {@link nameFailedCalls}. */
@@ -108,7 +108,10 @@ export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal, shr
     const counter = process.env[COVERAGE_VARIABLE] === "on" ? await import("./coverage/count.ts") : undefined;
     await counter?.startCounting();
     let failed: PlayedTiming | undefined;
-    const onFailed = (played: PlayedTiming): void => void (failed ??= played);
+    const onFailed = (played: PlayedTiming): void => {
+      // An interrupted proof has found no objection, and proves nothing.
+      if (!signal.aborted) failed ??= played;
+    };
     const unwatch = watchSimulations({ onProgress: (simulation) => onProgress?.({ ...simulation, failed }) });
     try {
       const answer = await SUITE_JOBS[type](loaded, job as never, { signal, shrinkStorm, onFailed });
@@ -122,14 +125,17 @@ export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal, shr
 }
 
 /** Has the runs without faults made once, before the first timing of an incident, and gives their results to every timing. */
-export function withSharedRuns(doJob: DoJob): DoJob {
+export function withSharedRuns(doJob: DoJob, onShared?: (sharedRuns: string | undefined) => void): DoJob {
   let shared: Promise<string | undefined> | undefined;
   return (type, job, onProgress) => {
     const { row, survey } = job as Partial<TimingJob>;
     if (type !== "timing" || survey === undefined || row?.name === WRITTEN_ROW) return doJob(type, job, onProgress);
     shared ??= doJob("baseline", { survey }, onProgress);
     // After an interruption, this job has no answer either.
-    return shared.then((sharedRuns) => doJob(type, { ...job, sharedRuns }, onProgress));
+    return shared.then((sharedRuns) => {
+      onShared?.(sharedRuns);
+      return doJob(type, { ...job, sharedRuns }, onProgress);
+    });
   };
 }
 
@@ -168,7 +174,11 @@ async function runControl(loaded: LoadedScenario, job: TimingJob, { signal }: Jo
   const failures =
     verdict.verdict === "failed" ? await identifyFailures(trial, { written, known: job.known, signal }) : [];
   const outcome = { ...verdict, seed, failures, judged: [] };
-  return { outcome, written: written.input, files: Object.keys(result.files ?? {}) };
+  return { outcome, written: written.input, identity: identifyRun(result) };
+}
+
+function identifyRun({ digest, outcome, files }: RunResult): PlayedTiming["identity"] {
+  return { digest, outcome, ...(files && { files }) };
 }
 
 async function runPart(
@@ -222,7 +232,7 @@ async function runPart(
   const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
     outcome: { ...outcome, ...more },
     written: written.input,
-    files: Object.keys(result.files ?? {}),
+    identity: identifyRun(result),
     ...(base === undefined && timing === 1 && { result }),
   });
   if (outcome.verdict !== "failed" || signal.aborted) return finish({});
@@ -242,7 +252,7 @@ async function runPart(
   const isFirst = confirmed.length === 0;
   const ofFirst = isFirst ? await blameOthers() : undefined;
   if (ofFirst !== undefined) return finish(ofFirst);
-  if (isFirst && job.mayLackIds === true && !signal.aborted) watch.onFailed(finish({ failures: await identify(0) }));
+  if (isFirst && job.mayLackIds === true) watch.onFailed(finish({ failures: await identify(0) }));
 
   const failureKey = nameFailedCalls(result);
   const failures =
@@ -287,6 +297,16 @@ export interface ResolvedTiming {
   readonly row?: NonNullable<RunResult["row"]>;
   /** Why the table takes the timing for inconclusive, whatever its rules say. */
   readonly doubt?: string;
+  /** Present if it comes from the cache. If the replay differs, it drops what came with it, and returns false. */
+  readonly confirm?: (replay: RunResult) => boolean;
+}
+
+export function describeTiming(
+  name: string,
+  { verdict, reason }: Pick<TimingOutcome, "verdict" | "reason">,
+): Pick<ResolvedTiming, "row" | "doubt"> {
+  const row = { name, verdict: VERDICT_WORDS[verdict].verdictText, ...(reason && { reason }) };
+  return { row, ...(verdict === "inconclusive" && { doubt: reason ?? "" }) };
 }
 
 /** Plays the timing for which a seed stands, as its table does. @throws {ScenarioError} `SEED` if it names no incident that can run. */
@@ -330,7 +350,6 @@ export async function writeOutTiming(
       : await playParts(play, { readBreaks: ({ cost }) => cost.breaks, last: timing });
   const run = runs.at(-1) as IncidentRun;
   if (!isJudged) return { loaded: run.trial.written() };
-  const { verdict, reason } = (await judgeLoad(run.trial, base)) ?? judgeTiming(run, { base, incident });
-  const row = { name: incident.name, verdict: VERDICT_WORDS[verdict].verdictText, ...(reason && { reason }) };
-  return { loaded: run.trial.written(), row, ...(verdict === "inconclusive" && { doubt: reason ?? "" }) };
+  const judged = (await judgeLoad(run.trial, base)) ?? judgeTiming(run, { base, incident });
+  return { loaded: run.trial.written(), ...describeTiming(incident.name, judged) };
 }

@@ -53,6 +53,8 @@ export class SuiteRun {
   chosen: readonly RowRun[];
   /** Under the present names of its nodes. */
   readonly accepted: Accepted | undefined;
+  /** What its runs without faults have shown, once a timing has needed that. */
+  sharedRuns: string | undefined;
   readonly #path: string | undefined;
   readonly #requiresAccepted: boolean;
   readonly #requiresCoverage: boolean | undefined;
@@ -78,7 +80,7 @@ export class SuiteRun {
       }));
     const settings = {
       ...options,
-      doJob: withSharedRuns(options.doJob),
+      doJob: withSharedRuns(options.doJob, (sharedRuns) => (this.sharedRuns = sharedRuns)),
       accepted,
       margins: { ...margins, neverSeen: listNeverSeen(accepted) },
       survey,

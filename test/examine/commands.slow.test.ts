@@ -73,10 +73,11 @@ describe.each(["split", "crash"])("the commands on %s", (scenario) => {
 
 describe("a timing that fails only because its row needs more requests", () => {
   it("is inconclusive in its table and by its seed, for one reason", async () => {
+    // After the table, the seed would take its verdict from the cache.
+    const alone = await faultline("run seats.yaml --seed incident.store-is-slow.1 --no-report");
     const table = await faultline("run seats.yaml --grep slow --reports seats");
     const { rows } = readJson("seats/suite-seats/suite.json") as SuiteResult;
     const { reason } = rows.find((row) => row.name === "store is slow")!;
-    const alone = await faultline("run seats.yaml --seed incident.store-is-slow.1 --no-report");
     expect(reason).toContain("with more requests, the scenario fails even without faults");
     expect(alone.stdout.replace(/\s+/g, " ")).toContain(reason);
     expect(table.code).toBe(3);

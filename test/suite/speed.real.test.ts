@@ -1,7 +1,12 @@
 // What a table leaves out to save time, and what it must still find.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { loadFile } from "../../src/cli/scenario-files.ts";
+import { watchSimulations } from "../../src/lab/run/simulations.ts";
+import { planSuite } from "../../src/suite/plan-suite.ts";
+import { createLocalJobs } from "../../src/suite/suite-jobs.ts";
+import { SuiteRun } from "../../src/suite/suite-run.ts";
 import type { SuiteResult } from "../../src/suite/suite.ts";
 import type { RunResult } from "../../src/results/result.ts";
 import { createFolder, POLLER, SHOP } from "./folder.ts";
@@ -37,6 +42,47 @@ it("ends a row at its first failure, writes one timeline for it, and still compa
   folder.run("run poller.yaml --reports fixed");
   expect(folder.run("diff fixed/suite-poller/suite.json before.json")).toMatchObject({ code: 1 });
   expect(readdirSync(join(folder.path, "fixed")).filter((name) => name.includes("incident"))).toEqual([]);
+});
+
+it("replays a row without planning its table, until a program or its data changes", SLOW, () => {
+  const folder = createFolder({ ...POLLER, "period.txt": "2000" });
+  const period = 'Number(process.getBuiltinModule("fs").readFileSync(`${import.meta.dirname}/period.txt`, "utf8"))';
+  folder.edit("poller.mjs", 'check"), 2000', `check"), ${period}`);
+  const replay = () => {
+    const { text } = folder.run(
+      "run poller.yaml --seed incident.connections-to-licence-are-reset.1 --reporter verbose",
+    );
+    const [, digest] = /digest (\w+)/.exec(text) ?? [];
+    return { digest, hasFailed: text.includes("exit 1"), hasPlanned: text.includes("discovery, seed survey") };
+  };
+  const planned = replay();
+  expect(planned).toMatchObject({ hasFailed: true, hasPlanned: true });
+  folder.run("run poller.yaml -t licence.are.reset --no-report");
+  expect(replay()).toEqual({ ...planned, hasPlanned: false });
+
+  folder.write("period.txt", "1500");
+  expect(replay()).toMatchObject({ hasFailed: true, hasPlanned: true });
+  folder.write("period.txt", "2000");
+  folder.write("poller.mjs", `${folder.read("poller.mjs")}\n// changed`);
+  expect(replay()).toEqual(planned);
+});
+
+it("keeps the verdict of a row that is interrupted while it looks for the lines of its failure", SLOW, async () => {
+  const [loaded] = await loadFile(join(createFolder(POLLER).path, "poller.yaml"));
+  const interruption = new AbortController();
+  const doJob = createLocalJobs(loaded!, interruption.signal);
+  const plan = await planSuite(loaded!, { hasIncidents: true });
+  const suite = new SuiteRun(loaded!, plan, { doJob, output: undefined, isUpdate: false });
+  const row = suite.all.find(({ planned }) => planned.name === "connections to licence are reset")!;
+  onTestFinished(
+    watchSimulations({
+      onProgress({ purpose }) {
+        if (purpose === "trace of tasks") interruption.abort(130);
+      },
+    }),
+  );
+  expect(await row.runNext()).toBe(false);
+  expect(row.judge()).toMatchObject({ verdict: "failed", exitCode: 1 });
 });
 
 it.each([

@@ -123,6 +123,10 @@ export function importSharedRuns(catalog: Catalog, text: string): void {
   }
 }
 
+export function forgetRuns(catalog: Catalog): void {
+  stores.delete(catalog);
+}
+
 /** An instance of a class would arrive without its methods. The receiver then makes the run itself. */
 function survivesCopy(entry: SharedEntry): boolean {
   try {

@@ -33,7 +33,7 @@ export class VersionRow {
 
   /** The files that its timings have loaded. */
   get files(): string[] {
-    return [...new Set(this.#played.flatMap((played) => played?.files ?? []))];
+    return [...new Set(this.#played.flatMap((played) => Object.keys(played?.identity.files ?? {})))];
   }
 
   /** Aims the incident at the work of this version. @param timing  From 1. */
