@@ -79,7 +79,8 @@ function createMemberPatch(sandbox: Interceptor, row: PatchRow, key: string): Pa
     key,
     make(original) {
       if (original.configurable !== true) return undefined;
-      const { enumerable = true } = original;
+      // Other attributes than the original's would make V8 rebuild the shape of the owner, twice in each run.
+      const { enumerable = true, writable = true } = original;
       const get = Reflect.get(original, "get") as ((this: unknown) => unknown) | undefined;
       if (get !== undefined && row.isDeferred === true) {
         let patch: unknown;
@@ -93,7 +94,7 @@ function createMemberPatch(sandbox: Interceptor, row: PatchRow, key: string): Pa
         return {
           configurable: true,
           enumerable,
-          writable: true,
+          writable,
           value: wrapFunction(sandbox, value as AnyFunction, { ...row, api, kind }),
         };
       const read = function (this: unknown): unknown {
