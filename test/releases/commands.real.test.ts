@@ -1,4 +1,4 @@
-// Commands on the cases, searches and suites that each release has stored, and on the programs of 0.12.0.
+// Commands on the cases, searches and suites that each release has stored, and on the programs of 0.12.0 and later.
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -94,27 +94,30 @@ it.each([
   for (const row of rows) expect(stdout).toMatch(new RegExp(row));
 });
 
-describe("the release 0.12.0", () => {
-  const release = join(import.meta.dirname, "0.12.0");
+describe.each([
+  { version: "0.12.0", script: "steps.test.mjs", tags: [] },
+  { version: "0.13.0", script: "lease.test.mjs", tags: ["release"] },
+])("the programs of $version", ({ version, script, tags }) => {
+  const release = join(import.meta.dirname, version);
   /** Each line of `exits.txt` has a file and its exit code at seed 1. */
   const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
     .trim()
     .split("\n")
     .map((line) => line.split(" "));
 
-  it.each(exits)("runs %s, which exits with %s", async (file = "", code = "") => {
+  it.each(exits)("runs %s, which exits with %s", { tags }, async (file = "", code = "") => {
     const scenario = join(release, "programs", file);
     const outcome = await faultlineWarm(folder.path, ["run", scenario, "--seed", "1", "--no-report"]);
     expect(outcome.code, outcome.stdout + outcome.stderr).toBe(Number(code));
   });
 
   it("passes the script that was written for node:test", () => {
-    const { code, text } = run(join(release, "programs"), ["node", "--test", "steps.test.mjs"]);
+    const { code, text } = run(join(release, "programs"), ["node", "--test", script]);
     expect(code, text).toBe(0);
     expect(text).toMatch(/pass 1$/m);
   });
 
-  it("passes its suites against their accepted results, and keeps their known failure", async () => {
+  it("passes its suites against their accepted results, and keeps their known failure", { tags }, async () => {
     const args = ["run", join(release, "suites"), "--workers", "1", "--no-report"];
     const { code, stdout, stderr } = await faultlineWarm(folder.path, args);
     expect(code, stdout + stderr).toBe(0);

@@ -18,6 +18,15 @@ import { startServer } from "../differential/postgres-server.ts";
 import { releasesSince } from "./releases.ts";
 
 const host = "127.0.0.1";
+/** From 0.13.0 on, the tokens of a PostgreSQL lock come from the server's clock, so each release has stored others. */
+const CLOCK_TOKENS: Record<string, object> = {
+  "0.13.0": {
+    chief: 1_799_421_598_329_147n,
+    payouts: 1_799_421_598_222_070n,
+    customer: 1_799_421_598_282_104n,
+    next: 1_799_421_598_222_071n,
+  },
+};
 /** What each kind of lock has left: its guard's name, the epoch of `chief`, the last tokens of two locks, and the next of `payouts`. */
 const STORED = [
   {
@@ -39,7 +48,13 @@ const STORED = [
     next: 21_474_836_481n,
   },
   { kind: "postgres", since: "0.9.0", guard: "postgres-payouts", chief: 1n, payouts: 3n, customer: 1n, next: 4n },
-].flatMap((stored) => releasesSince(stored.since).map((release) => ({ ...stored, release })));
+].flatMap((stored) =>
+  releasesSince(stored.since).map((release) => ({
+    ...stored,
+    ...(stored.kind === "postgres" && CLOCK_TOKENS[release]),
+    release,
+  })),
+);
 
 describe.each(STORED)("the $kind lock that $release stored", ({ kind, release, ...stored }) => {
   const read = (file: string): string => readFileSync(join(import.meta.dirname, release, "lock", file), "utf8");

@@ -20,7 +20,9 @@ it.each(listScenarios("regressions"))("does not pass %s", async (file) => {
   const { code, stdout, stderr } = await runSuite(file, "--no-report");
   const isOnlyCostlier = file.includes("/slow-");
   expect(code, stdout + stderr).toBe(isOnlyCostlier ? 3 : 1);
-  expect(stdout).toContain(isOnlyCostlier ? "is not comparable" : "got worse");
+  // A lost promise fails a control run, which has no row while it passes.
+  const change = file.includes("/unsaved-") ? "control run with a restart of all members is new" : "got worse";
+  expect(stdout).toContain(isOnlyCostlier ? "is not comparable" : change);
 });
 
 it("lists the failures of a failed row where a reader of 0.10.0 looks for them", async () => {
