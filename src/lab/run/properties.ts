@@ -11,6 +11,16 @@ import { findCallerLine } from "./caller-line.ts";
 import { readDeclarations, type Declarations } from "./declared-properties.ts";
 import type { EndedRun, RunFindings, RunHooks } from "./extension.ts";
 import { ownProbes } from "./own-probes.ts";
+import { assertionsHold } from "../checkers/assertions-hold.ts";
+
+const SILENT_VERDICT: Verdict = {
+  checker: ASSERTIONS_HOLD,
+  invariant: assertionsHold.invariant,
+  rule: assertionsHold.rule,
+  title: assertionsHold.title,
+  judged: 0,
+  verdict: "not-exercised",
+};
 
 const CODE_FILE = /\.[cm]?[jt]sx?$/;
 
@@ -49,7 +59,9 @@ export class PropertyWatch implements RunHooks {
       return { kind: "sometimes", name, reached: Number(has), broken: 0 };
     });
     const states = declared.flatMap((file) => file.states);
-    const verdicts = findings.verdicts.flatMap((verdict) =>
+    // The rule has no verdict yet if no assertion broke.
+    const hasVerdict = findings.verdicts.some(({ checker }) => checker === ASSERTIONS_HOLD);
+    const verdicts = [...findings.verdicts, ...(hasVerdict ? [] : [SILENT_VERDICT])].flatMap((verdict) =>
       verdict.checker === ASSERTIONS_HOLD ? completeVerdict(verdict, seen) : this.#admitSilence(verdict, states),
     );
     // A failed `node:assert` that does not count, such as that of a client, is no property.

@@ -119,6 +119,15 @@ describe("the six functions", () => {
     await expect(simulate(scenario, (sim) => sim.sleep("1s"), { reports: false })).rejects.toThrow("it holds");
   });
 
+  it("count as a check if they hold, so that a run with faults passes by them alone", async () => {
+    const program = defineProgram("reporter", () => agree("the owner", "n1"));
+    const faults = [{ kind: "kill", node: "n2", at: "1s", for: "1s" } as const];
+    const scenario = defineScenario({ name: "agree", nodes: [{ program, count: 2 }], faults, duration: "3s" });
+    const { result } = await runScenario(scenario, { seed: 1 });
+    expect(result.verdicts).toContainEqual(expect.objectContaining({ checker: "assertions-hold", verdict: "holds" }));
+    expect(result.warnings).toBeUndefined();
+  });
+
   it("show both reports of a disagreement, also across a restart", async () => {
     const program = defineProgram("reporter", ({ incarnation }) => agree("the owner", { incarnation }));
     const faults = [{ kind: "kill", node: "n2", at: "1s", for: "1s" } as const];
