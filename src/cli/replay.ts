@@ -1,4 +1,6 @@
 import "../catalog/all-packs.ts";
+import { existsSync } from "node:fs";
+import { commandLine, shellWord } from "../results/replay-line.ts";
 import { fingerprintOf } from "../examine/failure/failure.ts";
 import { isSameSignature } from "../examine/failure/stored-names.ts";
 import { compareRuns, type Comparison } from "../runner/replay.ts";
@@ -61,7 +63,10 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
     secondDigest,
     ...(divergence === undefined ? {} : { divergence }),
   };
-  const judged = isSame ? judgeAsStored(result, stored.result) : asNonDeterministic(result, verification);
+  const judged = withPresentCommand(
+    isSame ? judgeAsStored(result, stored.result) : asNonDeterministic(result, verification),
+    flags.path,
+  );
   const written = report ? placeOfRun(reports, judged, trace !== undefined) : undefined;
   const people = forPeople(flags.json);
   people.write(consoleReport({ result: judged, reportPath: written?.html ?? written?.directory, trace }));
@@ -116,6 +121,13 @@ function judgeAsStored(result: RunResult, stored: RunResult | undefined): RunRes
   if (hasFailedScript(stored)) ofScript.push({ kind: "script", text: NOT_REPEATED, nodes: [] });
   const warned = withWarnings({ ...result, ...(testCommand !== undefined && { testCommand }) }, ofScript);
   return exitCode === exitCodeOf("inconclusive") ? requireListedRules(warned) : warned;
+}
+
+/** A result that was downloaded from CI may name a scenario file that only CI had, such as that of a shrunk finding. */
+function withPresentCommand(result: RunResult, path: string): RunResult {
+  const { source, testCommand } = result;
+  if (source === undefined || existsSync(source.path) || testCommand !== undefined) return result;
+  return { ...result, testCommand: commandLine(`replay ${shellWord(path)}`) };
 }
 
 interface Reference extends Pick<StoredRun, "trace"> {

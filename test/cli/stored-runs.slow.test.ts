@@ -13,6 +13,7 @@ import type { RunResult } from "../../src/results/result.ts";
 import { runScenario } from "../../src/examine/examine.ts";
 import { createStrategy } from "../../src/search/strategies/strategies.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
+import { faultlineInProcess } from "../e2e/in-process.ts";
 
 const root = mkdtempSync(join(tmpdir(), "faultline-stored-"));
 afterAll(() => {
@@ -247,4 +248,17 @@ describe("faultline validate", () => {
     expect(await validate.run({ paths: [write("right", {})], json: true })).toBe(0);
     expect(JSON.parse(out.stdout)).toMatchObject({ valid: true, scenarios: [{ name: "right" }] });
   });
+});
+
+it("offers after a replay no command with a scenario file that is missing", async () => {
+  const faultline = (line: string) => faultlineInProcess(root, line.split(" "));
+  writeFileSync(join(root, "gone.yaml"), JSON.stringify({ ...SCENARIO, name: "gone" }));
+  await faultline("run gone.yaml --seed 1");
+  const command = "replay reports/gone-1";
+  expect((await faultline(command)).stdout).toContain("faultline run gone.yaml --seed 1");
+  rmSync(join(root, "gone.yaml"));
+  const { stdout, code } = await faultline(command);
+  expect(code).toBe(0);
+  expect(stdout).toContain(`faultline ${command}`);
+  expect(stdout).not.toContain("gone.yaml");
 });
