@@ -76,7 +76,7 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
   const quiet = withoutPromises(withoutPlan(withStaggeredBoots(template, SURVEY_SEED)));
   const { result } = await startRun(quiet, {
     ...watch,
-    purpose: "discovery",
+    purpose: "first baseline",
     seed: SURVEY_SEED,
     extensions,
     listeners,

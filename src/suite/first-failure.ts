@@ -33,7 +33,7 @@ export async function findFirstFailure(loaded: LoadedScenario, signal?: AbortSig
   if (short === undefined) return undefined;
   const { result } = await examine({
     scenario: short,
-    purpose: "discovery",
+    purpose: "first baseline",
     seed: SURVEY_SEED,
     ...(signal && { signal }),
   });

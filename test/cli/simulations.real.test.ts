@@ -128,7 +128,7 @@ describe("a cluster", () => {
     await planSuite(loaded!, { hasIncidents: true });
     expect(made.map(({ purpose, now }) => `${purpose} ${Math.floor(now / 1e6)}`)).toMatchInlineSnapshot(`
       [
-        "discovery 23",
+        "first baseline 23",
         "failover probe 43",
         "reaction probe 77",
       ]
@@ -148,7 +148,7 @@ describe("a service", () => {
       {
         "code": 0,
         "made": [
-          "discovery 40",
+          "first baseline 40",
           "baseline 46",
           "shared control 88",
           "timing 42",
@@ -174,7 +174,7 @@ describe("a service", () => {
       {
         "code": 1,
         "made": [
-          "discovery 40",
+          "first baseline 40",
           "baseline 46",
           "shared control 88",
           "long run 3942",

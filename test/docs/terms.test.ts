@@ -11,7 +11,7 @@ const REPLACED: readonly (readonly [old: RegExp, term: string])[] = [
   [/named\s+servers?|servers?\s+with\s+threads/, "real server"],
   [/excus/, "tolerated"],
   [/rules?\s+(holds?|held|(is|are|was|were)\s+broken)\b|(breaks?|broke)\s+(a|the|no|its)\s+rule\b/, "passes, fails"],
-  [/survey/, "baseline run"],
+  [/survey|discovery/, "baseline run"],
   [/(?<!call\s)sites?\s+(for|of|and)\s+(a\s+)?faults?|fault\s+sites?|\d\s+(more\s+)?sites\b/, "injection point"],
   [/episode/, "group of faults"],
   [/strikes?\b|struck|striking/, "inject"],

@@ -9,7 +9,7 @@ import type { Micros } from "../../trace/record.ts";
 export type Purpose =
   | "run"
   | "timing"
-  | "discovery"
+  | "first baseline"
   | "failover probe"
   | "reaction probe"
   | "baseline"

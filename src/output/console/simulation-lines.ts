@@ -11,7 +11,7 @@ const LISTED_MAX = 40;
 
 /** What a simulation is for, where its name does not say so. */
 const AIMS: Readonly<Partial<Record<Purpose, string>>> = {
-  discovery: "to see which faults fit",
+  "first baseline": "to see which faults fit",
   "failover probe": "to see whether a leader is replaced, and how soon",
   "reaction probe": "to see how long the faults of a storm must last",
   baseline: "to learn the usual work",

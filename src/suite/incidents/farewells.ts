@@ -42,7 +42,7 @@ export async function withFarewells(template: LoadedScenario, survey: Survey): P
       cluster.at(time + (spec.stopGrace ?? GRACE), () => cluster.kernel.stop());
     };
     const options = { seed: SURVEY_SEED, strict: false, createOtherRuns: undefined, extensions: [() => ({ connect })] };
-    await examine({ scenario: loaded, ...options, purpose: "discovery" });
+    await examine({ scenario: loaded, ...options, purpose: "first baseline" });
   }
   return farewells.size === 0 ? survey : { ...survey, farewells: Object.fromEntries(farewells) };
 }

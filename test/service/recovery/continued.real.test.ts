@@ -43,8 +43,8 @@ it("makes one simulation for each timing of a table with a limit", () => {
     {
       "baseline": 1,
       "code": 0,
-      "discovery": 1,
       "failover probe": 2,
+      "first baseline": 1,
       "shared control": 1,
       "timing": 4,
     }
@@ -56,7 +56,7 @@ it("measures no scale of storms for the seed of another row", () => {
     ...createPeers(),
     incidents: "all",
   });
-  expect(made).toMatchObject({ code: 0, discovery: 1 });
+  expect(made).toMatchObject({ code: 0, "first baseline": 1 });
   expect(made).not.toHaveProperty("reaction probe");
 });
 
@@ -70,8 +70,8 @@ it("makes one simulation for each seed of a sweep, and of the search of a cluste
     {
       "baseline": 2,
       "code": 0,
-      "discovery": 1,
       "failover probe": 2,
+      "first baseline": 1,
       "reaction probe": 1,
       "run": 6,
     }
