@@ -15,6 +15,7 @@ import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { describeTiming, type PlayedTiming, type ResolvedTiming } from "../suite/suite-jobs.ts";
+import { shortenSeed } from "../suite/incidents/timings.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
 
 /** An entry takes a few kB. */
@@ -22,7 +23,7 @@ const STORE_BYTES_MAX = 4 * 1_024 * 1_024;
 /** In place of a seed, for what the runs without faults have shown. */
 const SHARED_RUNS = "shared runs";
 
-type Entry = Pick<ResolvedTiming, "row" | "doubt"> & Pick<PlayedTiming, "written" | "identity">;
+type Entry = Pick<ResolvedTiming, "seed" | "row" | "doubt"> & Pick<PlayedTiming, "written" | "identity">;
 
 export function keepWorstTimings({ loaded, chosen, sharedRuns }: SuiteRun): void {
   const store = openStore();
@@ -36,7 +37,12 @@ export function keepWorstTimings({ loaded, chosen, sharedRuns }: SuiteRun): void
       if (played === undefined) continue;
       const { outcome, written, identity } = played;
       const isControl = parseControlSeed(outcome.seed) !== undefined;
-      const entry: Entry = { written, identity, ...(!isControl && describeTiming(run.planned.name, outcome)) };
+      const entry: Entry = {
+        seed: outcome.seed,
+        written,
+        identity,
+        ...(!isControl && describeTiming(loaded, run.planned, outcome)),
+      };
       store.write(createKey(outcome.seed), Buffer.from(JSON.stringify(entry)));
     }
     store.trim();
@@ -52,6 +58,7 @@ export function findKeptTiming(loaded: LoadedScenario, seed: string): ResolvedTi
   const text = store?.read(createKey(seed))?.toString();
   if (text === undefined) return undefined;
   const { written, identity, ...judged } = JSON.parse(text) as Entry;
+  if (seed !== judged.seed && seed !== shortenSeed(judged.seed)) return undefined;
   if (Object.entries(identity.files ?? {}).some(([path, hash]) => !hasSourceHash(path, hash))) return undefined;
   const checked = checkScenario(written, catalog).loaded;
   if (checked === undefined) return undefined;
@@ -68,12 +75,15 @@ export function findKeptTiming(loaded: LoadedScenario, seed: string): ResolvedTi
   };
 }
 
-/** The key also encrypts the entry, which has the secrets of its scenario. */
+/** The key also encrypts the entry, which has the secrets of its scenario. Both forms of a seed have the same key. */
 function createKeys(loaded: LoadedScenario): (seed: string) => Buffer {
   const path = findAcceptedPath(loaded);
   const accepted = path !== undefined && existsSync(path) ? hashSource(readFileSync(path)) : undefined;
   const table = JSON.stringify([toolVersion(), process.version, process.cwd(), loaded.input, loaded.source, accepted]);
-  return (seed) => createHash("sha256").update(`${seed} ${table}`).digest();
+  return (seed) =>
+    createHash("sha256")
+      .update(`${shortenSeed(seed)} ${table}`)
+      .digest();
 }
 
 function openStore(): SealedStore | undefined {

@@ -180,10 +180,10 @@ async function runOne(planned: SingleTest, context: RunContext, mayBeKept = !con
 /** @returns `undefined`, without a report, if a timing from the cache turns out to be outdated. */
 async function runResolved(
   planned: SingleTest,
-  { loaded, row, doubt, confirm }: ResolvedTiming,
+  { loaded, seed, row, doubt, confirm }: ResolvedTiming,
   { onTest, ...args }: RunContext,
 ): Promise<TestEnd | undefined> {
-  const { seed, folder } = planned;
+  const { folder } = planned;
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;

@@ -16,9 +16,8 @@ import { resolveTimingSeed } from "./timing-seed.ts";
 export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const settings = await settingsFor(flags);
   const shown: LoadedScenario[] = [];
-  const { seed } = settings;
   for (const loaded of await loadScenarios(pathsOf(flags.paths, settings))) {
-    const { loaded: resolved } = await resolveTimingSeed(loaded, seed);
+    const { loaded: resolved, seed } = await resolveTimingSeed(loaded, settings.seed);
     const drawn = flags.plans === undefined ? generatePlan(resolved, seed) : applyPlans(resolved, flags.plans, seed);
     shown.push(withoutSecrets(await drawn));
   }

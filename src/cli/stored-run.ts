@@ -69,7 +69,8 @@ export async function loadStoredRun(
       "a file with one scenario, or a result.json",
     );
   const own = seed ?? loaded.input.found?.seed ?? (await chooseSeed?.(loaded)) ?? SEED;
-  return { loaded: await generatePlan((await resolveTimingSeed(loaded, own)).loaded, own), seed: own };
+  const resolved = await resolveTimingSeed(loaded, own);
+  return { loaded: await generatePlan(resolved.loaded, resolved.seed), seed: resolved.seed };
 }
 
 /**

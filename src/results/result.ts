@@ -192,7 +192,13 @@ export interface RunResult {
   /** Events that are no violation but can explain a failure: the texts of such warnings, and plain information. Absent if there are none. */
   readonly notes?: readonly string[];
   /** If the seed stands for a timing of an incident: its row, with the verdict and the reason that a table gives this timing. */
-  readonly row?: { readonly name: string; readonly verdict: string; readonly reason?: string };
+  readonly row?: {
+    readonly name: string;
+    readonly verdict: string;
+    readonly reason?: string;
+    /** The costs of this timing that exceed the accepted ones by more than their margins, each with both figures. */
+    readonly excess?: readonly string[];
+  };
   /** The assertions of its programs, and its `sometimes`. Absent without any, and before version 0.14. */
   readonly properties?: readonly Property[];
   /** The main failure and what led to it, as all outputs show it. Absent if no rule failed, and before version 0.13. */

@@ -5,6 +5,7 @@
 import { parseMargin } from "../lab/scenario/suite-schema.ts";
 import { EXCLUSION_METRICS } from "../results/damage.ts";
 import { findIncidentCount, type MetricUnit } from "../results/metrics.ts";
+import { formatRounded } from "../text/words.ts";
 import type { Micros } from "../trace/record.ts";
 import { WORK_METRICS } from "../results/work-counts.ts";
 import type { Accepted, Margins, Range } from "./suite.ts";
@@ -29,11 +30,17 @@ export function createRange(values: readonly number[], unit: MetricUnit): Range 
   const sorted = values.toSorted((a, b) => a - b);
   const middle = sorted.length > 2 ? sorted.slice(1, -1) : sorted;
   const mean = middle.reduce((sum, value) => sum + value, 0) / middle.length;
-  const round = (value = 0): number =>
-    unit === "us" ? Math.round(value / 10_000) * 10_000 : Math.round(value * 10) / 10;
+  const round = (value = 0): number => (unit === "us" ? roundTime(value) : Math.round(value * 10) / 10);
   const most = round(sorted.at(-1));
   const high = round(sorted.at(sorted.length > 2 ? -Math.max(2, Math.ceil(sorted.length / 4)) : -1));
   return { unit, least: round(sorted[0]), typical: round(mean), most, ...(high < most && { high }) };
+}
+
+/** Rounds to hundredths of a second that are printed as the time itself is: 3.246 s is printed as 3.2 s, so it is stored as 3.24 s. */
+function roundTime(time: Micros): Micros {
+  const steps = time / 10_000;
+  const candidates = [Math.round(steps), Math.floor(steps), Math.ceil(steps)].map((count) => count * 10_000);
+  return candidates.find((stored) => formatRounded(stored) === formatRounded(time)) ?? (candidates[0] as Micros);
 }
 
 /** The smallest change of a metric that counts. */

@@ -22,9 +22,14 @@ import {
 import { judgeLoad, judgeResult, judgeTiming } from "./incidents/judge-timing.ts";
 import { VERDICT_WORDS } from "./incidents/row-words.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
-import { findBySeed, nameTimingSeed, parseTimingSeed } from "./incidents/timings.ts";
+import { nameTimingSeed, parseShortSeed, parseTimingSeed, shortenSeed } from "./incidents/timings.ts";
 import type { Incident } from "./incidents/incident.ts";
 import { findShownPart, joinParts, playParts } from "./sweep-parts.ts";
+import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
+import { readAccepted } from "./accepted-file.ts";
+import { compareCosts, describeMove } from "./compare.ts";
+import { findMargins } from "./conditions.ts";
+import { measureCost } from "./row-cost.ts";
 import { listHits } from "./hits.ts";
 import { nameControlSeed } from "../history/promises/control-seeds.ts";
 import { planSuite } from "./plan-suite.ts";
@@ -293,7 +298,9 @@ function readInput({ input }: LoadedScenario, _job: object): Promise<ScenarioInp
 export interface ResolvedTiming {
   /** The timing as an ordinary scenario. */
   readonly loaded: LoadedScenario;
-  /** What its table says about it, without accepted results. Present if it was judged. */
+  /** The seed with which to run it, which is never the short form. */
+  readonly seed: string;
+  /** What its table says about it. Present if it was judged. */
   readonly row?: NonNullable<RunResult["row"]>;
   /** Why the table takes the timing for inconclusive, whatever its rules say. */
   readonly doubt?: string;
@@ -302,10 +309,18 @@ export interface ResolvedTiming {
 }
 
 export function describeTiming(
-  name: string,
-  { verdict, reason }: Pick<TimingOutcome, "verdict" | "reason">,
+  loaded: LoadedScenario,
+  planned: PlannedRow,
+  outcome: TimingOutcome,
 ): Pick<ResolvedTiming, "row" | "doubt"> {
-  const row = { name, verdict: VERDICT_WORDS[verdict].verdictText, ...(reason && { reason }) };
+  const { verdict, reason } = outcome;
+  const excess = listExcess(loaded, planned, outcome);
+  const row = {
+    name: planned.name,
+    verdict: VERDICT_WORDS[verdict].verdictText,
+    ...(reason && { reason }),
+    ...(excess.length > 0 && { excess }),
+  };
   return { row, ...(verdict === "inconclusive" && { doubt: reason ?? "" }) };
 }
 
@@ -315,15 +330,28 @@ export async function writeOutTiming(
   seed: string,
   { isJudged }: { readonly isJudged: boolean },
 ): Promise<ResolvedTiming> {
-  const skipsStorms = seed !== nameTimingSeed(STORM_ROW, parseTimingSeed(seed) ?? 1);
-  const job = { hasIncidents: true, skipsPromises: !isJudged, skipsStorms };
+  const timing = parseTimingSeed(seed) ?? parseShortSeed(seed) ?? 1;
+  const isMeant = (name: string): boolean => {
+    const whole = nameTimingSeed(name, timing);
+    return seed === whole || seed === shortenSeed(whole);
+  };
+  const job = { hasIncidents: true, skipsPromises: !isJudged, skipsStorms: !isMeant(STORM_ROW) };
   const { rows, survey, acceptedPromises } = await planSuite(loaded, job);
   const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
   const control = writeOutControl(base, seed);
-  if (control !== undefined) return { loaded: control };
+  if (control !== undefined) return { loaded: control, seed };
   const incidents = chooseIncidents(base, new Map(rows.map((row) => [row.name, row])));
-  const incident = findBySeed(incidents, seed);
-  const timing = parseTimingSeed(seed) ?? 1;
+  const meant = incidents.filter(({ name }) => isMeant(name));
+  const seeds = [...new Set(meant.map(({ name }) => nameTimingSeed(name, timing)))];
+  if (seeds.length > 1)
+    throw new ScenarioError({
+      code: "SEED",
+      file: "--seed",
+      message: "Several rows have this short seed.",
+      expected: seeds.join(" or "),
+      got: JSON.stringify(seed),
+    });
+  const [incident] = meant;
   if (incident === undefined || incident.obstacle !== undefined)
     throw new ScenarioError({
       code: "SEED",
@@ -349,7 +377,18 @@ export async function writeOutTiming(
       ? [await play(timing)]
       : await playParts(play, { readBreaks: ({ cost }) => cost.breaks, last: timing });
   const run = runs.at(-1) as IncidentRun;
-  if (!isJudged) return { loaded: run.trial.written() };
-  const judged = (await judgeLoad(run.trial, base)) ?? judgeTiming(run, { base, incident });
-  return { loaded: run.trial.written(), ...describeTiming(incident.name, judged) };
+  const resolved = { loaded: run.trial.written(), seed: nameTimingSeed(incident.name, timing) };
+  if (!isJudged) return resolved;
+  const outcome = { ...judgeTiming(run, { base, incident }), ...(await judgeLoad(run.trial, base)) };
+  const row = rows.find(({ name }) => name === incident.name) as PlannedRow;
+  return { ...resolved, ...describeTiming(loaded, row, { ...outcome, failures: [], judged: [] }) };
+}
+
+/** One timing cannot make a row worse, so this only names its costs that are above the accepted limits. */
+function listExcess(loaded: LoadedScenario, row: PlannedRow, outcome: TimingOutcome): string[] {
+  const accepted = readAccepted(findAcceptedPath(loaded))?.get(row.name);
+  if (accepted === undefined) return [];
+  const margins = findMargins(loaded.scenario);
+  const { regressions } = compareCosts(accepted, measureCost(row, [outcome]), margins, { row: row.name });
+  return regressions.filter(({ after, limit = 0 }) => after.most > limit).map(describeMove);
 }

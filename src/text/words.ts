@@ -34,9 +34,10 @@ export function shortSeconds(micros: number): string {
 
 /** Writes microseconds as exactly as a cost matters: `0.004 s`, `0.36 s`, `37.4 s`. */
 export function formatRounded(micros: number): string {
-  let decimals = micros < 1_000_000 ? 2 : 1;
-  if (micros < 10_000) decimals = 3;
-  return `${Number((micros / 1_000_000).toFixed(decimals))} s`;
+  let step = micros < 1_000_000 ? 10_000 : 100_000;
+  if (micros < 10_000) step = 1_000;
+  // toFixed would round 0.945 s down, because its nearest double is below it.
+  return `${(Math.round(micros / step) * step) / 1_000_000} s`;
 }
 
 /** Ends a text with a full stop, unless it already ends with a punctuation mark. */

@@ -23,7 +23,7 @@ it.each([
 it("the README's cluster, which is the tutorial's, gives its table", () => {
   const peer = readText("examples/election/peer.mjs");
   const { run } = createFolder({ "peer.mjs": peer, "cluster.yaml": readText("examples/election/cluster.yaml") });
-  expectShown(run("run cluster.yaml --no-report"), findBlock("README.md", "time with two leaders"));
+  expectShown(run("run cluster.yaml --no-report"), findBlock("README.md", "the leader of n is isolated"));
   expect(findBlock("docs/start/test-your-cluster.md", "createServer")).toBe(peer);
 });
 

@@ -3,6 +3,7 @@ import { globSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { RunResult } from "../../src/results/result.ts";
 import type { SweepResult } from "../../src/search/sweep/result.ts";
+import { shortenSeed } from "../../src/suite/incidents/timings.ts";
 import type { SuiteResult } from "../../src/suite/suite.ts";
 import { createFolder, POLLER, SHOP } from "../suite/folder.ts";
 import { readPage } from "./read-page.ts";
@@ -60,7 +61,17 @@ it("gives a regression the figures of the console and of the JSON", OPTIONS, () 
   expect(costs.length).toBeGreaterThan(0);
   for (let i = 0; i < costs.length; i += 3) expect(text).toContain(`${costs[i + 1]} → ${costs[i + 2]}`);
   expect(page.texts(".glance .work .totals .bad")[0]).toBe(`${failed} failed`);
+  const [, redMarks = ""] = /<path d="([^"]*0v8)"/.exec(folder.read(row!.report!)) ?? [];
+  expect(redMarks.match(/M/g)).toHaveLength(failed);
   expect(runOfferedCommands(folder)).toContain(`run shop.yaml --seed ${row!.worst!.seed}`);
+
+  // The short seed of the table names the same run, whose page has the accepted figures too.
+  const { seed } = row!.worst!;
+  const alone = folder.run(`run shop.yaml --seed ${shortenSeed(seed)}`);
+  const own = readPage(folder.read(`reports/shop-${seed}/timeline.html`));
+  expect(alone.text).toContain(`shop  seed ${seed} `);
+  expect(own.texts("h1")[0]).toContain("costs more than is accepted");
+  for (const shown of [alone.text, own.texts(".lede")[0]]) expect(shown).toContain(row!.differences[0]);
 });
 
 it("gives a search the counts of the console and of the JSON", OPTIONS, () => {

@@ -234,7 +234,7 @@ describe("the incidents of a service", () => {
     });
     expect(outcomes["reset mail"]?.normalAfter).toBeGreaterThan(5e6);
     expect(sweepText(report)).toMatch(
-      /The affected work is GET \/\.[^]*connections to mail are reset +survived one timing +[56] +[4-6]\S* s +[56]\S* s +0 s +incident\.connections-to-mail-are-reset\.1/,
+      /The affected work is GET \/\.[^]*connections to mail are reset +survived one timing +[56] +[4-6]\S* s +[56]\S* s +row\.\w{5}\.1/,
     );
     expect(sweepHtml(report, ".")).toMatch(
       /connections to mail are reset.*?survived.*?data-command="[^"]*--seed incident\.connections-to-mail-are-reset\.1/,

@@ -72,7 +72,7 @@ incidents: { only: [pay is slow, pay answers 503, app is killed, a clock is set 
   expect(code).toBe(1);
   const { rows } = JSON.parse(read("reports/suite-shop/suite.json")) as SuiteResult;
   expect(rows.filter(({ reason }) => reason?.includes("lost the race"))).toHaveLength(1);
-  expect(stdout).toMatch(/failed before its fault at \d of \d timings/);
+  expect(stdout).toMatch(/failed before its fault.*\n.* at \d of \d timings/);
   // The first timings of these rows lose the race.
   const retried = rows.filter(({ worst }) => (worst?.timing ?? 0) > 1);
   expect(retried.find(({ name }) => name === "pay is slow")?.reason).toBe("app threw Error: cannot pay");

@@ -24,7 +24,7 @@ it("ends a row at its first failure, writes one timeline for it, and still compa
   folder.edit("poller.yaml", "timings: 1", "timings: 3");
   const { code, stdout } = folder.run("run poller.yaml --workers 2");
   expect(code).toBe(1);
-  expect(stdout).toMatch(/connections to licence are reset +failed {2}.*incident.connections-to-licence-are-reset.1\n/);
+  expect(stdout).toMatch(/connections to licence are reset +failed {2}.*row\.\w{5}\.1\n/);
   expect(JSON.parse(folder.read("reports/suite-poller/suite.json")).rows).toContainEqual(
     expect.objectContaining({ name: "connections to licence are reset", failedAt: 1, ran: 1 }),
   );

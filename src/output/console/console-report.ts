@@ -87,7 +87,10 @@ function head(result: RunResult): string[] {
 function formatRow({ row, outcome }: RunResult): string[] {
   if (row === undefined) return [];
   const reason = row.reason === undefined || outcome === "violated" ? "" : `: ${row.reason}`;
-  return [`  In the row "${row.name}", this timing has the verdict ${pc.bold(row.verdict)}${reason}`];
+  return [
+    `  In the row "${row.name}", this timing has the verdict ${pc.bold(row.verdict)}${reason}`,
+    ...(row.excess === undefined ? [] : [`${pc.yellow("!")} It costs more than is accepted: ${row.excess.join("; ")}`]),
+  ];
 }
 
 function formatAbout({ scenario }: RunResult): string[] {

@@ -6,11 +6,10 @@ import {
   type SuiteIncident,
 } from "../../report/suite/suite-model.ts";
 import { listColumnMeanings } from "../../report/suite/table-legend.ts";
-import { shortenUuids } from "../../text/words.ts";
+import { listWords, shortenUuids } from "../../text/words.ts";
+import { isZero, layOutRows } from "./incident-grid.ts";
 import { pc } from "./output.ts";
 
-/** A longer title continues in the next line, so that it does not push the figures of all rows to the right. */
-const TITLE_WIDTH_MAX = 64;
 /** A column in which this many rows have the same work, and none has another, becomes one sentence. */
 const SHARED_WORK_MIN = 3;
 
@@ -32,11 +31,14 @@ export function formatIncidents(
     .flatMap((note) => note.split("\n").map((line, i) => (i === 0 ? `  ${line}` : pc.dim(`    ${line}`))));
   if (rows.length === 0) return remarks;
   const work = findSharedWork(rows);
-  const columns = listMetricColumns(rows).filter((column) => work === undefined || column !== WORK_COLUMN);
+  const all = listMetricColumns(rows).filter((column) => work === undefined || column !== WORK_COLUMN);
+  const zeros = all.filter((column) => rows.every(({ metrics }) => isZero(metrics[column])));
+  const columns = all.filter((column) => !zeros.includes(column));
   const example = rows.find(({ run }) => run?.command.includes(` ${run.seed}`))?.run;
   const command = example?.command.replace(/(?<= --seeds? )\S+/, "SEED");
   return [
     ...formatLegend(rows, columns),
+    ...(zeros.length === 0 ? [] : [pc.dim(`  No row has more than 0 for ${listWords(zeros)}.`)]),
     ...(work === undefined ? [] : [pc.dim(`  The affected work is ${work}.`)]),
     "",
     ...formatRows(rows, { columns, hasSeeds: example !== undefined }),
@@ -62,36 +64,21 @@ function formatRows(
   rows: readonly SuiteIncident[],
   { columns, hasSeeds }: { readonly columns: readonly string[]; readonly hasSeeds: boolean },
 ): string[] {
-  const head = ["incident", "verdict", ...columns, hasSeeds ? "seed" : ""];
-  const listCells = ({ title, verdictText, metrics, run }: SuiteIncident): string[] => [
-    wrapTitle(title)[0] ?? "",
-    verdictText,
-    ...columns.map((name) => metrics[name] ?? ""),
-    run === undefined ? "" : pc.dim(run.seed),
-  ];
-  const widths = head.map((name, i) => Math.max(name.length, ...rows.map((row) => listCells(row)[i]?.length ?? 0)));
-  const align = (cells: readonly string[]): string =>
-    cells
-      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-      .join("  ")
-      .trimEnd();
+  const grid = layOutRows(rows, { columns, hasSeeds });
   const said = new Set<string>();
   const isNew = (text: string): boolean => said.size < said.add(text).size;
   const failuresFirst = rows.toSorted((a, b) => Number(b.state === "failed") - Number(a.state === "failed"));
   const findAdvised = (text: string): SuiteIncident | undefined =>
     failuresFirst.find(({ advice }) => advice?.includes(text));
   const formatRow = (row: SuiteIncident, reason?: string): string[] => [
-    `  ${MARKS[row.state]()} ${align(listCells(row))}`,
-    ...wrapTitle(row.title)
-      .slice(1)
-      .map((line) => `    ${line}`),
+    ...grid.format(row).map((line, i) => `  ${i === 0 ? MARKS[row.state]() : " "} ${line}`),
     ...(reason === undefined ? [] : [pc.dim(`      ${omitSaid(shortenUuids(reason), isNew)}`)]),
     ...(row.advice ?? []).filter((text) => findAdvised(text) === row).map((text) => `      ${text}`),
   ];
   const groups = groupFailures(rows);
   const single = rows.filter((row) => !groups.some((group) => group.includes(row)));
   return [
-    pc.dim(`    ${align(head)}`),
+    ...grid.head.map((line) => pc.dim(`    ${line}`)),
     ...single.flatMap((row) => formatRow(row, row.reason)),
     ...groups.flatMap((group, i) => [
       ...(single.length + i === 0 ? [] : [""]),
@@ -113,14 +100,6 @@ function groupFailures(rows: readonly SuiteIncident[]): SuiteIncident[][] {
 function omitSaid(reason: string, isNew: (sentence: string) => boolean): string {
   const [first = "", ...others] = reason.split(/(?<=\.) (?=[A-Z])/);
   return [first, ...others.filter(isNew)].join(" ");
-}
-
-function wrapTitle(title: string): string[] {
-  const end = title.length <= TITLE_WIDTH_MAX ? -1 : title.lastIndexOf(" ", TITLE_WIDTH_MAX);
-  if (end <= 0) return [title];
-  // An amount keeps its unit.
-  const [, first = title.slice(0, end)] = /^(.*) [\d.]+$/.exec(title.slice(0, end)) ?? [];
-  return [first, ...wrapTitle(title.slice(first.length + 1))];
 }
 
 /** A row on its own, while others still run. */

@@ -13,7 +13,10 @@ export function stripModel(model: ReportModel, result: RunResult): ReportModel {
   return {
     ...model,
     headline: violated === undefined ? model.headline : describeViolation(violated, result, { isBare: true }),
-    lede: outcome === "holds" ? model.lede : "This page omits source code, bodies and parameters.",
+    lede:
+      outcome === "holds" && result.row?.excess === undefined
+        ? model.lede
+        : "This page omits source code, bodies and parameters.",
     figures: model.figures.map((figure) => ({ ...figure, name: figure.name.replace(/\?\S*/, "") })),
     story: [],
     test: undefined,

@@ -69,7 +69,7 @@ function findFailure(result: RunResult, findings: readonly Finding[]): NonNullab
 function statusOf(result: RunResult): Status {
   switch (result.outcome) {
     case "holds":
-      return listWarnings(result).length > 0 ? "warned" : "passed";
+      return listWarnings(result).length > 0 || result.row?.excess !== undefined ? "warned" : "passed";
     case "violated":
       return "failed";
     case "inconclusive":

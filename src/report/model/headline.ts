@@ -19,6 +19,11 @@ export function createHeadline(
   );
   switch (result.outcome) {
     case "holds": {
+      if (result.row?.excess !== undefined)
+        return {
+          headline: "No rule failed, but this timing costs more than is accepted",
+          lede: `From the accepted results of "${result.row.name}" to this run: ${result.row.excess.join("; ")}.`,
+        };
       const [warning] = listWarnings(result);
       if (warning !== undefined && !isOnlyUnchecked(result))
         return { headline: describePass(result), lede: formatWarning(warning).replace(/\.?$/, ".") };

@@ -5,6 +5,7 @@ import { overlaps } from "../../explain/service/work-series.ts";
 import type { Interval } from "../../trace/annotations.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";
 import { labelMetric, listCostlyWork } from "../../results/metrics.ts";
+import { formatRounded } from "../../text/words.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { GrownCost, Regression, RunSketch } from "../../results/regression.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -32,10 +33,6 @@ export function labelCost(result: RunResult, metric: string): string {
   return labelMetric(metric, findRunCatalog(result).names.metrics);
 }
 
-export function formatTime(time: Micros): string {
-  return `${Number((time / 1_000_000).toFixed(time < 1_000_000 ? 2 : 1))} s`;
-}
-
 export function sketchRun(run: Run, regression: Regression): RunSketch {
   const { endTime } = run.result;
   const faults = run.result.faults
@@ -44,9 +41,10 @@ export function sketchRun(run: Run, regression: Regression): RunSketch {
     .sort((a, b) => a.from - b.from);
   const activity = readActivity(run);
   const { work, successes, failures } = readWork(run, activity, regression.subject);
-  const thin = (times: readonly Micros[]): Micros[] => [
-    ...new Map(times.map((time) => [Math.floor((time * TICKS_MAX) / endTime), time])).values(),
-  ];
+  const thin = (times: readonly Micros[]): readonly Micros[] =>
+    times.length <= TICKS_MAX
+      ? times
+      : [...new Map(times.map((time) => [Math.floor((time * TICKS_MAX) / endTime), time])).values()];
   return {
     endTime,
     faults,
@@ -72,9 +70,13 @@ function readWork(
   for (const record of named === undefined ? trace : [])
     if (record.kind === "complete" && record.outcome === "ok") requests.successes.push(record.time);
   // The usual refusals of followers are no failures, so these are the ones that the table counts.
-  for (const { from, to, count } of trace.annotations.outage?.unserved ?? [])
-    for (let i = 0; i < Math.min(Math.round(count), TICKS_MAX); i++)
-      requests.failures.push(Math.round(from + ((to - from) * i) / Math.min(count, TICKS_MAX)));
+  let sum = 0;
+  for (const { from, to, count } of trace.annotations.outage?.unserved ?? []) {
+    // A count may be a fraction. Rounding the running sum keeps the total.
+    const marks = Math.min(Math.round(sum + count) - Math.round(sum), TICKS_MAX);
+    sum += count;
+    for (let i = 0; i < marks; i++) requests.failures.push(Math.round(from + ((to - from) * i) / marks));
+  }
   const series = named ?? (requests.successes.length > 0 ? undefined : all.find(({ gapMax }) => gapMax !== undefined));
   if (series === undefined) return requests;
   const listEnds = (wanted: string): Micros[] =>
@@ -91,7 +93,7 @@ function placeCost(
   const whole = result.metrics?.[metric];
   const part = work === undefined ? whole : whole?.byWork?.[work];
   if (part === undefined) return { text: `${label} not measured`, spans: [], isPlaced: true };
-  const text = `${label} ${part.isOpen === true ? "at least " : ""}${formatTime(part.value)}`;
+  const text = `${label} ${part.isOpen === true ? "at least " : ""}${formatRounded(part.value)}`;
   const { downtime = [], others = [] } = trace.annotations.outage ?? {};
   const spans = [downtime, ...others][listCostlyWork(whole ?? {}).findIndex(([name]) => name === work)];
   if (metric === "downtime" && spans !== undefined) return { text, spans, isPlaced: true };
@@ -109,6 +111,6 @@ function listKeptLocks(activity: Activity, faults: readonly Interval[]): RunSket
     .map(({ from, to, lease }) => ({
       from,
       to,
-      text: `${lease.node} has ${nameLock(lease, activity)} for ${formatTime(to - from)}`,
+      text: `${lease.node} has ${nameLock(lease, activity)} for ${formatRounded(to - from)}`,
     }));
 }

@@ -3,7 +3,8 @@ import type { Interval } from "../../trace/annotations.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunSketch } from "../../results/regression.ts";
 import type { ShownRegression } from "../model/shown-regression.ts";
-import { formatTime, listDrawnCosts } from "../model/sketch.ts";
+import { formatRounded } from "../../text/words.ts";
+import { listDrawnCosts } from "../model/sketch.ts";
 import { tickLabel, ticksBy, tickStep } from "./axis.ts";
 import { escapeHtml } from "./escape.ts";
 
@@ -34,13 +35,24 @@ const LETTER = 1.05;
 /** The share of the chart that lies before the first fault. */
 const LEAD_SHARE = 1 / 6;
 
+/** The room after the last mark, as a share of the time since the first fault. */
+const TAIL_SHARE = 1 / 20;
+
 /** From a time to percent of the plot. */
 type Scale = (time: Micros) => number;
 
 export function regressionChartHtml(regression: ShownRegression, own: RunSketch): string {
   const { incident, onBase, blame } = regression;
   const start = own.faults[0]?.from ?? 0;
-  const to = Math.max(own.endTime, start + 1);
+  // With another scenario, the base meets its fault at another time.
+  const shift = start - (onBase?.sketch.faults[0]?.from ?? start);
+  const last = Math.max(
+    findLastDrawn(own),
+    ...(onBase === undefined
+      ? listDrawnCosts(regression).map(({ accepted: [, most] }) => start + most)
+      : [findLastDrawn(onBase.sketch) + shift]),
+  );
+  const to = Math.max(Math.min(own.endTime, last + (last - start) * TAIL_SHARE), start + 1);
   const from = Math.max(0, start - ((to - start) * LEAD_SHARE) / (1 - LEAD_SHARE));
   const scale: Scale = (time) => Number(((100 * (Math.min(Math.max(time, from), to) - from)) / (to - from)).toFixed(2));
   const step = tickStep(to - from, 9);
@@ -49,13 +61,11 @@ export function regressionChartHtml(regression: ShownRegression, own: RunSketch)
   );
   const accepted = listDrawnCosts(regression).map(({ label, accepted: [, most] }) =>
     stripHtml(
-      { text: `${label} at most ${formatTime(most)}`, spans: [{ from: start, to: start + most }] },
+      { text: `${label} at most ${formatRounded(most)}`, spans: [{ from: start, to: start + most }] },
       "scaled",
       scale,
     ),
   );
-  // With another scenario, the base meets its fault at another time.
-  const shift = start - (onBase?.sketch.faults[0]?.from ?? start);
   const sides = [
     sideHtml("", "", stripHtml({ text: incident, spans: own.faults }, "fault", scale)),
     onBase === undefined
@@ -76,6 +86,12 @@ export function regressionChartHtml(regression: ShownRegression, own: RunSketch)
       : "",
   ];
   return `<div class="versus" role="group" aria-label="The cost before and after the change"><div class="back" aria-hidden="true">${boxesHtml(own.faults, scale)}${labels.join("")}</div>${sides.join("")}</div><p class="note">${legend.join(" ")}</p>`;
+}
+
+/** A run may go on long after its last request, to see whether all stays well. */
+function findLastDrawn({ faults, successes, failures, costs, locks }: RunSketch): Micros {
+  const spans = [...faults, ...locks, ...costs.flatMap((cost) => cost.spans)];
+  return Math.max(0, ...successes, ...failures, ...spans.map(({ to }) => to));
 }
 
 function sideHtml(name: string, note: string, plot: string): string {

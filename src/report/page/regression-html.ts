@@ -1,10 +1,9 @@
 // The first screen of a row that has got worse: what has grown and by how much, its chart, and the lines that are blamed.
 import { formatNumber } from "../../results/metrics.ts";
 import { concludeBlame, type Regression } from "../../results/regression.ts";
-import { plural } from "../../text/words.ts";
+import { formatRounded, plural } from "../../text/words.ts";
 import { keepUnits } from "../model/keep-units.ts";
 import type { ShownCost, ShownRegression } from "../model/shown-regression.ts";
-import { formatTime } from "../model/sketch.ts";
 import { commandWordsHtml, escapeHtml } from "./escape.ts";
 import { titleHtml } from "./html-parts.ts";
 import { HUNKS_STYLE, hunksHtml } from "./hunks-html.ts";
@@ -64,6 +63,6 @@ function spreadHtml({ costs: [cost], onBase, blame }: ShownRegression): string {
     return `<svg class="${classes}" aria-hidden="true"><line x2="100%" y1="8" y2="8"/>${dots.join("")}</svg>`;
   };
   const names = onBase === undefined ? ["accepted range", "now"] : [escapeHtml(blame?.base ?? ""), "this branch"];
-  const axis = `<p><span>0</span><span>${cost.unit === "us" ? formatTime(most) : formatNumber(most)}</span></p>`;
+  const axis = `<p><span>0</span><span>${cost.unit === "us" ? formatRounded(most) : formatNumber(most)}</span></p>`;
   return `<p class="note">${escapeHtml(cost.label)} at each of ${cost.values.length} timings</p><div class="timings"><span>${names[0]}</span>${draw(before, "")}<span>${names[1]}</span>${draw(cost.values, "bad")}${axis}</div>`;
 }

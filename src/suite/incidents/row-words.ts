@@ -93,9 +93,7 @@ function markUncounted(rows: readonly SuiteIncident[]): SuiteIncident[] {
 }
 
 export function formatAmount(value: number, unit: MetricUnit): string {
-  // Accepted results store hundredths of a second. Rounding to those first gives the table and a message the same figure.
-  const stored = value < 10_000 ? value : Math.round(value / 10_000) * 10_000;
-  if (unit === "us") return value >= 600_000_000 ? formatRoughly(value) : formatRounded(stored);
+  if (unit === "us") return value >= 600_000_000 ? formatRoughly(value) : formatRounded(value);
   return value < 10 && unit === "count" ? String(value) : formatCount(Math.round(value));
 }
 

@@ -18,6 +18,7 @@ const CYCLE_MIN: Micros = 1_000_000;
 const BURST_MAX: Micros = 30_000_000;
 const SLUG_MAX = 42;
 const TIMING_SEED = /^incident\.[a-z\d-]+\.([1-9]\d{0,3})$/;
+const SHORT_SEED = /^row\.[a-f\d]{5}\.([1-9]\d{0,3})$/;
 
 /** When an incident begins, once the service is at work. */
 export interface Aim {
@@ -43,6 +44,20 @@ export function nameTimingSeed(name: string, timing: number): string {
     .slice(0, SLUG_MAX);
   const hash = (hashText(name)[0] >>> 0).toString(36).slice(-4);
   return `incident.${slug.replaceAll("-", " ") === name ? slug : `${slug}-${hash}`}.${timing}`;
+}
+
+/** `row.3fa9c.3`, which a table prints in place of the seed of a timing. The run itself has the whole seed. Any other seed stays. */
+export function shortenSeed(seed: string): string {
+  const timing = parseTimingSeed(seed);
+  if (timing === undefined) return seed;
+  const [hash] = hashText(seed.slice(0, seed.lastIndexOf(".")));
+  return `row.${(hash >>> 12).toString(16).padStart(5, "0")}.${timing}`;
+}
+
+/** @returns the number of the timing; `undefined` unless {@link shortenSeed} has made the seed. */
+export function parseShortSeed(seed: string): number | undefined {
+  const timing = SHORT_SEED.exec(seed)?.[1];
+  return timing === undefined ? undefined : Number(timing);
 }
 
 /** @returns the number of the timing; `undefined` for any other seed. */

@@ -4,10 +4,11 @@ import { adviseOnUpdate, suiteReport } from "../../../src/output/console/suite-l
 import type { SuiteIncident } from "../../../src/report/suite/suite-model.ts";
 import { measureByWork } from "../../../src/results/metrics.ts";
 import { compareCosts } from "../../../src/suite/compare.ts";
-import { adviseOnIds, describeCost } from "../../../src/suite/incidents/row-words.ts";
+import { adviseOnIds, describeCost, formatAmount } from "../../../src/suite/incidents/row-words.ts";
 import { createRange } from "../../../src/suite/ranges.ts";
 import { listShownDifferences, type Cost, type SuiteResult } from "../../../src/suite/suite.ts";
 import type { EndedSuite } from "../../../src/suite/tests.ts";
+import { formatRounded } from "../../../src/text/words.ts";
 
 const createRow = (title: string, change: Partial<SuiteIncident> = {}): SuiteIncident => ({
   title,
@@ -26,6 +27,37 @@ describe("a table", () => {
     const lines = formatIncidents({ rows: [createRow("db is down", { reason })], notes: [] });
     expect(lines.join("\n")).toMatch(/u[\da-f]{8}… got 403: x{200}; expected 201/);
   });
+
+  it("leaves out a column that is 0 in all rows, and says so", () => {
+    const rows = ["1 s", "0 s"].map((downtime) => createRow("a", { metrics: { downtime, recovery: "0 s" } }));
+    const lines = formatIncidents({ rows, notes: [] });
+    expect(lines.filter((line) => line.includes("recovery"))).toEqual(["  No row has more than 0 for recovery."]);
+    expect(lines).toContainEqual(expect.stringMatching(/^ +incident +verdict +downtime +seed$/));
+  });
+
+  it.each([1, 4, 7, 12])("fits %i metrics into 120 columns, and loses no figure", (count) => {
+    const names = Array.from({ length: count }, (_, i) => `time with metric ${i}`);
+    const rows = [1, 2].map((row) =>
+      createRow("the leader of n is isolated for 11.3 s while its clock goes back by an hour", {
+        verdictText: "known failure at 2 of 2 timings",
+        metrics: Object.fromEntries(names.map((name, i) => [name, `${row}${i}.5 s`])),
+        run: { seed: `incident.${"long-".repeat(9)}.${row}`, command: "", report: undefined },
+      }),
+    );
+    const lines = formatIncidents({ rows, notes: [] });
+    expect(lines.filter(({ length }) => length > 120)).toEqual([]);
+    const text = lines.join(" ").replace(/ +/g, " ");
+    for (const cell of rows.flatMap(({ metrics }) => Object.values(metrics))) expect(text).toContain(` ${cell}`);
+    expect(text).toMatch(/ row\.[a-f\d]{5}\.2 /);
+  });
+
+  it.each([3_245_000, 3_249_999, 3_250_001, 3_351_000, 2_149_000, 996_000])(
+    "prints %i µs as its reason and its accepted value do",
+    (time) => {
+      expect(formatAmount(time, "us")).toBe(formatRounded(time));
+      expect(formatAmount(createRange([time], "us").most, "us")).toBe(formatRounded(time));
+    },
+  );
 
   it("lists what it has measured only on request", () => {
     const table = { rows: [], notes: ["Measured.", "Act."], measured: ["Measured."] };
