@@ -14,7 +14,7 @@ import { toolVersion } from "../lab/run/tool-version.ts";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { describeTiming, type PlayedTiming, type ResolvedTiming } from "../suite/suite-jobs.ts";
+import { describeTiming, readLimits, type PlayedTiming, type ResolvedTiming } from "../suite/suite-jobs.ts";
 import { shortenSeed } from "../suite/incidents/timings.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
 
@@ -30,6 +30,7 @@ export function keepWorstTimings({ loaded, chosen, sharedRuns }: SuiteRun): void
   if (store === undefined) return;
   try {
     const createKey = createKeys(loaded);
+    const limits = readLimits(loaded);
     if (sharedRuns !== undefined) store.write(createKey(SHARED_RUNS), Buffer.from(sharedRuns));
     for (const run of chosen) {
       const { worst } = run.judge();
@@ -41,7 +42,7 @@ export function keepWorstTimings({ loaded, chosen, sharedRuns }: SuiteRun): void
         seed: outcome.seed,
         written,
         identity,
-        ...(!isControl && describeTiming(loaded, run.planned, outcome)),
+        ...(!isControl && describeTiming(run.planned, outcome, limits)),
       };
       store.write(createKey(outcome.seed), Buffer.from(JSON.stringify(entry)));
     }

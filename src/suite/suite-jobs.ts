@@ -33,7 +33,7 @@ import { measureCost } from "./row-cost.ts";
 import { listHits } from "./hits.ts";
 import { nameControlSeed } from "../history/promises/control-seeds.ts";
 import { planSuite } from "./plan-suite.ts";
-import type { PlannedRow, TimingOutcome } from "./suite.ts";
+import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
 import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming, type ShrinkStorm } from "./timeline-jobs.ts";
 import { exportSharedRuns, importSharedRuns } from "../examine/runs/run-cache.ts";
 import { COVERAGE_VARIABLE } from "./coverage/coverage.ts";
@@ -308,20 +308,28 @@ export interface ResolvedTiming {
   readonly confirm?: (replay: RunResult) => boolean;
 }
 
+/** One timing cannot make a row worse, so the result only names its costs that are above the accepted limits. */
 export function describeTiming(
-  loaded: LoadedScenario,
   planned: PlannedRow,
   outcome: TimingOutcome,
+  { accepted, margins }: { readonly accepted: Accepted | undefined; readonly margins: Margins },
 ): Pick<ResolvedTiming, "row" | "doubt"> {
+  const { name } = planned;
   const { verdict, reason } = outcome;
-  const excess = listExcess(loaded, planned, outcome);
+  const old = accepted?.get(name);
+  const moves = old ? compareCosts(old, measureCost(planned, [outcome]), margins, { row: name }).regressions : [];
+  const excess = moves.filter(({ after, limit = 0 }) => after.most > limit).map(describeMove);
   const row = {
-    name: planned.name,
+    name,
     verdict: VERDICT_WORDS[verdict].verdictText,
     ...(reason && { reason }),
     ...(excess.length > 0 && { excess }),
   };
   return { row, ...(verdict === "inconclusive" && { doubt: reason ?? "" }) };
+}
+
+export function readLimits(loaded: LoadedScenario): Parameters<typeof describeTiming>[2] {
+  return { accepted: readAccepted(findAcceptedPath(loaded)), margins: findMargins(loaded.scenario) };
 }
 
 /** Plays the timing for which a seed stands, as its table does. @throws {ScenarioError} `SEED` if it names no incident that can run. */
@@ -381,14 +389,5 @@ export async function writeOutTiming(
   if (!isJudged) return resolved;
   const outcome = { ...judgeTiming(run, { base, incident }), ...(await judgeLoad(run.trial, base)) };
   const row = rows.find(({ name }) => name === incident.name) as PlannedRow;
-  return { ...resolved, ...describeTiming(loaded, row, { ...outcome, failures: [], judged: [] }) };
-}
-
-/** One timing cannot make a row worse, so this only names its costs that are above the accepted limits. */
-function listExcess(loaded: LoadedScenario, row: PlannedRow, outcome: TimingOutcome): string[] {
-  const accepted = readAccepted(findAcceptedPath(loaded))?.get(row.name);
-  if (accepted === undefined) return [];
-  const margins = findMargins(loaded.scenario);
-  const { regressions } = compareCosts(accepted, measureCost(row, [outcome]), margins, { row: row.name });
-  return regressions.filter(({ after, limit = 0 }) => after.most > limit).map(describeMove);
+  return { ...resolved, ...describeTiming(row, { ...outcome, failures: [], judged: [] }, readLimits(loaded)) };
 }

@@ -53,7 +53,7 @@ it("replays a row without planning its table, until a program or its data change
       "run poller.yaml --seed incident.connections-to-licence-are-reset.1 --reporter verbose",
     );
     const [, digest] = /digest (\w+)/.exec(text) ?? [];
-    return { digest, hasFailed: text.includes("exit 1"), hasPlanned: text.includes("discovery, seed survey") };
+    return { digest, hasFailed: text.includes("exit 1"), hasPlanned: text.includes("first baseline, seed survey") };
   };
   const planned = replay();
   expect(planned).toMatchObject({ hasFailed: true, hasPlanned: true });
