@@ -23,6 +23,8 @@ export const TUTORIALS = [
   "docs/start/test-your-cluster.md",
   "docs/start/test-a-store.md",
   "docs/start/test-a-service.md",
+  "docs/start/test-a-log.md",
+  "docs/start/test-a-protocol.md",
 ];
 
 /** The pages whose every block is tested. */
