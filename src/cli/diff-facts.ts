@@ -36,7 +36,7 @@ export function listChangedCode(a: RunResult, b: RunResult): DiffFact[] {
   });
   const others = listHashes(b);
   const changed = Object.entries(listHashes(a)).flatMap(([path, hash]) =>
-    differing(`the code differs in ${path}`, hash.slice(0, 12), (others[path] ?? hash).slice(0, 12)),
+    differing(`the hash of ${path}`, hash.slice(0, 12), (others[path] ?? hash).slice(0, 12)),
   );
   return changed.slice(0, PLACES_MAX).map((fact) => ({ ...fact, isGiven: true }));
 }

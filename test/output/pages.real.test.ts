@@ -5,6 +5,7 @@ import type { RunResult } from "../../src/results/result.ts";
 import type { SweepResult } from "../../src/search/sweep/result.ts";
 import { shortenSeed } from "../../src/suite/incidents/timings.ts";
 import type { SuiteResult } from "../../src/suite/suite.ts";
+import { readText } from "../read-text.mjs";
 import { createFolder, POLLER, SHOP } from "../suite/folder.ts";
 import { readPage } from "./read-page.ts";
 
@@ -41,6 +42,25 @@ function runOfferedCommands(folder: Folder): string[] {
   return commands;
 }
 
+/** The places of the failures in the chart of a regression, in percent of its axis. */
+function listRedMarks(html: string): number[] {
+  return [...html.matchAll(/M([\d.]+) 0v8/g)].map(([, place]) => Number(place));
+}
+
+it("draws only the counted failures of a cluster whose followers refuse every request", OPTIONS, () => {
+  const read = (file: string): string => readText(`examples/election/${file}`);
+  const folder = createFolder({ "peer.mjs": read("peer.mjs"), "cluster.yaml": read("cluster.yaml") });
+  folder.edit("cluster.yaml", "timings: 2", "timings: 1, only: [the leader of n is killed]");
+  expect(folder.run("run cluster.yaml --update --no-report").code).toBe(0);
+  folder.edit("peer.mjs", "2_000", "5_000");
+  expect(folder.run("run cluster.yaml").code).toBe(1);
+  const [row] = (JSON.parse(folder.read("reports/suite-cluster/suite.json")) as SuiteResult).rows;
+  const html = folder.read(row!.report!);
+  expect(listRedMarks(html)).toHaveLength(Math.round(row!.worst!.metrics!["unserved"]!.value));
+  // The run goes on for half a minute after its last request, but the axis does not.
+  expect(Number([...html.matchAll(/M([\d.]+) 4v16/g)].at(-1)![1])).toBeGreaterThan(90);
+});
+
 it("gives a regression the figures of the console and of the JSON", OPTIONS, () => {
   const folder = createFolder(SHOP);
   folder.edit("shop.yaml", '["* is unreachable", "* is killed"], timings: 3', '["tax is unreachable"], timings: 1');
@@ -61,8 +81,7 @@ it("gives a regression the figures of the console and of the JSON", OPTIONS, () 
   expect(costs.length).toBeGreaterThan(0);
   for (let i = 0; i < costs.length; i += 3) expect(text).toContain(`${costs[i + 1]} → ${costs[i + 2]}`);
   expect(page.texts(".glance .work .totals .bad")[0]).toBe(`${failed} failed`);
-  const [, redMarks = ""] = /<path d="([^"]*0v8)"/.exec(folder.read(row!.report!)) ?? [];
-  expect(redMarks.match(/M/g)).toHaveLength(failed);
+  expect(listRedMarks(folder.read(row!.report!))).toHaveLength(failed);
   expect(runOfferedCommands(folder)).toContain(`run shop.yaml --seed ${row!.worst!.seed}`);
 
   // The short seed of the table names the same run, whose page has the accepted figures too.

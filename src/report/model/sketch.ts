@@ -59,7 +59,7 @@ export function sketchRun(run: Run, regression: Regression): RunSketch {
 
 /** The call that the subject names, of a flow its effect. Otherwise the requests of clients, or else any regular work. */
 function readWork(
-  { trace }: Run,
+  { result, trace }: Run,
   activity: Activity | undefined,
   subject: string,
 ): Pick<RunSketch, "work" | "successes" | "failures"> {
@@ -81,7 +81,12 @@ function readWork(
   if (series === undefined) return requests;
   const listEnds = (wanted: string): Micros[] =>
     series.attempts.flatMap(({ outcome, end }) => (outcome === wanted ? end : []));
-  return { work: series.label, successes: listEnds("ok"), failures: listEnds("failed") };
+  const isRequest = Object.hasOwn(result.metrics?.["unserved"]?.byWork ?? {}, subject);
+  return {
+    work: series.label,
+    successes: listEnds("ok"),
+    failures: isRequest ? requests.failures : listEnds("failed"),
+  };
 }
 
 function placeCost(

@@ -2,6 +2,7 @@
 import type { Micros } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords, plural, sentence } from "../../text/words.ts";
+import { keepUnits } from "../model/keep-units.ts";
 import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import { groupLetter } from "../words.ts";
 import { sumCounts, type FaultPlan, type SuiteFailure, type SuiteModel, type SuiteNote } from "./suite-model.ts";
@@ -77,7 +78,7 @@ function planHtml({ faults, failedAt }: FaultPlan): string {
   const lines = faults.slice(-FAULTS_SHOWN).map(({ kind, text, from, to }) => {
     const name = kind.charAt(0).toUpperCase() + kind.slice(1).replaceAll("-", " ");
     const bar = `<rect x="${x(from)}" y="2" width="${Math.max(5, x(to) - x(from))}" height="14" rx="2"/>`;
-    return lineHtml(from, `<b>${escapeHtml(name)}${text === "" ? "" : ":"}</b> ${escapeHtml(text)}`, bar);
+    return lineHtml(from, `<b>${escapeHtml(name)}${text === "" ? "" : ":"}</b> ${escapeHtml(keepUnits(text))}`, bar);
   });
   const hidden = faults.length - lines.length;
   const cross = `<circle cx="${FAILURE_X}" cy="9" r="7.5"/><path class="cross" d="M${FAILURE_X - 2.5} 6.5l5 5m0-5l-5 5"/>`;
