@@ -1,4 +1,4 @@
-// `node test/mutants/compare.mjs [--seconds 6] [--series 3] [--verb sweep] [--checkout FOLDER]... [B01 …]`: the mutants that a search finds in
+// `node test/mutants/compare.mjs [--seconds 6] [--series 3] [--verb sweep] [--checkout FOLDER] [B01 …]`: the mutants that a search finds in
 // scenarios/random, with equal processor time for each. `--checkout` names a built checkout to measure, by default this one.
 // One series is noisy by two mutants or more, so compare the sums. A checkout takes about ten minutes.
 import { join, resolve } from "node:path";
@@ -20,20 +20,19 @@ async function main() {
       seconds: { type: "string", default: "6" },
       series: { type: "string", default: "3" },
       verb: { type: "string", default: "explore" },
-      checkout: { type: "string", multiple: true, default: [root] },
+      checkout: { type: "string", default: root },
     },
   });
   const ids = positionals.length > 0 ? positionals : catalogue.map(({ id }) => id);
   const settings = { verb: values.verb, seconds: Number(values.seconds), series: Number(values.series) };
-  for (const checkout of values.checkout) {
-    const counts = Array(settings.series).fill(0);
-    const tasks = ids.map((id) => ({ ...settings, id, checkout: resolve(checkout) }));
-    await spread(import.meta.url, hunt, tasks, (times, { id }) => {
-      for (const [series, time] of times.entries()) if (time !== undefined) counts[series]++;
-      console.log(`${id} ${times.map((time) => (time === undefined ? "missed" : `${time.toFixed(1)} s`)).join(", ")}`);
-    });
-    console.log(`${checkout}: ${values.verb} finds ${counts.join(", ")} of ${ids.length}`);
-  }
+  const { checkout } = values;
+  const counts = Array(settings.series).fill(0);
+  const tasks = ids.map((id) => ({ ...settings, id, checkout: resolve(checkout) }));
+  await spread(import.meta.url, hunt, tasks, (times, { id }) => {
+    for (const [series, time] of times.entries()) if (time !== undefined) counts[series]++;
+    console.log(`${id} ${times.map((time) => (time === undefined ? "missed" : `${time.toFixed(1)} s`)).join(", ")}`);
+  });
+  console.log(`${checkout}: ${values.verb} finds ${counts.join(", ")} of ${ids.length}`);
 }
 
 /** @returns for each series the processor seconds until the first failure, or `undefined`. */
