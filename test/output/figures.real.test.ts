@@ -28,6 +28,9 @@ it("gives ten rows the same figures and verdicts in each output", { retry: 0, ti
   expect(rows.filter(({ worst }) => worst!.metrics!["unserved"]!.value > 0).length).toBeGreaterThanOrEqual(5);
   const table = readPage(folder.read("reports/suite-cluster/index.html"));
   expect(table.texts("h1")).toEqual(["All 10 tests passed"]);
+  const readTable = () => ["index.html", "suite.json"].map((file) => folder.read(`reports/suite-cluster/${file}`));
+  const before = readTable();
+  const offered = new Set(table.commands.map((line) => line.replace(/^(npx )?faultline | --open$/g, "")));
   for (const { name, title, worst } of rows) {
     const { seed } = worst!;
     const chart = worst!.chart as Required<OutageChart>;
@@ -37,7 +40,10 @@ it("gives ten rows the same figures and verdicts in each output", { retry: 0, ti
     const drawn = sum(chart.outages.map(([from, to]) => (to - from) * chart.length));
     expect(Math.abs(drawn - downtime.value), name).toBeLessThanOrEqual((chart.outages.length * chart.length) / 1_000);
 
-    const { text } = folder.run(`run cluster.yaml --seed ${seed}`);
+    const command = `run cluster.yaml --seed ${seed}`;
+    expect(offered.delete(command), command).toBe(true);
+    const { code, text } = folder.run(command);
+    expect(code, command).toBe(0);
     expect(text).toContain(`In the row "${name}", this timing has the verdict survived`);
     const stored = `reports/cluster-${seed}`;
     const { metrics } = JSON.parse(folder.read(`${stored}/result.json`)) as { metrics: Figures };
@@ -59,4 +65,7 @@ it("gives ten rows the same figures and verdicts in each output", { retry: 0, ti
       downtime.value === 0 ? "No work was down" : `was down for ${formatRounded(downtime.value)}`,
     );
   }
+  // The page offers no other command, and none of them has touched the table.
+  expect([...offered].filter((command) => !command.endsWith("--update"))).toEqual([]);
+  expect(readTable()).toEqual(before);
 });

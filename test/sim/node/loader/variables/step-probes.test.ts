@@ -8,15 +8,12 @@ import { Roots } from "../../../../../src/sim/node/loader/variables/roots.ts";
 async function run(text: string, hasSteps: boolean) {
   const roots = new Roots({ packages: [], hasSteps });
   let steps = 0;
-  const count = () => void steps++;
+  const count = () => steps++;
   roots.listener = { count: 0, onValue: count, onTest: count, onRead: count, onWrite: count, onEventEnd: count };
   const probed = hasSteps ? roots.prepare("/project/a.js", text, "script") : { text, probe: undefined };
-  const module = { exports: {} as Record<string, any> };
-  const result = await compileFunction(probed.text, ["$fsee", "module", "exports"])(
-    probed.probe,
-    module,
-    module.exports,
-  );
+  const module = { exports: {} as { parse: (text: unknown, options: object) => object } };
+  const body = compileFunction(probed.text, ["$fsee", "module", "exports"]) as (...values: unknown[]) => unknown;
+  const result = await body(probed.probe, module, module.exports);
   return { result, steps, exports: module.exports };
 }
 
@@ -49,7 +46,7 @@ it("leave a parser of several thousand lines working", async () => {
   const text = readFileSync(createRequire(import.meta.url).resolve("acorn"), "utf8");
   const parse = async (hasSteps: boolean) =>
     JSON.stringify(
-      (await run(text, hasSteps)).exports["parse"](
+      (await run(text, hasSteps)).exports.parse(
         text.slice(text.indexOf("var keywordRelationalOperator")).split("\n\n")[0],
         { ecmaVersion: 2024 },
       ),
