@@ -13,7 +13,10 @@ export const noSplitBrain = defineChecker(NO_SPLIT_BRAIN, {
   title: "One node leads at a time",
   headline: "Two nodes led at once",
   rule: "If one node alone makes or acknowledges some writes without faults, no fault leaves two nodes doing that at once.",
-  details: ["A limit on the metric `overlap` replaces this rule."],
+  details: [
+    "Two nodes that acknowledge writes beside a standby are rivals, also if they do so without faults.",
+    "A limit on the metric `overlap` replaces this rule.",
+  ],
   unexercised: "no node makes or acknowledges writes alone",
   isAsked: true,
   triggers: [],
@@ -40,7 +43,7 @@ function judgeCluster(context: CheckerContext, meter: OutageMeter, endTime: Micr
   if (rivalry === undefined) return;
   const seen = describeOverlap(rivalry.overlap);
   if (isLeaderGuessed) return context.warn(`${seen}, although the members' messages suggest one leader`);
-  const message = `${seen}, although the cluster has one leader without faults`;
+  const message = `${seen}, although the cluster is taken to have one leader`;
   context.violated(describeRivalry(rivalry, { message, verb: "acknowledges" }));
 }
 

@@ -42,7 +42,7 @@ export class ServedLoad {
   readonly leaders: LeaderWatch;
   /**
    * True if, before the first fault, clients sent writes to several nodes, and one node gave all acknowledgements. The baseline may
-   * disprove that the others are standbys.
+   * disprove that the others are standbys. It is also assumed of several writers beside a standby: see {@link hasRivalWriters}.
    */
   hasSoleServer = false;
   /** The statuses with which writes are acknowledged without faults. The baseline may add to them. */
@@ -92,9 +92,23 @@ export class ServedLoad {
     const asked = [...Map.groupBy(later, (answer) => answer.asked)].filter(
       ([node]) => node !== "" && !servers.has(node),
     );
-    this.hasSoleServer = servers.size === 1 && asked.length > 0;
+    this.hasSoleServer = (servers.size === 1 && asked.length > 0) || hasRivalWriters(writes);
     this.#hasSoleLeader = this.leaders.findSoleLeader() !== undefined;
   }
+}
+
+/**
+ * True if several nodes have acknowledged writes, although another one has refused all, as a standby does. Two leaders without any fault
+ * must not pass for a design. The owners of shards are no rivals, since each refuses the keys of the others between its own.
+ */
+export function hasRivalWriters(writes: readonly Answer[]): boolean {
+  const answered = writes.filter(({ asked, record }) => asked !== "" && record >= 0);
+  const byNode = Map.groupBy(answered, ({ asked }) => asked);
+  const terms = [...byNode.values()].map((own) => {
+    const leads = own.map(({ isAcknowledged, asked, server }) => isAcknowledged && server === asked);
+    return leads.filter((isLeading, i) => isLeading && leads[i - 1] !== true).length;
+  });
+  return terms.includes(0) && terms.filter((count) => count === 1).length > 1 && terms.every((count) => count <= 1);
 }
 
 interface Client {

@@ -5,10 +5,10 @@
 import type { OtherRuns, Reading } from "../../lab/checkers/other-runs.ts";
 import type { CutLog } from "./cuts.ts";
 import { listOverlaps } from "./overlaps.ts";
-import { servingLog, type Answer, type ServedLoad, type ServingLog } from "./serving-log.ts";
+import { hasRivalWriters, servingLog, type Answer, type ServedLoad, type ServingLog } from "./serving-log.ts";
 
 interface UsualWrites {
-  /** True if several nodes acknowledge writes at once. Two leaders at the start alone do not count. */
+  /** True if several nodes acknowledge writes at once. Two leaders at the start alone do not count, nor two beside a standby. */
   readonly areShared: boolean;
   readonly acknowledgements: readonly string[];
 }
@@ -19,7 +19,7 @@ export const USUAL_WRITES: Reading<ServingLog, readonly UsualWrites[]> = {
   view: servingLog,
   read: ({ loads, cuts }) =>
     loads.map(({ answers }) => ({
-      areShared: hasSharedWrites(answers.slice(answers.length / 2), cuts),
+      areShared: isSharedByDesign(answers.slice(answers.length / 2), cuts),
       acknowledgements: [...new Set(answers.flatMap(({ isAcknowledged, text }) => (isAcknowledged ? text : [])))],
     })),
 };
@@ -34,6 +34,10 @@ export async function confirmStandbys({ loads, cuts }: ServingLog, runs: OtherRu
     if (usual[i]?.areShared === true) load.hasSoleServer = false;
     for (const text of usual[i]?.acknowledgements ?? []) load.usualAcknowledgements.add(text);
   }
+}
+
+function isSharedByDesign(answers: readonly Answer[], cuts: CutLog): boolean {
+  return hasSharedWrites(answers, cuts) && !hasRivalWriters(answers.filter(({ isWrite }) => isWrite));
 }
 
 function hasSharedWrites(answers: readonly Answer[], { breaks }: CutLog): boolean {

@@ -1,8 +1,9 @@
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CutLog } from "../../../src/service/serving/cuts.ts";
 import { listServingOutages } from "../../../src/service/serving/outages.ts";
 import { listOverlaps } from "../../../src/service/serving/overlaps.ts";
-import type { Answer } from "../../../src/service/serving/serving-log.ts";
+import { hasRivalWriters, ServedLoad, type Answer } from "../../../src/service/serving/serving-log.ts";
 
 const SECOND = 1_000_000;
 
@@ -151,5 +152,44 @@ describe("cuts", () => {
   it("leave a majority until one of its nodes goes down", () => {
     const cuts = createCuts([...MUTE, [6, "n2", "", "down"]]);
     expect(cuts.measureMajority(["n1", "n2", "n3"], { from: 3 * SECOND, to: 9 * SECOND })).toBe(3 * SECOND);
+  });
+});
+
+describe("the learner of a leader", () => {
+  /** Each text has the answers of one node. @returns true if the rule has two leaders to report. */
+  function fails(calm: string[], later: string[]): boolean {
+    const nodes = calm.map((_, i) => `n${i + 1}`);
+    const answer = (texts: string[]) =>
+      texts.flatMap((text, i) => ask(nodes[i]!, text, { record: 1 })).sort((a, b) => a.time - b.time);
+    const load = new ServedLoad({ nodes } as never);
+    load.answers.push(...answer(calm));
+    load.onFirstFault();
+    const writes = load.withUsualAcknowledgements(answer(later));
+    return (
+      load.hasLeader && listOverlaps(writes, { sides: [], hasSoleServer: load.hasSoleServer, breaks: [] }).length > 0
+    );
+  }
+  const SPLIT = ["++++++++--", "-----+++++", "----------"];
+  const term = fc
+    .tuple(fc.nat(9), fc.integer({ min: 1, max: 10 }))
+    .map(([from, length]) => ("-".repeat(from) + "+".repeat(length)).padEnd(10, "-").slice(0, 10));
+
+  it("still fails a split brain if a second bug gives further nodes a term without faults", async () => {
+    await fc.assert(
+      fc.property(term, fc.array(term, { maxLength: 3 }), (first, rivals) => {
+        const standby = "-".repeat(10);
+        expect(fails([first, standby, standby], SPLIT)).toBe(true);
+        expect(fails([first, ...rivals, standby], SPLIT)).toBe(true);
+      }),
+    );
+  });
+
+  it("takes neither the owners of shards nor the writers beside a silent node for rivals", () => {
+    const judge = (...texts: string[]) =>
+      hasRivalWriters(texts.flatMap((text, i) => ask(`n${i}`, text, { record: 1 })));
+    expect(judge("+-++-+", "-+--+-", "------")).toBe(false);
+    expect(judge("++++++", "++++++", "++++++")).toBe(false);
+    const writers = [...ask("n1", "++++", { record: 1 }), ...ask("n2", "++++", { record: 1 })];
+    expect(hasRivalWriters([...writers, ...ask("n3", "----")])).toBe(false);
   });
 });
