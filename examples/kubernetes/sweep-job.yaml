@@ -24,7 +24,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
       containers:
         - name: sweep
-          image: registry.example.com/faultline:0.13.0
+          image: registry.example.com/faultline:0.14.0
           command: [sh, -c]
           args:
             - exec faultline sweep scenarios --seeds 1..100000 --shard "$((JOB_COMPLETION_INDEX + 1))/8" --reports /results --resume --workers 2
