@@ -17,7 +17,7 @@ import {
 } from "./reference/schema-tables.mjs";
 import { formatConfigKeys, formatScriptErrorCodes } from "./reference/source-comments.mjs";
 import { formatSystemCalls } from "./reference/system-calls.mjs";
-import { workloadParts } from "./reference/workloads.mjs";
+import { formatClientWorkloads, hasClient, listStepRows, workloadParts } from "./reference/workloads.mjs";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
@@ -37,25 +37,37 @@ export function referencePages({
     ...page("scenario", {
       ...scenarioParts(scenarioSchema),
       ...workloadParts(known.workloads, keyDefaults),
-      finals: finalsParts(known.finals ?? []),
+      finals: finalsParts(known.finals ?? [], listStepRows(known.workloads)),
     }),
     ...page("checks", rulesParts({ checkers, packs, unlisted: otherRules, schema: scenarioSchema })),
     ...page("api", { entries: formatEntryPoints(root), scriptErrorCodes: formatScriptErrorCodes() }),
     ...page("programs", {
-      sections: [...settingsOf("Program", [...known.programs]), ...settingsOf("Workload", [...known.workloads])],
+      clientWorkloads: formatClientWorkloads(known.workloads),
+      sections: [
+        ...settingsOf("Program", [...known.programs]),
+        ...settingsOf(
+          "Workload",
+          [...known.workloads].filter((entry) => !hasClient(entry)),
+        ),
+      ],
     }),
   };
 }
 
 /** The page about the command line, by path. */
 export function cliPage({ VERB_GROUPS, EXIT_CODES, DETAILS, describeFlags, ...config }) {
+  const rowsOf = (verb) => describeFlags(verb).map(flagRow);
+  const shared = findSharedOptions(VERB_GROUPS.flatMap(({ verbs }) => verbs.flatMap(rowsOf)));
   const verbSection = (verb) => {
     const [usage, about] = verb;
     const [name] = usage.split(" ");
+    const { own = [], common } = Object.groupBy(rowsOf(verb), (row) => (isIn(shared)(row) ? "common" : "own"));
+    const names = common?.map(([option]) => `\`${/--[\w-]+/.exec(option)[0]}\``);
     return [
       `### ${name}`,
       `\`faultline ${usage}\`: ${about}. ${DETAILS[name] ?? ""}`.trimEnd(),
-      table(["argument or option", "meaning", "default"], describeFlags(verb).map(flagRow)),
+      table(["argument or option", "meaning", "default"], own),
+      ...(names === undefined ? [] : [`[Shared options](#shared-options): ${names.join(", ")}.`]),
     ];
   };
   const sections = ({ title, verbs }) => [`## ${title}`, ...verbs.flatMap(verbSection)];
@@ -64,9 +76,19 @@ export function cliPage({ VERB_GROUPS, EXIT_CODES, DETAILS, describeFlags, ...co
       ["code", "meaning"],
       EXIT_CODES.map(([code, , meaning]) => [code, meaning]),
     ),
+    shared: table(["option", "meaning", "default"], shared),
     configKeys: formatConfigKeys(config),
     groups: VERB_GROUPS.flatMap(sections),
   });
+}
+
+/** The options that at least three commands have with the same meaning and default. */
+function findSharedOptions(rows) {
+  const options = rows.filter(([usage]) => usage.startsWith("`--"));
+  const frequent = [...Map.groupBy(options, (row) => row.join()).values()].filter(({ length }) => length >= 3);
+  // Of two meanings of one option, the rarer one stays with its commands.
+  const byUsage = new Map(frequent.toSorted((a, b) => a.length - b.length).map(([row]) => [row[0], row]));
+  return [...byUsage.keys()].sort().map((usage) => byUsage.get(usage));
 }
 
 function flagRow({ usage, alias, meaning, fallback = "–" }) {
@@ -206,7 +228,7 @@ function yamlList(examples) {
   return ["```yaml", ...examples.map((example) => `- ${example}`), "```"].join("\n");
 }
 
-const PROCESS_KEYS = ["env", "envFile", "args", "cwd"];
+const PROCESS_KEYS = ["env", "envFile", "args", "cwd", "localhost", "files"];
 
 function scenarioParts(schema) {
   const top = jsonSchema(schema);
@@ -234,12 +256,17 @@ function scenarioParts(schema) {
   return { top: fieldTable(top, (key) => key !== "$schema", top), ...Object.fromEntries(keys.map(section)) };
 }
 
-/** The further keys of each kind of final check. */
-function finalsParts(finals) {
-  return [...finals].flatMap(([key, { fields }]) => [
-    `An entry with \`${key}\` has these keys:`,
-    fieldTable(jsonSchema(fields), () => true),
-  ]);
+/** The further keys of each kind of final check. Those that an HTTP step has too are only named. */
+function finalsParts(finals, stepRows) {
+  return [...finals].flatMap(([key, { fields }]) => {
+    const rows = fieldRows(jsonSchema(fields), () => true);
+    const { own = [], ofStep } = Object.groupBy(rows, (row) => (isIn(stepRows)(row) ? "ofStep" : "own"));
+    const names = ofStep?.map(([name]) => name).join(", ");
+    return [
+      `An entry with \`${key}\` has ${names === undefined ? "" : `${names} as [a step](#http-steps) does, and `}these keys:`,
+      table(["field", "takes", "meaning"], own),
+    ];
+  });
 }
 
 /** The first paragraph of the section about a program or workload. */
@@ -265,10 +292,12 @@ const INTRODUCTIONS = {
   sessions: "Clients that write and read keys at a `ryw-proxy`, and keep its cookie as a browser does.",
 };
 
+const SHARED_SETTINGS_MIN = 10;
+
 /** A section each. What is built on another one names it, and has only the rest in its tables. */
 function settingsOf(what, all) {
   const sections = [];
-  for (const [name, { fields: keys, config, states = {}, client, builtInClient }] of all) {
+  for (const [name, { fields: keys, config, states = {} }] of all) {
     // Settings with a description of their own are documented elsewhere.
     const { description } = config;
     const fields = description === undefined ? settingRows(config) : [];
@@ -276,7 +305,7 @@ function settingsOf(what, all) {
       `\`${key.replace(/>$/, ">NAME")}\``,
       those === "any" ? "text" : those.map((value) => `\`${value}\``).join(", "),
     ]);
-    const base = sections.find((one) => one.fields.filter(isIn(fields)).length > 20);
+    const base = sections.find((one) => one.fields.filter(isIn(fields)).length >= SHARED_SETTINGS_MIN);
     const own = (rows, those) => rows.filter((row) => !isIn(those ?? [])(row));
     const missing = own(base?.fields ?? [], fields).map(([key]) => key);
     const without = missing.length === 0 ? "" : `, except ${missing.join(", ")}`;
@@ -284,22 +313,13 @@ function settingsOf(what, all) {
       { head: ["setting", "takes", "default", "meaning"], rows: own(fields, base?.fields) },
       { head: ["state", "values"], rows: own(values, base?.values) },
     ].filter(({ rows }) => rows.length > 0);
+    const adds = tables.length === 0 ? "" : " It adds these:";
     const text = [
       `## ${what} \`${name}\``,
       ...(INTRODUCTIONS[name] === undefined ? [] : [INTRODUCTIONS[name]]),
-      ...(client === undefined
-        ? []
-        : [`Clients that [call a module of yours](workloads.md), which exports ${client.exports}.`]),
-      ...(builtInClient === undefined
-        ? []
-        : ["For [Maelstrom's programs](maelstrom.md#workloads), it needs no client of yours."]),
-      ...(keys === undefined
-        ? []
-        : [
-            `Its entry in \`workload\` takes [these further keys](scenario.md#${name === "http" ? "http-steps" : "workload-settings"}): \`${Object.keys(keys.shape).join("`, `")}\`.`,
-          ]),
+      ...(keys === undefined ? [] : ["Its entry in `workload` takes [further keys](scenario.md#http-steps)."]),
       ...(fields.length === 0 && keys === undefined ? [description ?? "It has no settings."] : []),
-      ...(base === undefined ? [] : [`It has the settings and states of \`${base.name}\`${without}. It adds these:`]),
+      ...(base === undefined ? [] : [`It has the settings and states of \`${base.name}\`${without}.${adds}`]),
       ...tables.map(({ head, rows }) => table(head, rows)),
       ...(description === undefined ? entryTables(config) : []),
     ];

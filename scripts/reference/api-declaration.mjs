@@ -4,17 +4,61 @@ import { ReflectionKind } from "typedoc";
 /** A longer type is left out, as those that zod infers are. An editor shows it better. */
 const TYPE_LENGTH_MAX = 480;
 
-/** @param links  The address of each described declaration. @returns Blocks of Markdown. */
-export function formatDeclaration(name, declaration, links) {
+/** Shorter members are repeated, since a link to them would save the reader nothing. */
+const SHARED_LENGTH_MIN = 180;
+
+/**
+ * @param links  The address of each described declaration.
+ * @param owners  See {@link findOwners}.
+ * @returns Blocks of Markdown.
+ */
+export function formatDeclaration(name, declaration, { links, owners }) {
   const { signatures = [], comment = signatures.find((one) => one.comment !== undefined)?.comment } = declaration;
-  const members = listMembers(declaration).flatMap((member) => formatMember(member, links));
   const blocks = [
-    ...formatHeads(name, declaration).map(code),
+    ...formatHeads(name, declaration)
+      .filter((head) => head !== `interface ${name}` && head !== `type ${name}`)
+      .map(code),
     formatParts(comment?.summary, links),
     ...listNotes(comment, signatures[0], links),
-    members.join("\n"),
+    formatMembers(declaration, links, owners).join("\n"),
   ];
   return blocks.filter((block) => block !== "");
+}
+
+/**
+ * The interface that describes each member, by that member's text. Several declarations have the same text if they
+ * implement one interface, or extend a base that is not exported. One that declares the member itself is preferred.
+ */
+export function findOwners(links) {
+  const members = [...links.keys()]
+    .filter((declaration) => declaration.kindOf(ReflectionKind.Interface))
+    .flatMap((declaration) => describeMembers(declaration, links))
+    .filter(({ text }) => text.includes("`: "));
+  const { own = [], inherited = [] } = Object.groupBy(members, ({ member }) =>
+    member.inheritedFrom === undefined ? "own" : "inherited",
+  );
+  const owners = new Map();
+  for (const { member, text } of [...own, ...inherited]) owners.getOrInsert(text, member.parent);
+  return owners;
+}
+
+function describeMembers(declaration, links) {
+  return listMembers(declaration).map((member) => ({ member, text: formatMember(member, links).join("\n") }));
+}
+
+/** Its own members, and then the names of those that another declaration describes. */
+function formatMembers(declaration, links, owners) {
+  const members = describeMembers(declaration, links);
+  const shared = [...Map.groupBy(members, ({ text }) => owners.get(text) ?? declaration)].filter(
+    ([owner, those]) => owner !== declaration && those.map(({ text }) => text).join("").length >= SHARED_LENGTH_MIN,
+  );
+  return [
+    ...members.filter((one) => !shared.some(([, those]) => those.includes(one))).map(({ text }) => text),
+    ...shared.map(([owner, those]) => {
+      const names = those.map(({ member }) => code(labelOf(member))).join(", ");
+      return `- ${names}: as in [${code(owner.name)}](${links.get(owner)}).`;
+    }),
+  ];
 }
 
 function formatHeads(name, declaration) {
@@ -50,9 +94,13 @@ function hasMethods(type) {
   return type?.declaration?.children?.some(({ signatures }) => signatures !== undefined) === true;
 }
 
+function labelOf({ name, flags }) {
+  return `${flags.isStatic ? "static " : ""}${name}${flags.isOptional ? "?" : ""}`;
+}
+
 function formatMember(member, links) {
-  const { name, flags, getSignature, signatures } = member;
-  const label = `${flags.isStatic ? "static " : ""}${name}${flags.isOptional ? "?" : ""}`;
+  const { getSignature, signatures } = member;
+  const label = labelOf(member);
   const toItem = (head, signature) => {
     const comment = signature?.comment ?? member.comment;
     const text = [formatParts(comment?.summary, links), ...listNotes(comment, signature, links)].join(" ");

@@ -2,10 +2,15 @@
 // TypeDoc's Markdown plugin writes a megabyte for the same names, for which the package has no room.
 import { join } from "node:path";
 import { Application, Converter, ReflectionKind, TSConfigReader, UnknownType } from "typedoc";
-import { formatDeclaration } from "./api-declaration.mjs";
+import { findOwners, formatDeclaration } from "./api-declaration.mjs";
 import { findPurpose, listEntryPoints, PURPOSES } from "./entry-points.mjs";
 
 const SECTIONS = ["Functions", "Classes", "Constants", "Faults", "Namespaces", "Types"];
+
+const INTRODUCTIONS = {
+  Faults:
+    "Each function takes the fields of one [kind of fault](../faults.md), and returns them with that `kind`, which is its own name in kebab-case. [`at`](#at) gives the fault its start.",
+};
 
 function findSection(declaration) {
   if (isFault(declaration)) return "Faults";
@@ -27,10 +32,10 @@ function isFault(declaration) {
 
 function formatFault(name, faultKinds) {
   const written = name.replace(/[A-Z]/g, "-$&").toLowerCase();
-  const { kind, family, about } = faultKinds.find((one) => one.kind === written);
+  const { family, about } = faultKinds.find((one) => one.kind === written);
   return [
-    `\`${name}(fields): Fields & { kind: "${kind}" }\``,
-    `${about.split(/(?<=\.) /)[0].replaceAll("](", "](../")} It takes the [fields of \`${kind}\`](../faults.md#${family}).`,
+    `\`${name}(fields)\``,
+    `${about.split(/(?<=\.) /)[0].replaceAll("](", "](../")} [Fields](../faults.md#${family})`,
   ];
 }
 
@@ -41,10 +46,11 @@ export async function apiPages(root, faultKinds) {
   const homes = new Map([...all].map((declaration) => [declaration, chooseHome(declaration, entries)]));
   const sectionsOf = (entry) => listSections(entry, homes);
   const links = new Map(entries.flatMap((entry) => listLinks(entry, sectionsOf(entry))));
+  const owners = findOwners(links);
   return Object.fromEntries(
     entries.map((entry) => [
       `docs/reference/api/${entry.page}`,
-      formatPage(entry, sectionsOf(entry), { links, faultKinds }),
+      formatPage(entry, sectionsOf(entry), { links, owners, faultKinds }),
     ]),
   );
 }
@@ -137,18 +143,19 @@ function listLinks({ page }, sections) {
     });
 }
 
-function formatPage(entry, sections, { links, faultKinds }) {
+function formatPage(entry, sections, { links, owners, faultKinds }) {
   const described = sections.flatMap(({ exported }) => exported);
   const others = entry.exported.filter((one) => !described.includes(one));
   const toLink = ({ name, declaration }) => `[\`${name}\`](${links.get(declaration)})`;
   const formatExport = ({ name, declaration }) =>
-    isFault(declaration) ? formatFault(name, faultKinds) : formatDeclaration(name, declaration, links);
+    isFault(declaration) ? formatFault(name, faultKinds) : formatDeclaration(name, declaration, { links, owners });
   const blocks = [
     `# \`${entry.name}\``,
     "<!-- Generated from the doc comments in src. Change those, and run npm run docs. -->",
     `${findPurpose(entry.name)} [All entry points](../api.md)`,
     ...sections.flatMap(({ title, exported }) => [
       `## ${title}`,
+      ...(title in INTRODUCTIONS ? [INTRODUCTIONS[title]] : []),
       ...exported.flatMap((one) => [`### \`${one.name}\``, ...formatExport(one)]),
     ]),
     ...(others.length === 0 ? [] : ["## Also exported", others.map(toLink).join(", ")]),

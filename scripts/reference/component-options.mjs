@@ -6,6 +6,8 @@ import { table } from "./schema-tables.mjs";
 /** The page describes these once, for all components. */
 const PORTS = new Set(["clock", "timers", "random", "observer", "caches"]);
 
+const SHARED_LENGTH_MIN = 80;
+
 /** By entry point: a class for its constructor, `Class.method` for the last parameter of a method, or an interface. */
 const LISTED = {
   "circuit-breaker": ["CircuitBreaker", "SlidingWindow"],
@@ -39,17 +41,31 @@ export function formatComponentOptions(root) {
   const program = ts.createProgram(Object.keys(LISTED).map(fileOf), options);
   const checker = program.getTypeChecker();
   const missing = [];
+  const owners = new Map();
   const sections = Object.entries(LISTED).flatMap(([entry, names]) => {
     const module = checker.getSymbolAtLocation(program.getSourceFile(fileOf(entry)));
     const tables = names.flatMap((name) => {
       const rows = listOptions(checker, findOptionsType(checker, module, name), name === "RaftConfig");
       missing.push(...rows.filter((row) => row.at(-1) === "").map(([option]) => `${name}: ${option}`));
-      return [`### \`${name}\``, table(["option", "required", "meaning"], rows)];
+      return [`### \`${name}\``, formatRows(name, rows, owners)];
     });
     return [`## \`faultline/components/${entry}\``, ...tables];
   });
   if (missing.length > 0) throw new Error(`These options need a comment:\n${missing.join("\n")}`);
   return sections;
+}
+
+/** @param owners  The first section that has each row. A later one links to it, unless the row is short. */
+function formatRows(name, rows, owners) {
+  const byOwner = Map.groupBy(rows, (row) =>
+    row[1].length < SHARED_LENGTH_MIN ? name : owners.getOrInsert(row.join(), name),
+  );
+  const shared = [...byOwner].filter(([owner]) => owner !== name);
+  const links = shared.map(([owner, those]) => [
+    those.map(([option]) => option).join(", "),
+    `As for [\`${owner}\`](#${owner.toLowerCase().replace(".", "")}).`,
+  ]);
+  return table(["option", "meaning"], [...(byOwner.get(name) ?? []), ...links]);
 }
 
 function findOptionsType(checker, module, name) {
@@ -74,7 +90,7 @@ function listOptions(checker, type, isPartial) {
     !isPartial && variants.every((variant) => !((variant.getProperty(name)?.flags ?? -1) & ts.SymbolFlags.Optional));
   return [...byName.values()]
     .filter(({ name }) => !PORTS.has(name))
-    .map((option) => [`\`${option.name}\``, isRequired(option) ? "yes" : "", describe(checker, option)]);
+    .map((option) => [`\`${option.name}\`${isRequired(option) ? " (required)" : ""}`, describe(checker, option)]);
 }
 
 function describe(checker, option) {

@@ -43,12 +43,13 @@ export function rulesParts({ checkers, packs, unlisted, schema }) {
     rules: sectionsOf(undefined),
     addedRules: added.flatMap(formatRule),
     workloadRules: ofWorkloadsOnly.flatMap(formatRule),
+    assumptions: formatAssumptions([...unlisted, ...checkers, ...ofWorkloadsOnly]),
     liveRules: formatLiveRules([...checkers, ...added, ...ofWorkloadsOnly]),
     ...Object.fromEntries(packs.map(({ name }) => [`rules ${name}`, sectionsOf(name)])),
   };
 }
 
-/** A heading, the promise, its details, and the faults that are tolerated. */
+/** A heading, the promise, its details, and whether it tolerates any violation. */
 function formatRule({ name, rule, details = [], assumptions = [], forRegisters }) {
   const ofRegisters = forRegisters?.rule;
   const items =
@@ -60,18 +61,24 @@ function formatRule({ name, rule, details = [], assumptions = [], forRegisters }
         ];
   return [
     `#### ${code(name)}`,
-    rule,
+    assumptions.length === 0 ? rule : `${rule} It has [assumptions](#assumptions).`,
     ...(items.length === 0 ? [] : [items.map((item) => `- ${item}`).join("\n")]),
-    ...(assumptions.length === 0 ? [] : formatAssumptions(assumptions)),
   ];
 }
 
-function formatAssumptions(assumptions) {
-  const rows = assumptions.map((one) => [one.brokenBy.map(nameDisturbance).join("; "), one.text, describeResult(one)]);
-  return [
-    "A violation is [tolerated](#tolerated-violations) under these faults:",
-    table(["fault", "assumption that it breaks", "the run then"], rows),
-  ];
+/** One row for each assumption, with the rules that make it. */
+function formatAssumptions(rules) {
+  const uses = rules.flatMap(({ name, assumptions = [] }) =>
+    assumptions.map((one) => ({
+      name,
+      cells: [one.text, one.brokenBy.map(nameDisturbance).join("; "), describeResult(one)],
+    })),
+  );
+  const rows = [...Map.groupBy(uses, ({ cells }) => cells.join()).values()].map((same) => [
+    [...new Set(same.map(({ name }) => link(name)))].join(", "),
+    ...same[0].cells,
+  ]);
+  return table(["rules", "assumption", "broken by", "the run then"], rows);
 }
 
 function nameDisturbance(kind) {

@@ -78,7 +78,9 @@ export function takes(schema) {
   const variants = schema.anyOf ?? schema.oneOf;
   if (variants !== undefined) {
     if (variants.some((variant) => variant.properties?.shape !== undefined)) return "a partition without times";
-    return [...new Set(variants.map(takes))].join(" or ");
+    const words = [...new Set(variants.map(takes))].join(" or ");
+    // That map is a target too, by its state.
+    return words === "target or map" ? "target" : words;
   }
   if (Array.isArray(schema.type)) return "text";
   switch (schema.type) {

@@ -9,8 +9,9 @@ function readComments(path, pattern) {
   return new Map([...found].map(([, comment, name]) => [name, comment]));
 }
 
-/** The flags whose names differ from those of their settings. */
+/** The settings that have no flag of their own name. */
 const FLAGS = {
+  build: "–",
   scenarios: "the paths",
   reporters: "`--reporter`",
   outputFiles: "`--output-file`",

@@ -1,4 +1,4 @@
-// The parts of docs/reference/scenario.md that packs define: the settings of each workload, and the keys of HTTP steps.
+// The parts of docs/reference/scenario.md and programs.md that packs define: the settings of each workload, and the keys of HTTP steps.
 import { fieldRows, fieldTable, jsonSchema, resolveRef, table, variantsOf } from "./schema-tables.mjs";
 
 /** @param keyDefaults  A sentence with the default of `keys` for each kind. */
@@ -10,9 +10,29 @@ export function workloadParts(workloads, keyDefaults) {
   };
 }
 
+export function hasClient([, { client, builtInClient }]) {
+  return (client ?? builtInClient) !== undefined;
+}
+
+/** What the module of each workload with a client exports, and the workloads that need no such module. */
+export function formatClientWorkloads(workloads) {
+  const rows = [...workloads].flatMap(([name, { client }]) => (client ? [[`\`${name}\``, client.exports]] : []));
+  const builtIn = [...workloads].flatMap(([name, { builtInClient }]) => (builtInClient ? `\`${name}\`` : []));
+  return [
+    table(["workload", "your module exports"], rows),
+    `For [Maelstrom's programs](maelstrom.md#workloads), these need no client of yours: ${builtIn.join(", ")}.`,
+  ];
+}
+
+/** The rows of the keys of a plain HTTP step. */
+export function listStepRows(workloads) {
+  const top = jsonSchema(workloads.get("http").fields);
+  return fieldRows(resolveRef(variantsOf(top.properties.steps.items)[0], top), () => true, top);
+}
+
 /** One row for each key of the workloads with a client, with the kinds that take it. */
 function formatClientSettings(workloads) {
-  const withClient = [...workloads].filter(([, { client, builtInClient }]) => (client ?? builtInClient) !== undefined);
+  const withClient = [...workloads].filter(hasClient);
   const rows = new Map();
   for (const [name, { fields }] of withClient)
     for (const row of fieldRows(jsonSchema(fields), () => true)) {
