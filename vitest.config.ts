@@ -57,8 +57,16 @@ export default defineConfig({
         sequence: { groupOrder: 0 },
       }),
       project({ ...patient, name: "slow", include: SLOW, isolate: false, sequence: { groupOrder: 1 } }),
-      // Browsers and processes of a busy machine: what fails twice in a row fails.
-      project({ ...patient, name: "real", include: REAL, retry: 1, sequence: { groupOrder: 2 } }),
+      project({
+        ...patient,
+        name: "real",
+        include: REAL,
+        // They also wait for servers, browsers and the registry.
+        maxWorkers: Math.max(3, availableParallelism() - 1),
+        // Browsers and processes of a busy machine: what fails twice in a row fails.
+        retry: 1,
+        sequence: { groupOrder: 2 },
+      }),
       project({
         ...patient,
         name: "live",

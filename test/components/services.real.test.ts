@@ -16,7 +16,7 @@ async function expectNoAlarm(service: (typeof SERVICES)[number], plans: number) 
 }
 
 describe.each(SERVICES)("the correct service %s", (service) => {
-  it("passes 3 random plans", () => expectNoAlarm(service, 3));
+  it("passes a random plan", () => expectNoAlarm(service, 1));
   it(`passes ${PLANS} random plans`, { tags: "release", timeout: 1_800_000 }, () => expectNoAlarm(service, PLANS));
 });
 

@@ -22,7 +22,7 @@ it("measures one program of each family", async () => {
   expect(falseOutages.count).toBe(0);
 });
 
-it("keeps its score for idle replicas and small shards whose jobs come regularly", async () => {
+it("keeps its score for idle replicas and small shards whose jobs come regularly", { tags: "release" }, async () => {
   const runs: ScoredRun[] = [];
   for (let index = 0; index < 30; index++)
     if (draw("gate", index, UNEVEN_FAMILIES).config.arrival === "regular")

@@ -87,10 +87,8 @@ async function follow(snippets: readonly Snippet[], context: TestContext): Promi
 const installation = snippetsOf(INSTALL).slice(0, 2);
 
 for (const page of TUTORIALS) {
-  // A tutorial with searches or whole suites takes minutes, and waits for the release phase. The first has only one row.
-  const isLong =
-    page !== TUTORIALS[0] && snippetsOf(page).some(({ text }) => /faultline (explore|sweep)| --update/.test(text));
-  const tags = isLong ? ["release"] : [];
+  // Each of the others takes a minute or more, and waits for the release phase.
+  const tags = page === TUTORIALS[0] ? [] : ["release"];
   it(`${page} works as written, in an empty folder`, { tags, timeout: TUTORIAL_MS }, (context) =>
     follow([...installation, ...snippetsOf(page)], context),
   );

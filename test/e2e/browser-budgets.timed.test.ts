@@ -164,21 +164,25 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
     600_000,
   );
 
-  it("opens 100,000 requests within its budget, and scrolls and filters their list smoothly", async () => {
-    const { result, trace } = manyRequests(100_000);
-    const { html } = await writeReport(join(directory, "requests"), result, trace);
-    expect((await stat(html)).size).toBeLessThanOrEqual(10_000_000);
-    await expectWithin({ ready: 3_000, frame: FRAME_MS }, async () => {
-      const page = await open(`${html}#requests`);
-      const ready = await readyOf(page);
-      const scrolling = await frameOf(page, SCROLL);
-      expect(await page.innerText("#request-rows")).toMatch(/POST \/orders\/\d{5}\/pay/);
-      const filtering = await frameOf(page, TYPE);
-      await page.locator("#request-count", { hasText: /^1 found$/ }).waitFor();
-      await page.context().close();
-      return { ready, frame: Math.max(scrolling, filtering) };
-    });
-  }, 600_000);
+  it(
+    "opens 100,000 requests within its budget, and scrolls and filters their list smoothly",
+    { tags: "release", timeout: 600_000 },
+    async () => {
+      const { result, trace } = manyRequests(100_000);
+      const { html } = await writeReport(join(directory, "requests"), result, trace);
+      expect((await stat(html)).size).toBeLessThanOrEqual(10_000_000);
+      await expectWithin({ ready: 3_000, frame: FRAME_MS }, async () => {
+        const page = await open(`${html}#requests`);
+        const ready = await readyOf(page);
+        const scrolling = await frameOf(page, SCROLL);
+        expect(await page.innerText("#request-rows")).toMatch(/POST \/orders\/\d{5}\/pay/);
+        const filtering = await frameOf(page, TYPE);
+        await page.locator("#request-count", { hasText: /^1 found$/ }).waitFor();
+        await page.context().close();
+        return { ready, frame: Math.max(scrolling, filtering) };
+      });
+    },
+  );
 
   it("opens two runs of 100,000 messages that part early within their budget, and pans both", async () => {
     const first = { ...bigRun(100_000), label: "a" };

@@ -9,10 +9,11 @@ const commands = snippetsOf("examples/README.md")
   .flatMap(commandsOf);
 
 describe("the examples", () => {
-  it.each(commands)("end as their page says: $line", async ({ args, exit }) => {
-    const { code, stdout, stderr } = await faultlineWarm(".", [...args, "--no-report"]);
-    expect(code, `${stdout}\n${stderr}`).toBe(exit);
-  });
+  for (const { line, args, exit } of commands)
+    it(`end as their page says: ${line}`, { tags: / sweep |\/elector\//.test(line) ? ["release"] : [] }, async () => {
+      const { code, stdout, stderr } = await faultlineWarm(".", [...args, "--no-report"]);
+      expect(code, `${stdout}\n${stderr}`).toBe(exit);
+    });
 
   it("need the packages that this repository has", () => {
     const own = JSON.parse(readFileSync("package.json", "utf8")) as { devDependencies: Record<string, string> };

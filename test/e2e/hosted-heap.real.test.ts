@@ -3,10 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 
 // Each run alone makes several megabytes. The limit is for the growth after the first quarter of the runs.
-it.each([
-  ["./service.js", "200", 2],
-  ["./open-stream.js", "16", 8],
-])("keeps nothing of %s after %s runs in one process", (file, runs, growthMbMax) => {
+function expectNoGrowth([file, runs, growthMbMax]: [string, string, number]) {
   const script = join(import.meta.dirname, "hosted/heap.mjs");
   // A job of V8's background compiler can keep a finished run alive for a moment.
   const flags = ["--expose-gc", "--no-concurrent-recompilation"];
@@ -15,4 +12,8 @@ it.each([
   expect(digests).toBe(1);
   expect(heaps).toHaveLength(4);
   expect(Math.max(...heaps) - (heaps[0] ?? 0)).toBeLessThan(growthMbMax);
-});
+}
+
+const TITLE = "keeps nothing of %s after %s runs in one process";
+it.for<[string, string, number]>([["./open-stream.js", "16", 8]])(TITLE, expectNoGrowth);
+it.for<[string, string, number]>([["./service.js", "200", 2]])(TITLE, { tags: "release" }, expectNoGrowth);

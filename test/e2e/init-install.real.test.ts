@@ -182,7 +182,7 @@ describe("a project that has older packages", () => {
 });
 
 describe("a git repository", () => {
-  it("installs from its URL, built and without a remark", { timeout: INSTALL_MS }, (context) => {
+  it("installs from its URL, built and without a remark", { tags: "release", timeout: INSTALL_MS }, (context) => {
     const clone = join(folder.path, "clone");
     const cloned = run(process.cwd(), ["git", "clone", "--quiet", "--depth", "1", `file://${process.cwd()}`, clone]);
     expect(cloned.code, cloned.text).toBe(0);

@@ -39,7 +39,7 @@ async function playRow(file: string, timing: number) {
 describe.each(["split", "crash"])("the commands on %s", (scenario) => {
   const file = `${scenario}.yaml`;
 
-  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])("agree on the failure of seed %i", async (seed) => {
+  async function expectAgreement(seed: number) {
     const run = await faultline(`run ${file} --seed ${seed} --reports run`);
     const result = readJson(`run/${scenario}-${seed}/result.json`) as RunResult;
     const expected = name(result);
@@ -68,7 +68,10 @@ describe.each(["split", "crash"])("the commands on %s", (scenario) => {
       (error: unknown) => error,
     );
     expect(name((thrown as ScenarioFailure).run.result)).toEqual(expected);
-  });
+  }
+
+  it.for([1, 2])("agree on the failure of seed %i", expectAgreement);
+  it.for([3, 4, 5, 6, 7, 8, 9, 10])("agree on the failure of seed %i", { tags: "release" }, expectAgreement);
 });
 
 describe("a timing that fails only because its row needs more requests", () => {

@@ -1,4 +1,5 @@
 // Prints what each output says about the failure of each broken program of the metamorphic test, as one line of JSON for each.
+// The argument N selects every Nth program.
 import { stripVTControlCharacters } from "node:util";
 import { PAIRED } from "../mutants/catalogue.mjs";
 import { withBug } from "../mutants/mutate.mjs";
@@ -30,7 +31,8 @@ async function describe(scenario, isForPage) {
 }
 
 // A planted bug of a component is switched on by a listener, which the further runs of an explanation lack.
-for (const pair of pairs.filter(({ bug, broken }) => bug === undefined && broken === undefined)) {
+const programs = pairs.filter(({ bug, broken }) => bug === undefined && broken === undefined);
+for (const pair of programs.filter((_, index) => index % Number(process.argv[2]) === 0)) {
   const scenario = api.defineScenario(createScenario(pair, { changes: {}, isBroken: true, api }));
   const outputs = { withReport: await describe(scenario, true), without: await describe(scenario, false) };
   console.log(JSON.stringify({ name: nameOf(pair), ...outputs }));

@@ -33,7 +33,8 @@ it.each(withEachDurability(RELEASES))("a database that %s stored goes on: %s", a
   engine.close();
 });
 
-it.each(withEachDurability(releasesSince("0.3.0")))(
+// These clusters wait for their elections most of the time.
+it.concurrent.each(withEachDurability(releasesSince("0.3.0")))(
   "a cluster of %s that began with rows, and its backup, go on: %s",
   async (release, mode) => {
     const stored = join(import.meta.dirname, release, "stored");

@@ -59,7 +59,7 @@ async function expectReport(sample: { mistake: string; values: string }) {
 }
 
 describe("an aimed fault harms the mistake, and spares the correct form", () => {
-  it.each(HARMFUL)("$mistake", async (sample) => {
+  it.each(HARMFUL)("$mistake", LONG, async (sample) => {
     await expectHarm(sample);
   });
   it.each(REPORTED)("$mistake, which fails a rule", expectReport);

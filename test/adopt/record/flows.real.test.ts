@@ -271,7 +271,7 @@ process.exit();`,
   },
 );
 
-it.runIf(hasServer("mysql"))("copies MySQL", { timeout: 300_000 }, async () => {
+it.runIf(hasServer("mysql"))("copies MySQL", { tags: "release", timeout: 300_000 }, async () => {
   const port = await reservePort();
   const data = writeFiles(join(root, "mysql-server"), {
     "init.sql":

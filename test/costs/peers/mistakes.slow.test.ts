@@ -13,12 +13,12 @@ const STALE = /returned .* after a write/;
 /** The mistake, the workload, the row, its verdict, its reason, and the first timing that shows it. */
 const CASES: [string, string, string, string, RegExp, number?][] = [
   ["no-quorum-check", "http", ISOLATED, "failed", BOTH],
-  ["wall-clock-lease", "register", `${ISOLATED} while its clock goes back`, "failed", STALE],
   ["unleased-reads", "marked", ISOLATED, "failed", STALE],
   ["no-pre-vote", "register", "the link of a follower of n flaps", "warned", /lost its leadership/],
   ["deaf-leader-stays", "http", "the leader of n cannot receive", "failed", /A connected majority served nothing/],
 ];
 const FURTHER_CASES: typeof CASES = [
+  ["wall-clock-lease", "register", `${ISOLATED} while its clock goes back`, "failed", STALE],
   ["no-quorum-check", "register", ISOLATED, "failed", BOTH],
   ["early-ack", "http", ISOLATED, "failed", BOTH],
   ["unleased-reads", "register", ISOLATED, "failed", STALE],

@@ -47,7 +47,7 @@ describe.runIf(IS_SUPPORTED && HAS_PYTHON)("a store with an operator", () => {
     expect(new Set(found?.input.nodes[0]?.stagger).size).toBe(3);
   });
 
-  it("gets a change of membership in the first run of a search", () => {
+  it("gets a change of membership in the first run of a search", { tags: "release" }, () => {
     const { code, stdout } = run("searched.yaml", FIXED, ["explore", "--runs", "1", "--workers", "1"]);
     expect(stdout).toContain("add a member, and cut links");
     expect(code).toBe(0);
