@@ -43,6 +43,8 @@ import { describeIncidentEvent, listBusyLoads, withPlayedRows } from "../output/
 import { listMetricUnits } from "../results/metrics.ts";
 import { parseMetrics } from "../output/console/metric-lines.ts";
 import { listingSimulations } from "../output/console/simulation-lines.ts";
+import { parseTimingSeed } from "../suite/incidents/timings.ts";
+import { isTableSeed } from "./timing-seed.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
 
@@ -105,6 +107,7 @@ async function runAndReport(
   const startedAt = new Date().toISOString();
   const chosen = await steps.choose(scenarios, settings, last);
   if (typeof chosen === "number") return chosen;
+  refuseTableSeeds(flags.seeds ?? "", chosen);
   const { limitMs, createFindings, findWarmWorker } = steps;
   const runs = { ...chosen, scenarios: chosen.scenarios.map((loaded) => withStrict(loaded, settings.strict)) };
   const accepted = await steps.readKnown?.(runs.scenarios, all);
@@ -150,6 +153,21 @@ function checkCoverageFlags({
       expected: "faultline merge --require-coverage after all shards have run",
       got: `--shard ${shard}`,
     });
+}
+
+/** Such a seed would give a run without the faults of its row, which may pass. A search plays the whole seed of an incident. */
+function refuseTableSeeds(seeds: string, { scenarios, plans }: ChosenRuns): void {
+  const isPlayed = (seed: string): boolean => plans === "search" && parseTimingSeed(seed) !== undefined;
+  const seed = seeds.split(/\s*,\s*/).find((one) => isTableSeed(one) && !isPlayed(one));
+  // A finding has the faults of its row written out.
+  if (seed === undefined || scenarios.every(({ input }) => input.found !== undefined)) return;
+  throw new ScenarioError({
+    code: "SEED",
+    file: "--seeds",
+    message: `This seed stands for one run of a table. Repeat that run with faultline run --seed ${seed}.`,
+    expected: "seeds such as 1..100",
+    got: JSON.stringify(seed),
+  });
 }
 
 /** `sweep-split-2-3`, `sweep-3-scenarios-shard-2-of-4`. */

@@ -159,6 +159,8 @@ describe("a sweep that cannot begin", () => {
   it.each([
     ["a folder that cannot be made", {}, "REPORTS: Reports cannot be written"],
     ["seeds that are none", { seeds: "5..1" }, "SEEDS: Invalid seeds."],
+    ["the short seed of a row", { seeds: "1, row.3fa9c.3" }, "Repeat that run with faultline run --seed row.3fa9c.3"],
+    ["the whole seed of a row", { seeds: "incident.redis-is-down.3" }, "stands for one run of a table"],
     ["a shard that is none", { shard: "5/4" }, "SHARD: Invalid shard."],
     ["a scenario that is not there", { paths: ["scenarios/examples/split-2-4.yaml"] }, "SCENARIO_NOT_FOUND"],
   ])("says so for %s", async (_, change, text) => {
