@@ -11,6 +11,7 @@ import {
   fieldTable,
   jsonSchema,
   resolveRef,
+  shareRows,
   table,
   variantsOf,
   withUnits,
@@ -160,7 +161,11 @@ function familyOf(family, kinds, describeConnectivity) {
     kind,
     fields: shapesOf(kind) === undefined ? fieldRows(jsonSchema(kind.schema), (key) => !isShared(key)) : [],
   }));
-  const rows = known.flatMap(({ kind, fields }) => [[`**${kind.kind}**`, targetsOf(kind), kind.about], ...fields]);
+  const owners = new Map();
+  const rows = known.flatMap(({ kind, fields }) => [
+    [`**${kind.kind}**`, targetsOf(kind), kind.about],
+    ...shareRows(fields, { name: kind.kind, owners, refer: (owner) => ["", `As for \`${owner}\`.`] }),
+  ]);
   const examples = known
     .filter(({ fields }) => fields.length > 1 || fields.some(([, values]) => values.includes("{")))
     .flatMap(({ kind: { kind, examples: all } }) => all.find((example) => parse(example).kind === kind) ?? []);

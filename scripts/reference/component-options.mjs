@@ -1,12 +1,10 @@
 // The tables of docs/reference/options.md, from the types and comments of the components.
 import { join } from "node:path";
 import ts from "typescript";
-import { table } from "./schema-tables.mjs";
+import { shareRows, table } from "./schema-tables.mjs";
 
 /** The page describes these once, for all components. */
 const PORTS = new Set(["clock", "timers", "random", "observer", "caches"]);
-
-const SHARED_LENGTH_MIN = 80;
 
 /** By entry point: a class for its constructor, `Class.method` for the last parameter of a method, or an interface. */
 const LISTED = {
@@ -47,7 +45,7 @@ export function formatComponentOptions(root) {
     const tables = names.flatMap((name) => {
       const rows = listOptions(checker, findOptionsType(checker, module, name), name === "RaftConfig");
       missing.push(...rows.filter((row) => row.at(-1) === "").map(([option]) => `${name}: ${option}`));
-      return [`### \`${name}\``, formatRows(name, rows, owners)];
+      return [`### \`${name}\``, table(["option", "meaning"], shareRows(rows, { name, owners, refer: referTo }))];
     });
     return [`## \`faultline/components/${entry}\``, ...tables];
   });
@@ -55,17 +53,8 @@ export function formatComponentOptions(root) {
   return sections;
 }
 
-/** @param owners  The first section that has each row. A later one links to it, unless the row is short. */
-function formatRows(name, rows, owners) {
-  const byOwner = Map.groupBy(rows, (row) =>
-    row[1].length < SHARED_LENGTH_MIN ? name : owners.getOrInsert(row.join(), name),
-  );
-  const shared = [...byOwner].filter(([owner]) => owner !== name);
-  const links = shared.map(([owner, those]) => [
-    those.map(([option]) => option).join(", "),
-    `As for [\`${owner}\`](#${owner.toLowerCase().replace(".", "")}).`,
-  ]);
-  return table(["option", "meaning"], [...(byOwner.get(name) ?? []), ...links]);
+function referTo(owner) {
+  return [`As for [\`${owner}\`](#${owner.toLowerCase().replace(".", "")}).`];
 }
 
 function findOptionsType(checker, module, name) {

@@ -128,6 +128,26 @@ function listKind(schema) {
     .replace(/^(target|duration|name|node)$/, "$1s")}`;
 }
 
+/** A shorter meaning is repeated, since a reference to it would save the reader nothing. */
+const SHARED_LENGTH_MIN = 60;
+
+/**
+ * Replaces the rows that an earlier section has too by one row, which names them and that section.
+ *
+ * @param owners  The first section with each row. This call adds its own rows.
+ * @param refer  Gives the further cells of such a row, for the name of the earlier section.
+ */
+export function shareRows(rows, { name, owners, refer }) {
+  const byOwner = Map.groupBy(rows, (row) =>
+    row.at(-1).length < SHARED_LENGTH_MIN ? name : owners.getOrInsert(row.join(), name),
+  );
+  const shared = [...byOwner].filter(([owner]) => owner !== name);
+  return [
+    ...(byOwner.get(name) ?? []),
+    ...shared.map(([owner, those]) => [those.map(([key]) => key).join(", "), ...refer(owner)]),
+  ];
+}
+
 /** A table without padding: one long cell would make every row as long. */
 export function table(head, rows) {
   const line = (row) => `| ${row.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`;

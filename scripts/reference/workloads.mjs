@@ -14,13 +14,12 @@ export function hasClient([, { client, builtInClient }]) {
   return (client ?? builtInClient) !== undefined;
 }
 
-/** What the module of each workload with a client exports, and the workloads that need no such module. */
+/** The workloads that call a module of the user's, and those that have a client of their own. */
 export function formatClientWorkloads(workloads) {
-  const rows = [...workloads].flatMap(([name, { client }]) => (client ? [[`\`${name}\``, client.exports]] : []));
-  const builtIn = [...workloads].flatMap(([name, { builtInClient }]) => (builtInClient ? `\`${name}\`` : []));
+  const list = (key) => [...workloads].flatMap(([name, workload]) => (workload[key] ? `\`${name}\`` : [])).join(", ");
   return [
-    table(["workload", "your module exports"], rows),
-    `For [Maelstrom's programs](maelstrom.md#workloads), these need no client of yours: ${builtIn.join(", ")}.`,
+    `These workloads [call a module of yours](workloads.md#choose-a-workload): ${list("client")}.`,
+    `For [Maelstrom's programs](maelstrom.md#workloads), these need no such module: ${list("builtInClient")}.`,
   ];
 }
 

@@ -11,11 +11,14 @@ const REPLACED: readonly (readonly [old: RegExp, term: string])[] = [
   [/named\s+servers?|servers?\s+with\s+threads/, "real server"],
   [/excus/, "tolerated"],
   [/rules?\s+(holds?|held|(is|are|was|were)\s+broken)\b|(breaks?|broke)\s+(a|the|no|its)\s+rule\b/, "passes, fails"],
-  [/survey|discovery/, "baseline run"],
+  [/survey|discovery/, "baseline"],
   [/(?<!call\s)sites?\s+(for|of|and)\s+(a\s+)?faults?|fault\s+sites?|\d\s+(more\s+)?sites\b/, "injection point"],
   [/episode/, "group of faults"],
   [/strikes?\b|struck|striking/, "inject"],
   [/harsh/, "severe"],
+  [/own\s+interfaces/, "ports"],
+  [/probers?\b/, "probe"],
+  [/(all|each)\s+processor/, "CPU core"],
   [/recorded\s+events?/, "event"],
 ];
 
