@@ -1,6 +1,6 @@
 // Each workload must make the requests under which its bug can show.
 import { describe, expect, it } from "vitest";
-import { runSteps, type Ran } from "../http/stack.ts";
+import { runStack, runSteps, server, type Ran } from "../http/stack.ts";
 import { listWarnings, OPEN, runProgram } from "./one-file.ts";
 import { findAnomaly, findVerdict } from "./run.ts";
 
@@ -62,6 +62,22 @@ s.end(JSON.stringify({ value: Date.now() - state[q.url]?.at < ${maxAgeMs} ? stat
 
   it("find the loss of old writes", async () => {
     expect(findVerdict(await runSteps(store(2_500), steps, { keys }), "linearizable")).toBe("violated");
+  });
+
+  it("give each probe its own answer, although a slow node has several of them open", async () => {
+    const slow = `if (process.env.ID !== "api1") return s.writeHead(503).end();
+if (q.method === "PUT") state[q.url] = body;
+const value = state[q.url] ?? null;
+setTimeout(() => s.end(JSON.stringify({ value })), 600);`;
+    const yaml = `nodes: [{ name: api, count: 2, run: ./api.cjs, env: { ID: "{id}" } }]
+workload: [{ kind: http, target: "http://api:3000", ${keys}, probes: { from: 0s, until: 3s }, steps: [${steps}] }]`;
+    const { trace } = await runStack(yaml, { "api.cjs": server(slow) });
+    const probes = [...trace].flatMap((one) =>
+      one.kind === "complete" && one.node === "probe-api1"
+        ? `${one.outcome} after ${((one.time - trace.record(one.invoke).time) / 1e6).toFixed(1)} s`
+        : [],
+    );
+    expect(probes).toEqual(Array(12).fill("ok after 0.6 s"));
   });
 
   it.each([

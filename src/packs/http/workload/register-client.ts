@@ -49,7 +49,7 @@ export function startRegisterClient(env: NodeEnv, config: RegisterStepsConfig): 
   const functions = new StepFunctions(env, config, timeoutMs);
   const module: ClientModule = {
     name: "the steps",
-    load: () => Promise.resolve(functions.list()),
+    load: () => Promise.resolve(functions.load()),
     watchConnections: () => ({ stop: () => undefined, destroy: () => undefined }),
   };
   const hasKeys = steps.every((step) => findKeyTemplate(step).includes("{key}"));
@@ -129,7 +129,6 @@ class StepFunctions {
   readonly #config: RegisterStepsConfig;
   readonly #timeoutMs: number;
   readonly #team: Team;
-  readonly #agent: UserAgent;
   readonly #steps: readonly { readonly step: Step; readonly judge: OperationJudge }[];
   #users: Prepared["users"] | undefined;
 
@@ -138,16 +137,17 @@ class StepFunctions {
     this.#config = config;
     this.#timeoutMs = timeoutMs;
     this.#team = findTeam(env, config.firstClient ?? env.id);
-    this.#agent = new UserAgent(env, config.client);
     this.#steps = config.fields.steps.map(toStep).map((step) => ({ step, judge: new OperationJudge(step) }));
   }
 
-  list(): object {
+  /** A copy of the module, with its own connection. A prober has one for each of its open requests. */
+  load(): object {
+    const agent = new UserAgent(this.#env, this.#config.client);
     // A function with a rest parameter fits any signature.
-    const send = (...parameters: [FilledStep]): Promise<Plain | undefined> => this.#send(...parameters);
+    const send = (...parameters: [FilledStep]): Promise<Plain | undefined> => this.#send(agent, ...parameters);
     return {
-      open: (node: NodeId) => this.#agent.stayAt(node),
-      close: () => this.#agent.close(),
+      open: (node: NodeId) => agent.stayAt(node),
+      close: () => agent.close(),
       read: send,
       write: send,
       ...(this.#config.fields.setup && { setup: () => this.#setUp() }),
@@ -167,12 +167,12 @@ class StepFunctions {
     this.#team.setup = prepared;
   }
 
-  async #send({ index, request, user, isProbe }: FilledStep): Promise<Plain | undefined> {
+  async #send(agent: UserAgent, { index, request, user, isProbe }: FilledStep): Promise<Plain | undefined> {
     const { step, judge } = this.#steps[index] as { step: Step; judge: OperationJudge };
     const cookies = (this.#users ??= findPrepared(this.#team).users.copy()).findCookies(user);
     // The client's own limit comes first.
     const options = { timeoutMs: 2 * this.#timeoutMs, cookies, isFinal: (status: number) => isExpected(step, status) };
-    const result = await new Promise<Result>((resolve) => this.#agent.fetch(request, options, resolve));
+    const result = await new Promise<Result>((resolve) => agent.fetch(request, options, resolve));
     const observed = describeResult(result);
     if (step.expect !== undefined && !isUnavailable(step, result) && !isExpected(step, result.answer?.status ?? 0)) {
       // The service need not take keys that its scenario does not name.

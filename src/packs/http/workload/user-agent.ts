@@ -1,4 +1,5 @@
 // One client's way to a response: name resolution, kept connections, cookies, redirects and a time limit.
+import { assert } from "../../../ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../../ports/node.ts";
 import type { Timer } from "../../../ports/timers.ts";
 import { byCodeUnit } from "../../../data/plain.ts";
@@ -105,6 +106,7 @@ export class UserAgent {
   }
 
   fetch(request: OutgoingRequest, options: FetchOptions, onResult: (result: Result) => void): void {
+    assert(this.#fetch === undefined, "the earlier request has ended, so that this one cannot get its answer");
     const startedAtMs = this.#env.clock.monotonic();
     this.#fetch = { ...options, onResult, startedAtMs, idleMs: 0, redirects: 0 };
     this.#deadline.arm(options.timeoutMs);
