@@ -2,6 +2,7 @@
 import { dirname } from "node:path";
 import { hasAcceptedResults, listOrphans } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { DEFAULTS } from "./config/defaults.ts";
 import { pathsOf, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
@@ -52,7 +53,9 @@ async function planFiles(
   return (checks === undefined ? all : withoutKeptCases(all, flags.paths)).map((loaded) => {
     const kept = asCase(loaded, flags);
     if (kept !== undefined) return kept;
-    const test = { loaded: withStrict(loaded, strict), seed };
+    // A finding may pass at any other seed.
+    const isChosen = flags.seed !== undefined || seed !== DEFAULTS.seed;
+    const test = { loaded: withStrict(loaded, strict), seed: isChosen ? seed : (loaded.input.found?.seed ?? seed) };
     return isSuite(loaded, flags) ? { ...test, kind: "suite", rows: "all" } : { ...test, kind: "single" };
   });
 }

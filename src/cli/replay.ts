@@ -130,6 +130,8 @@ function withPresentCommand(result: RunResult, path: string): RunResult {
   return { ...result, testCommand: commandLine(`replay ${shellWord(path)}`) };
 }
 
+const SECOND_PROCESS = "second process";
+
 interface Reference extends Pick<StoredRun, "trace"> {
   readonly result: { readonly digest: string };
   readonly name: string;
@@ -145,11 +147,12 @@ async function referenceOf({ loaded, seed, result, trace }: StoredRun): Promise<
     checks: loaded.source.checks,
     script: TASK_PROCESS,
   });
-  return { result: { digest: other.digest }, trace: other.trace, name: "second process" };
+  return { result: { digest: other.digest }, trace: other.trace, name: SECOND_PROCESS };
 }
 
 function comparisonText({ isSame, divergence, contradiction }: Comparison, reference: Reference): string {
-  if (isSame) return `${pc.green("✓")} ${pc.bold("the same run")}  ${pc.dim(`digest ${reference.result.digest}`)}`;
+  const detail = `digest ${reference.result.digest}${reference.name === SECOND_PROCESS ? `, also in a ${SECOND_PROCESS}` : ""}`;
+  if (isSame) return `${pc.green("✓")} ${pc.bold("the same run")}  ${pc.dim(detail)}`;
   if (divergence !== undefined)
     return [
       `${pc.red("✗")} ${pc.bold(`the run differs from record ${String(divergence.record)} on`)}`,
@@ -180,5 +183,6 @@ function formatMachineChanges(before: RealMachine | undefined, now: RealMachine 
 
 function foundText(found: { readonly fingerprint: string; readonly version: string }, now: string): string {
   if (isSameSignature(found.fingerprint, now)) return `${pc.green("✓")} it fails as recorded`;
-  return `${pc.yellow("!")} version ${found.version} recorded the outcome ${found.fingerprint}, but now it is ${now}`;
+  if (now === "holds") return `${pc.yellow("!")} it passes, and failed when version ${found.version} saved it`;
+  return `${pc.yellow("!")} it ends in another way: version ${found.version} recorded ${found.fingerprint}, and now it is ${now}`;
 }

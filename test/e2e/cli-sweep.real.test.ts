@@ -44,6 +44,8 @@ describe("faultline sweep", () => {
     const again = faultline(folder.path, ["replay", "small.ts", "--reports", "again"]);
     expect(again.stdout).toMatch(/one-leader failed[^]*it fails as recorded/);
     expect(again.code).toBe(1);
+    folder.write("other.ts", read("small.ts").replace(/(?<=seed"?: )"\d+"/, '"kept"'));
+    expect(faultline(folder.path, ["run", "other.ts", "--no-report"]).stdout).toContain("seed kept");
   });
 
   it("tells a stored run that was changed from one that was not", () => {

@@ -76,7 +76,7 @@ const workloadFields = z.strictObject({
       `Total rate of operations of all clients. With \`client\`, the default is ${USUAL.operationsPerSecond}/s for each client.`,
     ),
   target: z
-    .string()
+    .string({ error: "one URL or name. To reach nodes of several groups, give them the same name in aliases" })
     .default("any")
     .describe(
       "Receiver of the requests: a URL, a node or a group; leader; any, for a random node each time; or all, to spread the clients over the nodes.",

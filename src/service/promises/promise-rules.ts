@@ -51,7 +51,7 @@ export function createPromiseRules(scenario: Scenario): Checker[] {
   const { promises: stated } = scenario;
   if (stated === undefined) return [];
   const choice = chooseAuditedLoads(scenario);
-  const history = "the workload records a history, which has rules of its own";
+  const history = "the workload records a history, which has rules of its own. Remove the key promises";
   const obstacle = choice.type === "audited" ? undefined : choice.type === "history" ? history : choice.advice;
   const isRow = scenario.workload.some(({ audit }) => audit !== undefined);
   return PROMISES.filter((name) => stated[name] !== false).map((name) => {
