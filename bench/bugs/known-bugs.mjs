@@ -242,4 +242,4 @@ export function showsBug(failure, { finding }) {
 }
 
 /** The findings in reports/bugs whose seed no longer fails on today's simulator. The tests check that they are inconclusive. */
-export const INCONCLUSIVE = ["etcd-failed-sync", "etcd-paused-leader", "hashicorp-raft-snapshot", "pysyncobj-journal"];
+export const INCONCLUSIVE = ["etcd-paused-leader"];

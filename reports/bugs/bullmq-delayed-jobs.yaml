@@ -11,7 +11,7 @@ explore: { baseline: 90s }
 found:
   seed: incidents-1
   fingerprint: work-resumes:overdue
-  version: 0.9.0
+  version: 0.14.0
   needs:
     - half-open-1
   runsWithout:

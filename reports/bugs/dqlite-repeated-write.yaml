@@ -11,5 +11,5 @@ workload:
 found:
   seed: s9
   fingerprint: I12:complete:delivered
-  version: 0.6.0
-  needs: [loss-1, jitter-1]
+  version: 0.14.0
+  needs: [ loss-1, jitter-1 ]

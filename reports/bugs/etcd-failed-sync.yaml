@@ -10,6 +10,6 @@ faults:
 workload:
   - { kind: register, client: ../../examples/workloads/etcd.js, until: 6600ms }
 found:
-  seed: h37
+  seed: renewed-6
   fingerprint: I12:complete:delivered
-  version: 0.7.0
+  version: 0.14.0

@@ -10,4 +10,4 @@ workload:
 found:
   seed: s1
   fingerprint: I12:complete:delivered
-  version: 0.6.0
+  version: 0.14.0

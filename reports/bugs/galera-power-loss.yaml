@@ -58,4 +58,4 @@ workload:
 found:
   seed: s3
   fingerprint: set-complete:complete:delivered
-  version: 0.6.0
+  version: 0.14.0

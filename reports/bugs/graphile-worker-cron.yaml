@@ -10,7 +10,7 @@ faults:
 found:
   seed: incidents-1
   fingerprint: no-failed-exit:state:delivered
-  version: 0.9.0
+  version: 0.14.0
   needs:
     - kill-1
   runsWithout:

@@ -14,7 +14,7 @@ explore: { settle: 76s, writeBack: true }
 workload:
   - { kind: register, client: ../../examples/systems/hashicorp-raft/client.mjs, until: 81s, keys: 8 }
 found:
-  seed: "13"
+  seed: renewed-4
   fingerprint: majority-serves:complete:delivered
-  version: 0.6.0
-  needs: [partition-1, write-burst-1, time-to-rejoin, partition-2]
+  version: 0.14.0
+  needs: [ partition-1, write-burst-1, time-to-rejoin, partition-2 ]

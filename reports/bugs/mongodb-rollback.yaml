@@ -13,4 +13,4 @@ workload:
 found:
   seed: s13
   fingerprint: set-complete:complete:delivered
-  version: 0.6.0
+  version: 0.14.0

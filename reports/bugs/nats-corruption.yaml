@@ -12,5 +12,5 @@ workload:
 found:
   seed: "1"
   fingerprint: replicas-agree:complete:delivered
-  version: 0.6.0
-  needs: [stop-1, kill-1, bit-rot-1]
+  version: 0.14.0
+  needs: [ stop-1, kill-1, bit-rot-1 ]

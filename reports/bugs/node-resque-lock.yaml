@@ -10,7 +10,7 @@ explore: { baseline: 30s }
 found:
   seed: incidents-2
   fingerprint: work-resumes:overdue
-  version: 0.9.0
+  version: 0.14.0
   needs:
     - start-up-2
   runsWithout:

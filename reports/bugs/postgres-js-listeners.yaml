@@ -12,7 +12,7 @@ explore: { without: [ deployments, kills, power-loss ], baseline: 30s }
 found:
   seed: incidents-1
   fingerprint: work-resumes:overdue
-  version: 0.9.0
+  version: 0.14.0
   needs:
     - reset-1
   runsWithout:

@@ -12,6 +12,6 @@ explore: { writeBack: true }
 workload:
   - { kind: register, client: ../../examples/systems/pysyncobj/client.mjs, until: 11500ms }
 found:
-  seed: s2
+  seed: renewed-12
   fingerprint: I12:complete:delivered
-  version: 0.6.0
+  version: 0.14.0

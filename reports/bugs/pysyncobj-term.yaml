@@ -17,4 +17,4 @@ workload:
 found:
   seed: "12"
   fingerprint: I12:complete:delivered
-  version: 0.6.0
+  version: 0.14.0

@@ -31,5 +31,5 @@ workload:
 found:
   seed: "1"
   fingerprint: set-complete:complete:delivered
-  version: 0.6.0
-  needs: [partition-1]
+  version: 0.14.0
+  needs: [ partition-1 ]

@@ -11,4 +11,4 @@ workload:
 found:
   seed: "1"
   fingerprint: replicas-agree:complete:delivered
-  version: 0.7.0
+  version: 0.14.0

@@ -10,4 +10,4 @@ workload:
 found:
   seed: "1"
   fingerprint: set-complete:complete:delivered
-  version: 0.6.0
+  version: 0.14.0
