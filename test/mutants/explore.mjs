@@ -9,6 +9,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse, parseDocument } from "yaml";
+import { parseDuration } from "../../dist/text/units.js";
 import { isMain, spread } from "../pool.mjs";
 import { buildWithBug, catalogue, clean as fromClean, root, withBug } from "./mutate.mjs";
 
@@ -163,6 +164,7 @@ async function measure(row, mutant, directory) {
 
   // Make it small, and find it so in a process that knows nothing else.
   const startedAt = performance.now();
+  rmSync(row.corpus, { force: true });
   const shrunk = cli("shrink", stored, "--out", row.corpus);
   const seconds = (performance.now() - startedAt) / 1_000;
   const told = /shrunk (\d+) → (\d+) faults?.* (\d+) runs/.exec(shrunk.output);
@@ -204,8 +206,7 @@ function tamper(cli, stored, folder) {
   cpSync(stored, folder, { recursive: true });
   const path = join(folder, "result.json");
   const result = JSON.parse(readFileSync(path, "utf8"));
-  for (const fault of result.scenario.faults)
-    fault.at = `${Number.parseInt(fault.at, 10) + 1}${/[a-z]+$/.exec(fault.at)[0]}`;
+  for (const fault of result.scenario.faults) fault.at = `${parseDuration(fault.at) / 1_000 + 1}ms`;
   writeFileSync(path, JSON.stringify(result));
   const { code, output } = cli("replay", folder, "--no-report");
   const told = /the run differs from record \d+ on\n\s+stored\s+(.+)\n\s+now\s+(.+)/.exec(output);
