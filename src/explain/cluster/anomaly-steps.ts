@@ -62,6 +62,7 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
   const steps = [
     ...[...groups.values()].map((group) => describeGroup(group)),
     ...(write && spread ? [describeWrite(write, spread, losses)] : []),
+    ...(spread?.catchUp ? [spread.catchUp.step] : []),
     {
       ...contradiction,
       marks: [...contradiction.marks, ...(anomaly.kind === "two-holders" ? markHolders(served, culprit) : [])],
@@ -263,6 +264,7 @@ function listCode(write: Served | undefined, spread: Spread | undefined, culprit
       role: `${sender} sends the dropped message to ${node}`,
       mayBeHelper: true,
     })),
+    ...(spread?.catchUp?.code ?? []),
     ...answer(culprit),
   ];
 }

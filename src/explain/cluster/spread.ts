@@ -5,6 +5,7 @@ import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, RecordId } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
+import { describeCatchUp, type CatchUp } from "./catch-up.ts";
 import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { inference } from "./evidence.ts";
 import { readInvocation } from "./named-records.ts";
@@ -25,6 +26,8 @@ export interface Spread {
   readonly holders: ReadonlyMap<string, Moment>;
   /** True if it is known to have reached none of the peers. */
   readonly isStranded: boolean;
+  /** Present if the node that missed it was reached again. */
+  readonly catchUp?: CatchUp | undefined;
 }
 
 interface Inquiry {
@@ -102,12 +105,31 @@ export function followWrite(
   marks.sort((a, b) => run.members.indexOf(a.node) - run.members.indexOf(b.node));
   const hasMissed = (node: string): boolean =>
     marks.some((mark) => mark.node === node && mark.fate !== "delivered" && !isInference(mark));
+  const drop = marks.find(({ node, fate }) => node === reader.node && fate === "dropped");
+  const wasAway = drop !== undefined || down.includes(reader.node);
+  const since = Math.max(service.to.record, drop?.to.record ?? 0);
   return {
     marks,
     text: describeSpread(marks, { service, down }),
     holders,
     isStranded: peers.length > 0 && peers.every(hasMissed),
+    catchUp: isWhole && wasAway ? findCatchUp(reader.node, { ...inquiry, since }, holders) : undefined,
   };
+}
+
+function findCatchUp(
+  node: string,
+  { run, transfers, carriers, value, since }: Inquiry & { readonly since: RecordId },
+  holders: Spread["holders"],
+): CatchUp | undefined {
+  const arrived = transfers.filter(
+    ({ sent, end }) => sent.to === node && carriesData(sent) && end?.kind === "delivered" && !run.isRefused(end),
+  );
+  if (carriers?.isTraceable !== true) return undefined;
+  if (arrived.some((transfer) => carriers.certain.has(transfer) || carriers.withKey.has(transfer))) return undefined;
+  const isFromHolder = ({ sent }: Transfer): boolean =>
+    sent.id > Math.max(since, holders.get(sent.node)?.record ?? Infinity);
+  return describeCatchUp(arrived.filter(isFromHolder), value, run);
 }
 
 function isDownDuring(node: string, { from, to }: Service, run: ClusterRun): boolean {

@@ -21,6 +21,8 @@ export interface Carriers {
   readonly certain: ReadonlySet<Transfer>;
   /** The messages that have it in any field. */
   readonly possible: ReadonlySet<Transfer>;
+  /** Those of them that also have its key, as a snapshot would. The others may have an index that equals the value. */
+  readonly withKey: ReadonlySet<Transfer>;
   /** The nodes that received nearly all other writes of its key, and those that received or sent them. Unknown without such writes. */
   readonly usual: { readonly receivers: ReadonlySet<string>; readonly holders: ReadonlySet<string> } | undefined;
 }
@@ -89,6 +91,7 @@ export function findCarriers(
     usual: holders.size === 0 ? undefined : { receivers: listUsual(({ to }) => [to]), holders },
     certain: new Set(certain.map(({ transfer }) => transfer)),
     possible: new Set(sightings.map(({ transfer }) => transfer)),
+    withKey: new Set(sightings.flatMap(({ transfer, text }) => (text.includes(write.key ?? "") ? transfer : []))),
   };
 }
 
