@@ -7,4 +7,3 @@ export interface KnownBug {
 
 export const KNOWN_BUGS: readonly KnownBug[];
 export const HUNTED_BUGS: readonly KnownBug[];
-export const INCONCLUSIVE: readonly string[];

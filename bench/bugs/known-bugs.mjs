@@ -153,6 +153,8 @@ export const KNOWN_BUGS = [
     finding: { rules: REGISTER, message: /returned .* after/ },
     control: ETCD_LINEARIZABLE,
   },
+  // A follower repeats its request for a read index under the same id. If that request and an old answer to a heartbeat reach a
+  // leader that has been replaced, the leader takes them for the confirmation of a newer read.
   {
     name: "etcd-paused-leader",
     scenario: "etcd/linearizable.yaml",
@@ -240,6 +242,3 @@ export function showsBug(failure, { finding }) {
   const hasFault = needs === undefined || (failure.harshness ?? needs) === needs;
   return hasRule && hasFault;
 }
-
-/** The findings in reports/bugs whose seed no longer fails on today's simulator. The tests check that they are inconclusive. */
-export const INCONCLUSIVE = ["etcd-paused-leader"];

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { expect, it } from "vitest";
-import { HUNTED_BUGS, INCONCLUSIVE, KNOWN_BUGS } from "../../bench/bugs/known-bugs.mjs";
+import { HUNTED_BUGS, KNOWN_BUGS } from "../../bench/bugs/known-bugs.mjs";
 import { testFolder } from "../e2e/run-cli.ts";
 import { requireLiveSupport } from "../hosts/live/support.ts";
 import { snippetsOf } from "./snippets.ts";
@@ -29,11 +29,6 @@ it("has the picture and the name of each saved finding", () => {
   const files = readdirSync("reports/bugs");
   expect(files.filter((file) => !page.includes(`reports/bugs/${file}`))).toEqual([]);
   expect(findings.map((name) => `${name}.yaml`).sort()).toEqual(files.filter((file) => file.endsWith(".yaml")));
-});
-
-it("names the findings that are inconclusive", () => {
-  const [sentence = ""] = /^These findings are inconclusive.*/m.exec(page) ?? [];
-  expect(findings.filter((name) => sentence.includes(`\`${name}\``)).sort()).toEqual(INCONCLUSIVE);
 });
 
 it.runIf(SYSTEMS.includes("nats"))(
@@ -80,14 +75,6 @@ for (const name of findings) {
     finding,
   } = [...KNOWN_BUGS, ...HUNTED_BUGS].find((bug) => bug.name === name)!;
   const options = { tags: QUICK.includes(name) ? [] : ["release"], timeout: REPLAY_MS, retry: 0 };
-  if (INCONCLUSIVE.includes(name)) {
-    it.runIf(SYSTEMS.includes(system))(`${name} is inconclusive until it is renewed`, options, () => {
-      const { status, output } = type(`node bench/bugs/check.mjs ${name} --no-report`);
-      expect(output).toContain(`corpus reports/bugs/${name}.yaml --update`);
-      expect(status, output).toBe(3);
-    });
-    continue;
-  }
   // No other seed may stand in: a reader types exactly this command.
   it.runIf(SYSTEMS.includes(system))(`the replay command shows ${name}`, options, () => {
     const command = commands.find((line) => line.includes("replay.mjs"))!.replace(/\S+$/, name);
