@@ -64,11 +64,28 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
 async function addExplanations(run: FinishedRun, options: ExplainOptions): Promise<FinishedRun> {
   if (isHopelessStart(run.result)) return addReactions(run);
   const findRelated = createRelatedFinder(run.result, options);
-  const { result, trace } = await addReactions(
-    await addOrigins(await addRecords(run, findRelated), findRelated, options),
-  );
-  if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)
-    return { ...run, result };
+  const { result, trace, addCode } = await addOrigins(await addRecords(run, findRelated), findRelated, options);
+  // The cheaper runs come first, in case the CPU limit is reached. The trial of a single fault costs less than the runs for the code.
+  const isCodeFirst = result.faults.length !== 1;
+  if (isCodeFirst) await addCode?.();
+  const related = addCode && result.outcome === "violated" ? findRelated() : undefined;
+  const explanation = related && trace && (await explain({ result, trace }, related));
+  const told = await addReactions({
+    result: explanation ? { ...result, explanation } : result,
+    ...(trace && { trace }),
+  });
+  const explained = await addClusterParts({ ...run, ...told }, findRelated, options);
+  if (!isCodeFirst && options.signal?.aborted !== true) await addCode?.();
+  return explained;
+}
+
+async function addClusterParts(
+  run: FinishedRun,
+  findRelated: () => Related | undefined,
+  options: ExplainOptions,
+): Promise<FinishedRun> {
+  const { result, trace } = run;
+  if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true) return run;
   const clusterExplanation = await explainAsCluster({ result, trace }, findRelated);
   if (options.isForPage === true && result.live === undefined) await addPortLines(result, trace, options.signal);
   const explained = clusterExplanation === undefined ? result : { ...result, clusterExplanation };
@@ -230,12 +247,17 @@ export function canNoteOrigins({ error, exitCode, counts, files, live }: RunResu
   );
 }
 
-/** @returns the run with its explanation as a service, and with the records of the second run if it kept none itself. */
+interface NotedRun extends FinishedRun {
+  /** Present if the run has got its origins. Adds the variables and facts of the project's own code to them. */
+  readonly addCode?: () => Promise<void>;
+}
+
+/** @returns the run with the records of the second run if it kept none itself. */
 async function addOrigins(
   run: FinishedRun,
   findRelated: () => Related | undefined,
   { isForPage = false, signal }: ExplainOptions,
-): Promise<FinishedRun> {
+): Promise<NotedRun> {
   const { result } = run;
   const isWanted = result.outcome === "violated" || (isForPage && run.trace !== undefined);
   const related = isWanted && canNoteOrigins(result) ? findRelated() : undefined;
@@ -252,11 +274,12 @@ async function addOrigins(
     ({ group }) => group.run !== undefined || related.loaded.scenario.catalog.code.program.has(group.program),
   );
   const own = run.trace ?? trace;
-  own.origins = trace.origins;
-  if (hasOwnNode) own.origins = { ...trace.origins, ...(await readCode({ result, trace: own }, related)) };
-  const explanation =
-    result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, related) : undefined;
-  return { ...run, trace: run.trace ?? trace, result: explanation === undefined ? result : { ...result, explanation } };
+  const { origins } = trace;
+  own.origins = origins;
+  const addCode = async (): Promise<void> => {
+    if (hasOwnNode) own.origins = { ...origins, ...(await readCode({ result, trace: own }, related)) };
+  };
+  return { ...run, trace: own, addCode };
 }
 
 /** The variables of the project's programs, and for a failure what their steps say about its cause. */
