@@ -87,7 +87,7 @@ it("runs scripts, scenarios and components", () => {
   expect(ended.text).not.toContain("--experimental-vm-modules");
 });
 
-it.each([{ module: "node16" }, { module: "commonjs" }])("checks their types with %j", { tags: "release" }, (options) =>
+it.each([{ module: "node16" }, { module: "nodenext" }])("checks their types with %j", { tags: "release" }, (options) =>
   expectResults(runJest(options)),
 );
 
