@@ -7,7 +7,7 @@ import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../text/units.ts";
 import { shorten } from "../../../text/words.ts";
-import type { Assumption } from "../assumption.ts";
+import type { Assumption, Exposure } from "../assumption.ts";
 import type { CheckerContext } from "../checker.ts";
 import type { Deadline } from "../views/deadlines.ts";
 import type { StateRule } from "./state-rule.ts";
@@ -137,10 +137,12 @@ export class SurvivesRestart extends ValueRule {
       related: [last.id, end.id],
       facts: { key },
     };
-    this.context.violated(
-      violation,
-      ...SurvivesRestart.assumptions.map((assumption) => ({ assumption, from: last.time })),
-    );
+    // What a pause or a stuck disk has held back goes on at its end. Other faults may lose a write, or delay it beyond their end.
+    const isStuck = (id = ""): boolean => this.context.run.faults.find((one) => one.id === id)?.kind === "disk-stuck";
+    const canCause: Exposure["canCause"] = ({ kind, fault, until = Infinity }) =>
+      until >= end.time - SAVING || (kind !== "pause" && !isStuck(fault));
+    const exposures = SurvivesRestart.assumptions.map((assumption) => ({ assumption, from: last.time, canCause }));
+    this.context.violated(violation, ...exposures);
   }
 }
 
