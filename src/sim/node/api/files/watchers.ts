@@ -1,6 +1,7 @@
 import { EventEmitter, on } from "node:events";
 import type { Stats } from "node:fs";
-import { basename, dirname, matchesGlob, resolve } from "node:path/posix";
+// Deno has no named export matchesGlob, and could then not load Faultline.
+import posix, { basename, dirname, resolve } from "node:path/posix";
 import { isBelow } from "../../../../data/folders.ts";
 import { parseBoolean, parseFunction, parseInteger, parseObject } from "../argument-errors.ts";
 import type { EventLoop, LoopSource, LoopTimer } from "../event-loop.ts";
@@ -110,7 +111,7 @@ function parseIgnored(given: unknown): (name: string) => boolean {
   const tests = [given ?? []].flat().map((matcher): ((name: string) => unknown) => {
     if (matcher instanceof RegExp) return (name) => matcher.exec(name);
     if (typeof matcher !== "string") return parseFunction("options.ignore", matcher);
-    return (name) => matchesGlob(matcher.includes("/") ? name : basename(name), matcher);
+    return (name) => posix.matchesGlob(matcher.includes("/") ? name : basename(name), matcher);
   });
   return (name) => tests.some((test) => Boolean(test(name)));
 }
