@@ -189,8 +189,8 @@ describe("a service", () => {
       [
         "long run 305",
         "timeline 42",
-        "explanation 42",
         "trial without a fault 42",
+        "explanation 42",
       ]
     `);
   });
