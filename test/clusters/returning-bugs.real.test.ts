@@ -42,7 +42,7 @@ function faultline(...args: string[]): string {
   return spawnSync(process.execPath, command, { cwd: folder, encoding: "utf8", env }).stdout;
 }
 
-it("catches bugs that return with another timing", { tags: "release", timeout: 1_800_000, retry: 0 }, () => {
+it("catches bugs that return with another timing", { timeout: 1_800_000, retry: 0 }, () => {
   installCopy(folder);
   symlinkSync(resolve("node_modules/ioredis"), join(folder, "node_modules/ioredis"));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');

@@ -46,7 +46,7 @@ it("does not tolerate a grant that a crash has undone", () => {
 
 const RUNS = longCount({ release: 20, full: 200 });
 
-it(`has no finding in ${RUNS} runs of a search`, { tags: "release", timeout: 3_600_000 }, () => {
+it(`has no finding in ${RUNS} runs of a search`, { timeout: 3_600_000 }, () => {
   const { code, stdout } = faultline(folder.path, ["explore", resolve(SCENARIO), "--runs", `${RUNS}`, "--no-report"]);
   expect(code, stdout).toBe(0);
   expect(stdout).toContain(`${RUNS} runs, no finding`);

@@ -17,7 +17,7 @@ async function expectNoAlarm(service: (typeof SERVICES)[number], plans: number) 
 
 describe.each(SERVICES)("the correct service %s", (service) => {
   it("passes a random plan", () => expectNoAlarm(service, 1));
-  it(`passes ${PLANS} random plans`, { tags: "release", timeout: 1_800_000 }, () => expectNoAlarm(service, PLANS));
+  it(`passes ${PLANS} random plans`, { timeout: 1_800_000 }, () => expectNoAlarm(service, PLANS));
 });
 
 it("does not take the renewals of a lease for the writes that wait beside them at a paused store", async () => {
@@ -32,7 +32,7 @@ it("does not take the renewals of a lease for the writes that wait beside them a
 type Finding = Pick<ScenarioInput, "duration" | "faults"> & { seed: string };
 
 // `npm run bench:planted -- misuses` makes the searches that found them.
-describe("the saved finding of a misuse", { tags: "release" }, () => {
+describe("the saved finding of a misuse", () => {
   const findings = JSON.parse(readFileSync("test/components/misuse-findings.json", "utf8")) as Record<string, Finding>;
   it.each(MISUSES.filter(({ rule }) => rule !== undefined))("$misuse fails $rule", async (row) => {
     const { seed, ...finding } = findings[row.misuse]!;

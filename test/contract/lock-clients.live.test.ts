@@ -97,9 +97,7 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
   }
 
   for (const name of [...CURRENT, ...OLDER_IOREDIS, ...OLDER_NODE_REDIS]) {
-    const tags = CURRENT.includes(name) ? [] : ["release"];
-
-    it(`applies the keyPrefix of ${name}, and excludes a holder with the current ioredis`, { tags }, async () => {
+    it(`applies the keyPrefix of ${name}, and excludes a holder with the current ioredis`, async () => {
       const settings = { port: server.port, keyPrefix: "shop:" };
       const lock = new RedisLock({ redis: (await open(name, settings)).redis, epochOf: async () => 1 });
       const other = new RedisLock({ redis: (await open("ioredis", settings)).redis, epochOf: async () => 1 });
@@ -111,7 +109,7 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
       expect(await got.lock.release()).toBe("released");
     });
 
-    it(`tells a refusal from a command that ${name} has not sent`, { tags }, async () => {
+    it(`tells a refusal from a command that ${name} has not sent`, async () => {
       const client = await open(name, { port: server.port });
       const port = toRedisPort(client.redis);
       await server.ask("LPUSH", "list", "a");
@@ -120,14 +118,14 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
       await expect(port.get("list")).rejects.toMatchObject({ code: "REDIS_UNAVAILABLE" });
     });
 
-    it(`leaves a primary that has become a replica with ${name}`, { tags }, async () => {
+    it(`leaves a primary that has become a replica with ${name}`, async () => {
       const proxy = await startProxy(server.port);
       await expectToLeaveReplica(proxy, (await open(name, { port: proxy.port })).redis);
     });
 
     // That version has no socketTimeout, as the manual says.
     if (name === "ioredis-5.0") continue;
-    it(`replaces a silent connection of ${name}, and stays in its database`, { tags }, async () => {
+    it(`replaces a silent connection of ${name}, and stays in its database`, async () => {
       const proxy = await startProxy(server.port);
       const { redis } = await open(name, { port: proxy.port });
       await redis.select(3);
@@ -201,7 +199,7 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
     await got.lock.release();
   });
 
-  it("refuses the clients of node-redis that take callbacks", { tags: "release" }, () => {
+  it("refuses the clients of node-redis that take callbacks", () => {
     const old = (load("redis-3") as { createClient(port: number): { end(flush: false): void } }).createClient(
       server.port,
     );

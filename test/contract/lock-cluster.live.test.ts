@@ -72,7 +72,7 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
     },
   );
 
-  it("does so with ioredis 5, which sorts a script into a pipeline by its digest", { tags: "release" }, async () => {
+  it("does so with ioredis 5, which sorts a script into a pipeline by its digest", async () => {
     const project = mkdtempSync(join(tmpdir(), "lock-cluster-"));
     onTestFinished(() => rmSync(project, { recursive: true }));
     expect(linkPackages(project, "lock-clients")).toMatchObject({ code: 0 });

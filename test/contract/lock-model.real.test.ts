@@ -284,7 +284,7 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("the token
   });
 
   it("are unique and grow, and writes resume, in 40 sequences", () => checkSequences(40));
-  it("are unique and grow, and writes resume, in many more sequences", { tags: "release", timeout: 3_600_000 }, () =>
+  it("are unique and grow, and writes resume, in many more sequences", { timeout: 3_600_000 }, () =>
     checkSequences(longCount({ release: 300, full: 2_000 })),
   );
 });

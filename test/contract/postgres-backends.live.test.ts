@@ -110,15 +110,11 @@ describe.each([
     expect(await measure(open(SHORT), obstacle, SHORT)).toBeLessThanOrEqual(2 * SHORT.max);
   });
 
-  it.each(CLIENTS)(
-    `for %s, through ${FULL.durationMs / 1_000} s`,
-    { tags: "release", timeout: 120_000 },
-    async (name, open) => {
-      const most = await measure(open(FULL), obstacle, FULL);
-      console.log(`${name}: at most ${most} backends`);
-      expect(most).toBeLessThanOrEqual(2 * FULL.max);
-    },
-  );
+  it.each(CLIENTS)(`for %s, through ${FULL.durationMs / 1_000} s`, { timeout: 120_000 }, async (name, open) => {
+    const most = await measure(open(FULL), obstacle, FULL);
+    console.log(`${name}: at most ${most} backends`);
+    expect(most).toBeLessThanOrEqual(2 * FULL.max);
+  });
 
   it("for a role that cannot see its own statements", async () => {
     const pool = openPg({ port, max: SHORT.max, options: "-c role=lesser" });
@@ -142,7 +138,7 @@ describe("behind an adapter without poolSize", () => {
 
   it.each([3, 20])(
     `so it does for a pool of %i, through ${FULL.durationMs / 1_000} s`,
-    { tags: "release", timeout: 120_000 },
+    { timeout: 120_000 },
     async (max) => {
       const most = await measureAdapter({ ...FULL, max });
       console.log(`an adapter with ${max} connections and no poolSize: at most ${most} backends`);

@@ -154,6 +154,6 @@ it("answers 100 sequences as the real server does", async () => {
 
 const SEQUENCES = longCount({ release: 1_000, full: 10_000 });
 
-it(`answers ${SEQUENCES} sequences as the real server does`, { tags: "release", timeout: 1_800_000 }, async () => {
+it(`answers ${SEQUENCES} sequences as the real server does`, { timeout: 1_800_000 }, async () => {
   expect(await compare(SEQUENCES)).toEqual([]);
 });

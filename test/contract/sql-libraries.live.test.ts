@@ -161,7 +161,7 @@ it("refuses the pair of rows and metadata that Sequelize gives by default", asyn
   await expect(checking).rejects.toThrow(/^OPTION_INVALID: .*\[rows, metadata\]/);
 });
 
-it("has adapters that compile with the types of the libraries", { tags: "release" }, () => {
+it("has adapters that compile with the types of the libraries", () => {
   cpSync(ADAPTERS, project, { recursive: true });
   const uses = `import { drizzle } from "drizzle-orm/node-postgres";
     import type { Knex } from "knex";

@@ -22,7 +22,7 @@ it("measures one program of each family", async () => {
   expect(falseOutages.count).toBe(0);
 });
 
-it("keeps its score for idle replicas and small shards whose jobs come regularly", { tags: "release" }, async () => {
+it("keeps its score for idle replicas and small shards whose jobs come regularly", async () => {
   const runs: ScoredRun[] = [];
   for (let index = 0; index < 30; index++)
     if (draw("gate", index, UNEVEN_FAMILIES).config.arrival === "regular")
@@ -30,7 +30,7 @@ it("keeps its score for idle replicas and small shards whose jobs come regularly
   expect(sumScores(runs).right["downtime"]).toEqual({ count: 15, of: 19 });
 });
 
-it("is right in nine of ten runs", { tags: "release", timeout: 1_800_000 }, async () => {
+it("is right in nine of ten runs", { timeout: 1_800_000 }, async () => {
   const runs = longCount({ release: 10 * FAMILIES, full: 40 * FAMILIES });
   const { right, falseZeros, falseOutages } = await score("first-result", runs);
   for (const [metric, { count, of }] of Object.entries(right)) expect(count / of, metric).toBeGreaterThanOrEqual(0.9);

@@ -22,35 +22,26 @@ describe("commands", () => {
     (text.includes("etcd") && !HAS_ETCD) ||
     (/replica-set|accounts\.yaml/.test(text) && !hasServer("mongodb"));
   const alone = of("sh").filter(([, { page, text }]) => !lacksServer(text) && !skipped.includes(page));
-  /** The searches of the manual wait for the release phase, apart from the first one that a reader meets. */
-  const isSearch = ({ text }: Snippet): boolean => text.includes("faultline explore") && !text.includes("shop.yaml");
-  /** So do its live runs, which take real time. */
   const isLive = ({ text }: Snippet): boolean => / --live|faultline confirm/.test(text);
-  /** And its matrices, of which test/components/metrics.slow.test.ts has the arithmetic. */
-  const isMatrix = ({ text }: Snippet): boolean => text.includes("sweep scenarios/timeouts");
   for (const [place, snippet] of alone)
-    it(
-      `at ${place} end as they say, and print what the page shows`,
-      { tags: isSearch(snippet) || isLive(snippet) || isMatrix(snippet) ? ["release"] : [] },
-      async (context) => {
-        if (isLive(snippet)) await requireLiveSupport(context);
-        const next = snippets[snippets.indexOf(snippet) + 1];
-        let output = "";
-        for (const { args, exit, line } of commandsOf(snippet)) {
-          // Commands in a new project run in tutorials.test.ts.
-          if (args[0] === "init" || args[0] === "record") break;
-          // With CI set, `--open` starts no browser.
-          const { code, stdout, stderr } = await faultlineWarm(folder, args, {
-            CI: "true",
-            FAULTLINE_MONGODB: process.env["FAULTLINE_MONGODB"] ?? "",
-          });
-          output = `${stdout}\n${stderr}`;
-          expect(code, `${line}\n${output}`).toBe(exit);
-        }
-        if (next?.page === snippet.page && next.language === "text")
-          expect(missingLine(output, next.text), output).toBeUndefined();
-      },
-    );
+    it(`at ${place} end as they say, and print what the page shows`, async (context) => {
+      if (isLive(snippet)) await requireLiveSupport(context);
+      const next = snippets[snippets.indexOf(snippet) + 1];
+      let output = "";
+      for (const { args, exit, line } of commandsOf(snippet)) {
+        // Commands in a new project run in tutorials.test.ts.
+        if (args[0] === "init" || args[0] === "record") break;
+        // With CI set, `--open` starts no browser.
+        const { code, stdout, stderr } = await faultlineWarm(folder, args, {
+          CI: "true",
+          FAULTLINE_MONGODB: process.env["FAULTLINE_MONGODB"] ?? "",
+        });
+        output = `${stdout}\n${stderr}`;
+        expect(code, `${line}\n${output}`).toBe(exit);
+      }
+      if (next?.page === snippet.page && next.language === "text")
+        expect(missingLine(output, next.text), output).toBeUndefined();
+    });
 });
 
 it("the guide's service sells a ticket twice without the line that the guide takes out", async () => {

@@ -11,8 +11,6 @@ import { snippetsOf } from "./snippets.ts";
 const PAGE = "docs/showcase/real-bugs.md";
 const LIVE = "examples/systems/libraries/live";
 const SYSTEMS = (process.env["REPLAYED_SYSTEMS"] ?? "").split(" ");
-/** The gate replays these. Each of the others takes up to two minutes, and waits for the release phase. */
-const QUICK = ["etcd-unsynced-answer", "etcd-failed-sync", "sentinel-failover"];
 const REPLAY_MS = 900_000;
 const reports = testFolder();
 
@@ -31,19 +29,15 @@ it("has the picture and the name of each saved finding", () => {
   expect(findings.map((name) => `${name}.yaml`).sort()).toEqual(files.filter((file) => file.endsWith(".yaml")));
 });
 
-it.runIf(SYSTEMS.includes("nats"))(
-  "finds the loss of NATS with no fault named",
-  { tags: "release", timeout: REPLAY_MS },
-  () => {
-    const { status, output } = type(`${commands.find((line) => line.includes(" explore "))!} --shrink-for 1s`);
-    expect(output).toMatch(/set-complete failed[^]*timeline\.html/);
-    expect(status).toBe(1);
-  },
-);
+it.runIf(SYSTEMS.includes("nats"))("finds the loss of NATS with no fault named", { timeout: REPLAY_MS }, () => {
+  const { status, output } = type(`${commands.find((line) => line.includes(" explore "))!} --shrink-for 1s`);
+  expect(output).toMatch(/set-complete failed[^]*timeline\.html/);
+  expect(status).toBe(1);
+});
 
 it.runIf(SYSTEMS.includes("etcd"))(
   "confirms the stale read of etcd on real processes",
-  { tags: "release", timeout: REPLAY_MS },
+  { timeout: REPLAY_MS },
   async (context) => {
     await requireLiveSupport(context);
     const { status, output } = type(commands.find((line) => line.includes("confirm.mjs"))!);
@@ -53,7 +47,7 @@ it.runIf(SYSTEMS.includes("etcd"))(
 );
 
 for (const file of readdirSync(LIVE)) {
-  const options = { tags: "release", timeout: REPLAY_MS };
+  const options = { timeout: REPLAY_MS };
   it.runIf(SYSTEMS.includes("libraries"))(`${file} fails live, and passes with its fix`, options, async (context) => {
     await requireLiveSupport(context);
     const command = commands.find((line) => line.endsWith("--live"))!;
@@ -74,7 +68,7 @@ for (const name of findings) {
     system = dirname(scenario),
     finding,
   } = [...KNOWN_BUGS, ...HUNTED_BUGS].find((bug) => bug.name === name)!;
-  const options = { tags: QUICK.includes(name) ? [] : ["release"], timeout: REPLAY_MS, retry: 0 };
+  const options = { timeout: REPLAY_MS, retry: 0 };
   // No other seed may stand in: a reader types exactly this command.
   it.runIf(SYSTEMS.includes(system))(`the replay command shows ${name}`, options, () => {
     const command = commands.find((line) => line.includes("replay.mjs"))!.replace(/\S+$/, name);

@@ -12,7 +12,7 @@ import { snippetsOf } from "./snippets.ts";
 
 const folder = testFolder();
 /** Each table takes about half a minute. */
-const LONG = { tags: "release", timeout: 300_000 };
+const LONG = { timeout: 300_000 };
 
 /** Runs the first table of a page, which is red, without its explanations. */
 async function runTable(page: string, scenario: string) {

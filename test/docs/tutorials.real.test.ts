@@ -87,15 +87,13 @@ async function follow(snippets: readonly Snippet[], context: TestContext): Promi
 const installation = snippetsOf(INSTALL).slice(0, 2);
 
 for (const page of TUTORIALS) {
-  // Each of the others takes a minute or more, and waits for the release phase.
-  const tags = page === TUTORIALS[0] ? [] : ["release"];
-  it(`${page} works as written, in an empty folder`, { tags, timeout: TUTORIAL_MS }, (context) =>
+  it(`${page} works as written, in an empty folder`, { timeout: TUTORIAL_MS }, (context) =>
     follow([...installation, ...snippetsOf(page)], context),
   );
 }
 
 // commands.real.test.ts compares their output, and has the searches and live runs.
-it("the guides' examples run from an installed package", { tags: "release", timeout: TUTORIAL_MS }, (context) => {
+it("the guides' examples run from an installed package", { timeout: TUTORIAL_MS }, (context) => {
   const commands = pages()
     .filter((page) => page.startsWith("docs/guides/"))
     .flatMap(snippetsOf)

@@ -166,7 +166,7 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
 
   it(
     "opens 100,000 requests within its budget, and scrolls and filters their list smoothly",
-    { tags: "release", timeout: 600_000 },
+    { timeout: 600_000 },
     async () => {
       const { result, trace } = manyRequests(100_000);
       const { html } = await writeReport(join(directory, "requests"), result, trace);

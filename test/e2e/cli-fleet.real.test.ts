@@ -83,22 +83,18 @@ describe("a fleet", () => {
     expect(swept.stderr).toContain("The queue answers again.");
   });
 
-  it(
-    "works on while the sweep that asked is dead, which takes everything when it is resumed",
-    { tags: "release" },
-    async () => {
-      const swept = sweep(kept, "dead");
-      await swept.says(/waiting: 12 units/);
-      swept.signal("SIGKILL");
-      await swept.ended;
-      const one = worker(kept, "--idle", "3s");
-      expect(await one.ended, one.stderr).toBe(0);
-      expect(unitsDone(one.stderr)).toBe(12);
-      // No worker is there any more.
-      expect(await sweep(kept, "dead", "--resume").ended).toBe(1);
-      expect(bytes("dead")).toBe(bytes("alone"));
-    },
-  );
+  it("works on while the sweep that asked is dead, which takes everything when it is resumed", async () => {
+    const swept = sweep(kept, "dead");
+    await swept.says(/waiting: 12 units/);
+    swept.signal("SIGKILL");
+    await swept.ended;
+    const one = worker(kept, "--idle", "3s");
+    expect(await one.ended, one.stderr).toBe(0);
+    expect(unitsDone(one.stderr)).toBe(12);
+    // No worker is there any more.
+    expect(await sweep(kept, "dead", "--resume").ended).toBe(1);
+    expect(bytes("dead")).toBe(bytes("alone"));
+  });
 
   it("gets a unit back from a worker that is interrupted", async () => {
     hold();

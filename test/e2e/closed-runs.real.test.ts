@@ -61,7 +61,7 @@ describe("a run", () => {
 });
 
 describe("a search", () => {
-  it("has the same shrunk finding in searchPlans and in faultline explore", { tags: "release" }, async () => {
+  it("has the same shrunk finding in searchPlans and in faultline explore", async () => {
     const path = resolve("examples/checkout/shop.yaml");
     const { found } = await searchPlans((await loadFile(path))[0]!, { seed: 1 });
     // Without --shrink-for, explore shrinks the single fault of an incident only briefly.

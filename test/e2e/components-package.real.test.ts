@@ -146,14 +146,14 @@ describe.each([
     }
   });
 
-  it("fails the rule of the fence in its draft", { tags: way === "require" ? ["release"] : [] }, () => {
+  it("fails the rule of the fence in its draft", () => {
     const { code, stdout } = faultline(folder.path, ["run", `${way}/draft.yaml`, "--seed", "1", "--no-report"]);
     expect(stdout).toContain("no-stale-token failed");
     expect(stdout).toContain(`${way}/draft.ts:7  w1 checks the fence`);
     expect(code).toBe(1);
   });
 
-  it("passes once it is fixed", { tags: "release" }, () => {
+  it("passes once it is fixed", () => {
     const { code, stdout } = faultline(folder.path, ["run", `${way}/billing.yaml`, "--seed", "1", "--no-report"]);
     expect(code, stdout).toBe(0);
   });

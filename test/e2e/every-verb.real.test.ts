@@ -55,7 +55,7 @@ it("leaves no verb out of the smoke test", () => {
   expect(VERBS.map(nameOf).filter((verb) => !tried.includes(verb) && !elsewhere.includes(verb))).toEqual([]);
 });
 
-describe("faultline", { tags: "release" }, () => {
+describe("faultline", () => {
   it.each(COMMANDS)("$line", ({ line, code, says }) => {
     const ended = faultline(folder.path, line.split(" "));
     expect(ended.stdout + ended.stderr).toContain(says);

@@ -10,7 +10,7 @@ const commands = snippetsOf("examples/README.md")
 
 describe("the examples", () => {
   for (const { line, args, exit } of commands)
-    it(`end as their page says: ${line}`, { tags: / sweep |\/elector\//.test(line) ? ["release"] : [] }, async () => {
+    it(`end as their page says: ${line}`, async () => {
       const { code, stdout, stderr } = await faultlineWarm(".", [...args, "--no-report"]);
       expect(code, `${stdout}\n${stderr}`).toBe(exit);
     });

@@ -14,6 +14,7 @@ function expectNoGrowth([file, runs, growthMbMax]: [string, string, number]) {
   expect(Math.max(...heaps) - (heaps[0] ?? 0)).toBeLessThan(growthMbMax);
 }
 
-const TITLE = "keeps nothing of %s after %s runs in one process";
-it.for<[string, string, number]>([["./open-stream.js", "16", 8]])(TITLE, expectNoGrowth);
-it.for<[string, string, number]>([["./service.js", "200", 2]])(TITLE, { tags: "release" }, expectNoGrowth);
+it.for<[string, string, number]>([
+  ["./open-stream.js", "16", 8],
+  ["./service.js", "200", 2],
+])("keeps nothing of %s after %s runs in one process", expectNoGrowth);

@@ -182,7 +182,7 @@ describe("a project that has older packages", () => {
 });
 
 describe("a git repository", () => {
-  it("installs from its URL, built and without a remark", { tags: "release", timeout: INSTALL_MS }, (context) => {
+  it("installs from its URL, built and without a remark", { timeout: INSTALL_MS }, (context) => {
     const clone = join(folder.path, "clone");
     const cloned = run(process.cwd(), ["git", "clone", "--quiet", "--depth", "1", `file://${process.cwd()}`, clone]);
     expect(cloned.code, cloned.text).toBe(0);
@@ -196,7 +196,7 @@ describe("a git repository", () => {
     expect(listed.code, listed.text).toBe(0);
   });
 
-  it("passes the README's test", { tags: "release", timeout: INSTALL_MS }, (context) => {
+  it("passes the README's test", { timeout: INSTALL_MS }, (context) => {
     const project = projectAt("readme");
     const installed = install(project, "--save-dev", `git+file://${process.cwd()}`, "vitest", "ioredis", "@types/node");
     context.skip(isUnreachable(installed), installed.text);

@@ -87,10 +87,10 @@ it("runs scripts, scenarios and components", () => {
   expect(ended.text).not.toContain("--experimental-vm-modules");
 });
 
-it.each([{ module: "node16" }, { module: "nodenext" }])("checks their types with %j", { tags: "release" }, (options) =>
+it.each([{ module: "node16" }, { module: "nodenext" }])("checks their types with %j", (options) =>
   expectResults(runJest(options)),
 );
 
-it("runs them with the flag for ES modules too", { tags: "release" }, () => {
+it("runs them with the flag for ES modules too", () => {
   expectResults(runJest({ module: "nodenext", isolatedModules: true }, { NODE_OPTIONS: "--experimental-vm-modules" }));
 });

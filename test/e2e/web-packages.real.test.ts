@@ -82,31 +82,30 @@ const ORDERS = {
 };
 
 // Node.js loads its own undici once, so each order needs a new process.
-describe.each([
-  { name: "undici", tags: [] },
-  { name: "undici-6", tags: ["release"] },
-  { name: "undici-8", tags: ["release"] },
-])("the built-in fetch works beside the package $name", ({ name, tags }) => {
-  const steps: Record<string, string> = {
-    package: `assert.equal(await (await (await import("${name}")).request("http://api/ping")).body.text(), "pong");`,
-    fetch: 'assert.equal(await (await fetch("http://api/ping")).text(), "pong");',
-  };
+describe.each([{ name: "undici" }, { name: "undici-6" }, { name: "undici-8" }])(
+  "the built-in fetch works beside the package $name",
+  ({ name }) => {
+    const steps: Record<string, string> = {
+      package: `assert.equal(await (await (await import("${name}")).request("http://api/ping")).body.text(), "pong");`,
+      fetch: 'assert.equal(await (await fetch("http://api/ping")).text(), "pong");',
+    };
 
-  it.each(Object.entries(ORDERS))("%s", { tags }, (order, runs) => {
-    const cases = join(project, `${name} ${order}`);
-    mkdirSync(cases, { recursive: true });
-    const files = runs.map((programs, run) => {
-      const nodes = programs.map((program, i) => {
-        const file = `${program.join("-")}.mjs`;
-        const lines = ['import assert from "node:assert";', ...program.map((step) => steps[step])];
-        writeFileSync(join(cases, file), lines.join("\n"));
-        return { name: `step${i}`, run: `./${file}`, after: i === 0 ? "api" : `step${i - 1}` };
+    it.each(Object.entries(ORDERS))("%s", (order, runs) => {
+      const cases = join(project, `${name} ${order}`);
+      mkdirSync(cases, { recursive: true });
+      const files = runs.map((programs, run) => {
+        const nodes = programs.map((program, i) => {
+          const file = `${program.join("-")}.mjs`;
+          const lines = ['import assert from "node:assert";', ...program.map((step) => steps[step])];
+          writeFileSync(join(cases, file), lines.join("\n"));
+          return { name: `step${i}`, run: `./${file}`, after: i === 0 ? "api" : `step${i - 1}` };
+        });
+        const api = { name: "api", program: "http-stub", config: { routes: { "GET /ping": { body: "pong" } } } };
+        writeFileSync(join(cases, `run${run}.json`), JSON.stringify({ nodes: [api, ...nodes], duration: "30s" }));
+        return `run${run}.json`;
       });
-      const api = { name: "api", program: "http-stub", config: { routes: { "GET /ping": { body: "pong" } } } };
-      writeFileSync(join(cases, `run${run}.json`), JSON.stringify({ nodes: [api, ...nodes], duration: "30s" }));
-      return `run${run}.json`;
+      const { code, stdout, stderr } = faultline(cases, ["run", ...files, "--no-report", "--workers", "1"]);
+      expect(code, stdout + stderr).toBe(0);
     });
-    const { code, stdout, stderr } = faultline(cases, ["run", ...files, "--no-report", "--workers", "1"]);
-    expect(code, stdout + stderr).toBe(0);
-  });
-});
+  },
+);

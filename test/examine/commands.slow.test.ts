@@ -71,7 +71,7 @@ describe.each(["split", "crash"])("the commands on %s", (scenario) => {
   }
 
   it.for([1, 2])("agree on the failure of seed %i", expectAgreement);
-  it.for([3, 4, 5, 6, 7, 8, 9, 10])("agree on the failure of seed %i", { tags: "release" }, expectAgreement);
+  it.for([3, 4, 5, 6, 7, 8, 9, 10])("agree on the failure of seed %i", expectAgreement);
 });
 
 describe("a timing that fails only because its row needs more requests", () => {

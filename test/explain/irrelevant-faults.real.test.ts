@@ -86,7 +86,7 @@ describe("five irrelevant faults", () => {
 
   it.for([IN_GATE, ...OTHERS].slice(0, longCount({ release: 4, full: 8 })))(
     "are no cause for %s, with or without shrinking",
-    { tags: "release", timeout: 600_000 },
+    { timeout: 600_000 },
     expectAlsoAfterShrinking,
   );
 });

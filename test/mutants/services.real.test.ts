@@ -10,7 +10,7 @@ it("finds the place of each mutant in the sources", () => {
 it.each([
   ["trusts-old-primary", "errors", "A fencing token did not grow"],
   ["waits-for-disk", "delays", "No node can write"],
-])("finds %s within a few runs of the family %s", { tags: "release" }, async (id, family, headline) => {
+])("finds %s within a few runs of the family %s", async (id, family, headline) => {
   const without = SEARCH_FAMILIES.filter((other) => other !== family && other !== "no-faults");
   const mutant = mutants.find((one) => one.id === id) as (typeof mutants)[number];
   expect(await explore(mutant, { without, runs: 10 })).toContain(headline);

@@ -29,8 +29,4 @@ function expectAlike(step: number) {
 
 const OPTIONS = { retry: 0, timeout: 900_000 };
 it("tells every fifth failure alike in each output", OPTIONS, () => expectAlike(5));
-it(
-  "tells the failures of clusters, services and components alike in each output",
-  { ...OPTIONS, tags: "release" },
-  () => expectAlike(1),
-);
+it("tells the failures of clusters, services and components alike in each output", OPTIONS, () => expectAlike(1));

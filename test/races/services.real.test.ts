@@ -82,18 +82,13 @@ describe("serializable alone", () => {
     return tryPairs(recheck(loaded, { ...loaded.input, nodes }));
   };
 
-  // The gate searches one service, and test/explain/findings replays the saved finding of each.
   for (const name of names)
-    it(
-      `finds the one race of ${name}, and none after its fix`,
-      { tags: name === "gift-cards" ? [] : ["release"] },
-      async () => {
-        expect((await open(`${RACES}/${name}.yaml`)).result.groups.map(({ what }) => what)).toEqual([["serializable"]]);
-        const { result, reports } = await open(`${RACES}/${name}.yaml`, { FIXED: "1" });
-        expect(result.failures).toEqual([]);
-        expect(reports.filter(({ verdict }) => verdict === "holds").length).toBeGreaterThan(1);
-      },
-    );
+    it(`finds the one race of ${name}, and none after its fix`, async () => {
+      expect((await open(`${RACES}/${name}.yaml`)).result.groups.map(({ what }) => what)).toEqual([["serializable"]]);
+      const { result, reports } = await open(`${RACES}/${name}.yaml`, { FIXED: "1" });
+      expect(result.failures).toEqual([]);
+      expect(reports.filter(({ verdict }) => verdict === "holds").length).toBeGreaterThan(1);
+    });
 });
 
 describe("the script beside a finding", () => {

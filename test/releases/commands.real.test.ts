@@ -95,9 +95,9 @@ it.each([
 });
 
 describe.each([
-  { version: "0.12.0", script: "steps.test.mjs", tags: [] },
-  { version: "0.13.0", script: "lease.test.mjs", tags: ["release"] },
-])("the programs of $version", ({ version, script, tags }) => {
+  { version: "0.12.0", script: "steps.test.mjs" },
+  { version: "0.13.0", script: "lease.test.mjs" },
+])("the programs of $version", ({ version, script }) => {
   const release = join(import.meta.dirname, version);
   /** Each line of `exits.txt` has a file and its exit code at seed 1. */
   const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
@@ -105,7 +105,7 @@ describe.each([
     .split("\n")
     .map((line) => line.split(" "));
 
-  it.each(exits)("runs %s, which exits with %s", { tags }, async (file = "", code = "") => {
+  it.each(exits)("runs %s, which exits with %s", async (file = "", code = "") => {
     const scenario = join(release, "programs", file);
     const outcome = await faultlineWarm(folder.path, ["run", scenario, "--seed", "1", "--no-report"]);
     expect(outcome.code, outcome.stdout + outcome.stderr).toBe(Number(code));
@@ -117,7 +117,7 @@ describe.each([
     expect(text).toMatch(/pass 1$/m);
   });
 
-  it("passes its suites against their accepted results, and keeps their known failure", { tags }, async () => {
+  it("passes its suites against their accepted results, and keeps their known failure", async () => {
     const args = ["run", join(release, "suites"), "--workers", "1", "--no-report"];
     const { code, stdout, stderr } = await faultlineWarm(folder.path, args);
     expect(code, stdout + stderr).toBe(0);
@@ -155,7 +155,7 @@ describe.each(["0.10.0", "0.11.0"])("the suites of %s", (version) => {
     return stdout;
   }
 
-  it("pass against their accepted results, and keep their known failure", { tags: "release" }, async () => {
+  it("pass against their accepted results, and keep their known failure", async () => {
     expect(await expectPass("suites")).toMatch(/redis fails over.*known/);
   });
 

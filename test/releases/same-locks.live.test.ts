@@ -177,5 +177,5 @@ for (const book of Object.keys(BOOKS) as Book[]) {
   const title = `keeps and grants each lock that an earlier release does (epochs: ${book})`;
   it(`${title}, in 10 sequences`, () => compareSequences(book, 10));
   const count = longCount({ release: 40, full: 100 });
-  it(`${title}, in ${count} sequences`, { tags: "release", timeout: 1_800_000 }, () => compareSequences(book, count));
+  it(`${title}, in ${count} sequences`, { timeout: 1_800_000 }, () => compareSequences(book, count));
 }

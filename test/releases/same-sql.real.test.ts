@@ -498,14 +498,14 @@ for (const [name, layout] of Object.entries<Layout>(LAYOUTS)) {
   const title = `is safe, and grants and accepts what an earlier release does (${name})`;
   it(`${title}, in 3 sequences`, () => compareSequences(layout, 3));
   const count = longCount({ release: 15, full: 100 });
-  it(`${title}, in ${count} sequences`, { tags: "release", timeout: 1_800_000 }, () => compareSequences(layout, count));
+  it(`${title}, in ${count} sequences`, { timeout: 1_800_000 }, () => compareSequences(layout, count));
 }
 
 for (const [name, conditions] of Object.entries<Conditions>(CONDITIONS)) {
   const title = `is safe, and grants and accepts what an earlier release does, with ${name}`;
   it(`${title}, in 2 sequences`, () => compareSequences(LAYOUTS["tenants that leave a shared schema"], 2, conditions));
   const count = longCount({ release: 3, full: 25 });
-  it(`${title}, in ${count} sequences for each layout`, { tags: "release", timeout: 1_800_000 }, async () => {
+  it(`${title}, in ${count} sequences for each layout`, { timeout: 1_800_000 }, async () => {
     // In that layout, the first client creates the tables.
     const layouts = Object.values<Layout>(LAYOUTS).filter(
       (layout) => layout !== LAYOUTS["tenants whose migration comes late"],

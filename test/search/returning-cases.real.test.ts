@@ -119,7 +119,7 @@ it("calls a fixed case inconclusive if its rule has nothing to check", () => {
   expect(run("corpus idle").stdout).toContain("corpus idle/corpus/idle.yaml --update");
 });
 
-it("catches six bugs with their periods and timeouts multiplied by 0.5, 1.5 and 3", { tags: "release" }, () => {
+it("catches six bugs with their periods and timeouts multiplied by 0.5, 1.5 and 3", () => {
   const names = Object.keys(SCENARIOS);
   keepAndFix(names);
   for (const factor of [0.5, 1.5, 3]) expectCaught(names, factor);

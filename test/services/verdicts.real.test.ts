@@ -10,7 +10,7 @@ import { longCount } from "../long-count.ts";
 const bench = new Bench(resolve("."));
 afterAll(() => bench.close());
 
-const LONG = { tags: "release", timeout: 1_800_000 };
+const LONG = { timeout: 1_800_000 };
 
 /** The values are those of shape, coordination and effect, and then any surroundings. */
 function createSample(values: string) {

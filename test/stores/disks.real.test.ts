@@ -247,7 +247,7 @@ describe("a store that renames without syncing the folder", () => {
   });
 });
 
-it("a search finds the mistake of a store, and passes its fix", { tags: "release" }, () => {
+it("a search finds the mistake of a store, and passes its fix", () => {
   const args = ["test/stores/measure.mjs", "renames-before-syncing", "--as", "run", "--runs", "3"];
   const { stdout, status } = spawnSync(process.execPath, args, { encoding: "utf8" });
   expect(stdout.match(/^✓/gm)).toHaveLength(2);

@@ -73,24 +73,20 @@ it("finds a storm of retries", () => {
   expect(folder.run("run shop.yaml --no-report").text).toMatch(/got worse\n +calls in the outage \d+ → \d+/);
 });
 
-it(
-  "lists the error handlers that never ran, with a cold cache and a warm one, one worker and two",
-  { tags: "release" },
-  () => {
-    const folder = createFolder(createShop(["erp refuses connections", "erp answers 503"]));
-    const read = (flags: string) => {
-      const { text } = folder.run(`run shop.yaml --coverage ${flags}`);
-      return [/\d+ of \d+ error handlers ran.*\n(?: .*\n)*/.exec(text)?.[0], folder.read("reports/lcov.info")];
-    };
-    const [listed, lcov] = read("--workers 2");
-    expect(listed).toBe("1 of 2 error handlers ran. These never did:\n  api.mjs:24\n");
-    expect(lcov?.match(/^DA:\d+,0$/gm)).toEqual(["DA:24,0", "DA:25,0"]);
-    expect(lcov?.match(/^DA:\d+/gm)?.map((line) => Number(line.slice(3)))).toEqual(STATEMENT_LINES);
-    folder.run("run shop.yaml --no-report");
-    expect(read("--workers 1")).toEqual([listed, lcov]);
-    expect(read("-t 503")[0]).toBe("0 of 2 error handlers ran. These never did:\n  api.mjs:11\n  api.mjs:24\n");
-  },
-);
+it("lists the error handlers that never ran, with a cold cache and a warm one, one worker and two", () => {
+  const folder = createFolder(createShop(["erp refuses connections", "erp answers 503"]));
+  const read = (flags: string) => {
+    const { text } = folder.run(`run shop.yaml --coverage ${flags}`);
+    return [/\d+ of \d+ error handlers ran.*\n(?: .*\n)*/.exec(text)?.[0], folder.read("reports/lcov.info")];
+  };
+  const [listed, lcov] = read("--workers 2");
+  expect(listed).toBe("1 of 2 error handlers ran. These never did:\n  api.mjs:24\n");
+  expect(lcov?.match(/^DA:\d+,0$/gm)).toEqual(["DA:24,0", "DA:25,0"]);
+  expect(lcov?.match(/^DA:\d+/gm)?.map((line) => Number(line.slice(3)))).toEqual(STATEMENT_LINES);
+  folder.run("run shop.yaml --no-report");
+  expect(read("--workers 1")).toEqual([listed, lcov]);
+  expect(read("-t 503")[0]).toBe("0 of 2 error handlers ran. These never did:\n  api.mjs:11\n  api.mjs:24\n");
+});
 
 it("counts a bundle by the lines of its source, in a file that genhtml reads", async ({ skip }) => {
   const folder = createFolder(createShop(["erp answers 503"]));

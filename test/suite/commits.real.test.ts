@@ -64,7 +64,7 @@ describe("a suite", () => {
     expect(run("list shop.yaml")).toMatchObject(ends(0, /^shop › api is killed /m));
   });
 
-  it("knows an accepted crash after its line has moved, and still finds a second one", { tags: "release" }, () => {
+  it("knows an accepted crash after its line has moved, and still finds a second one", () => {
     const { run, edit } = createFolder(POLLER);
     expect(run("run poller.yaml -u")).toMatchObject(ends(0, /Accepted 1 failure:\n.*poller -> licence GET \/check/));
     edit("poller.mjs", "const get", "\n\nconst get");
@@ -189,7 +189,7 @@ it("a kept case follows its scenario, and names the nearest call once its fault 
 
 it(
   "the README's commands give a table for a Compose file with a port, a store and a worker",
-  { tags: "release", timeout: 600_000 },
+  { timeout: 600_000 },
   () => {
     const connect =
       'import { Redis } from "ioredis";\nconst redis = new Redis(process.env.REDIS_URL, OPTIONS).on("error", () => {});\n';

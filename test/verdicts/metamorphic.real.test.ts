@@ -47,10 +47,10 @@ it.each([
   expect(runScript("clients-succeed", "--seed=5170", `--changes=${changes}`)).toContain(expected);
 });
 
-it("keeps those of the other pairs", { ...OPTIONS, tags: "release" }, () => {
+it("keeps those of the other pairs", OPTIONS, () => {
   expectRightVerdicts("--shard=2/2");
 });
 
-it("keeps them under many combinations", { ...OPTIONS, tags: "release" }, () => {
+it("keeps them under many combinations", OPTIONS, () => {
   expectRightVerdicts(`--runs=${RELEASE_RUNS}`);
 });

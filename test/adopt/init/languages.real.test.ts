@@ -69,29 +69,25 @@ describe.runIf(IS_SUPPORTED)("init", () => {
     await runRow(folder, { step: "{ request: POST /orders, expect: 201 }", row: "db restarts" });
   });
 
-  it.runIf(works(GO, "version"))(
-    "sets up Go with Redis, after the build that it names",
-    { tags: "release" },
-    async () => {
-      const folder = copyFixture("go");
-      const before = readdirSync(folder);
-      const first = await init(folder);
-      expect(first.stdout).toContain(`  ${GO_BUILD}\n  npx faultline init\n`);
-      expect(first.stdout).toMatch(FAILURE);
-      expect(readdirSync(folder).sort()).toEqual([...before, "scenarios"].sort());
+  it.runIf(works(GO, "version"))("sets up Go with Redis, after the build that it names", async () => {
+    const folder = copyFixture("go");
+    const before = readdirSync(folder);
+    const first = await init(folder);
+    expect(first.stdout).toContain(`  ${GO_BUILD}\n  npx faultline init\n`);
+    expect(first.stdout).toMatch(FAILURE);
+    expect(readdirSync(folder).sort()).toEqual([...before, "scenarios"].sort());
 
-      execFileSync(GO, ["build", "-buildvcs=false", "-o", "server", "./cmd/counter"], { cwd: folder });
-      const { stdout, scenario } = await init(folder);
-      expect(stdout).toContain("GET / gets 404 when its port opens, and 200 within 3 s of its start");
-      expect(stdout).toContain("✓ api answers GET / with 200");
-      expect(scenario.nodes[0]).toMatchObject({
-        command: ["./server", "/etc/counter/key.txt"],
-        ready: { request: "GET /" },
-      });
-      expect(readWorkflow(folder)).toContain(`- run: ${GO_BUILD}`);
-      await runRow(folder, { step: "{ request: GET /visits, expect: 200 }", row: "cache restarts" });
-    },
-  );
+    execFileSync(GO, ["build", "-buildvcs=false", "-o", "server", "./cmd/counter"], { cwd: folder });
+    const { stdout, scenario } = await init(folder);
+    expect(stdout).toContain("GET / gets 404 when its port opens, and 200 within 3 s of its start");
+    expect(stdout).toContain("✓ api answers GET / with 200");
+    expect(scenario.nodes[0]).toMatchObject({
+      command: ["./server", "/etc/counter/key.txt"],
+      ready: { request: "GET /" },
+    });
+    expect(readWorkflow(folder)).toContain(`- run: ${GO_BUILD}`);
+    await runRow(folder, { step: "{ request: GET /visits, expect: 200 }", row: "cache restarts" });
+  });
 
   it.runIf(works("ruby", "--version"))("sets up Ruby with Redis", async () => {
     const folder = copyFixture("ruby");

@@ -216,13 +216,10 @@ await db.multi().hset("h", "é", "1").zadd("z", "inf", "m").rpush("l", "a").pexp
   });
 });
 
-it(
-  "keeps a finding with the rows and variables that it needs, and with none of their secrets",
-  { tags: "release" },
-  async () => {
-    const port = await reservePort();
-    await startStore("redis-server", ["--port", `${port}`, "--bind", "127.0.0.1", "--save", ""], port);
-    const createApp = (stamp: string, check = "true"): string => `import { readFileSync } from "node:fs";
+it("keeps a finding with the rows and variables that it needs, and with none of their secrets", async () => {
+  const port = await reservePort();
+  await startStore("redis-server", ["--port", `${port}`, "--bind", "127.0.0.1", "--save", ""], port);
+  const createApp = (stamp: string, check = "true"): string => `import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { parseEnv } from "node:util";
 import Redis from "ioredis";
@@ -233,45 +230,41 @@ export const app = createServer(async ({ headers }, response) => {
   ${stamp};
   response.end();
 });`;
-    const lostUpdate = 'await db.hset("card:2", "stamps", Number(await db.hget("card:2", "stamps")) + 1)';
-    const folder = createProject("keep", {
-      ".env": "API_KEY=MadeUp-key-1\nMAIL_TOKEN=MadeUp-mail-2\n",
-      "app.js": createApp(lostUpdate, 'env.API_KEY.startsWith("Made")'),
-      "test.js": `import { app, db, env } from "./app.js";
+  const lostUpdate = 'await db.hset("card:2", "stamps", Number(await db.hget("card:2", "stamps")) + 1)';
+  const folder = createProject("keep", {
+    ".env": "API_KEY=MadeUp-key-1\nMAIL_TOKEN=MadeUp-mail-2\n",
+    "app.js": createApp(lostUpdate, 'env.API_KEY.startsWith("Made")'),
+    "test.js": `import { app, db, env } from "./app.js";
 for (const id of [1, 2, 3]) await db.hset("card:" + id, { stamps: 0, note: env.MAIL_TOKEN });
 await fetch("http://localhost:" + app.listen(0).address().port + "/stamp", { method: "POST", headers: { "x-api-key": env.API_KEY } });
 process.exit();`,
-    });
-    await faultline(folder, RECORD);
-    const [keep = ""] =
-      /shrink \S+ --keep/.exec((await faultline(folder, "explore --runs 0 --workers 1")).output) ?? [];
-    expect(readFileSync(join(folder, "reports/explore-flow-1/.gitignore"), "utf8")).toBe("*\n");
-    expect((await faultline(folder, keep)).output).toContain(
-      "only with the real value of API_KEY, so nothing was written",
-    );
+  });
+  await faultline(folder, RECORD);
+  const [keep = ""] = /shrink \S+ --keep/.exec((await faultline(folder, "explore --runs 0 --workers 1")).output) ?? [];
+  expect(readFileSync(join(folder, "reports/explore-flow-1/.gitignore"), "utf8")).toBe("*\n");
+  expect((await faultline(folder, keep)).output).toContain(
+    "only with the real value of API_KEY, so nothing was written",
+  );
 
-    writeFiles(folder, { "app.js": createApp(lostUpdate) });
-    const { output } = await faultline(folder, keep);
-    expect(output).toMatch(
-      /1 of 3 recorded rows.*\n.* 1 of \d+ variables: API_KEY\.\n.*replaced: API_KEY, MAIL_TOKEN\./,
-    );
-    expect(execFileSync("grep", ["-r", "", join(folder, "scenarios")], { encoding: "utf8" })).not.toMatch(
-      /MadeUp|card:[13]/,
-    );
-    expect((await faultline(folder, keep)).output).toContain("It already exists.");
+  writeFiles(folder, { "app.js": createApp(lostUpdate) });
+  const { output } = await faultline(folder, keep);
+  expect(output).toMatch(/1 of 3 recorded rows.*\n.* 1 of \d+ variables: API_KEY\.\n.*replaced: API_KEY, MAIL_TOKEN\./);
+  expect(execFileSync("grep", ["-r", "", join(folder, "scenarios")], { encoding: "utf8" })).not.toMatch(
+    /MadeUp|card:[13]/,
+  );
+  expect((await faultline(folder, keep)).output).toContain("It already exists.");
 
-    for (const name of [".faultline", ".env", "reports"]) rmSync(join(folder, name), { recursive: true });
-    expect((await faultline(folder, "corpus")).output).toMatch(/^✓ open/);
-    writeFiles(folder, { "app.js": createApp('await db.hincrby("card:2", "stamps", 1)') });
-    const kept = "scenarios/corpus/flow-1-stamp-at-once.yaml";
-    writeFiles(folder, {
-      [kept]: readFileSync(join(folder, kept), "utf8").replace("found:", "found:\n  fixedBy: HINCRBY"),
-    });
-    expect((await faultline(folder, "corpus")).output).toMatch(/^✓ fixed/);
-  },
-);
+  for (const name of [".faultline", ".env", "reports"]) rmSync(join(folder, name), { recursive: true });
+  expect((await faultline(folder, "corpus")).output).toMatch(/^✓ open/);
+  writeFiles(folder, { "app.js": createApp('await db.hincrby("card:2", "stamps", 1)') });
+  const kept = "scenarios/corpus/flow-1-stamp-at-once.yaml";
+  writeFiles(folder, {
+    [kept]: readFileSync(join(folder, kept), "utf8").replace("found:", "found:\n  fixedBy: HINCRBY"),
+  });
+  expect((await faultline(folder, "corpus")).output).toMatch(/^✓ fixed/);
+});
 
-it.runIf(hasServer("mysql"))("copies MySQL", { tags: "release", timeout: 300_000 }, async () => {
+it.runIf(hasServer("mysql"))("copies MySQL", { timeout: 300_000 }, async () => {
   const port = await reservePort();
   const data = writeFiles(join(root, "mysql-server"), {
     "init.sql":

@@ -39,7 +39,7 @@ async function expectReport([MISTAKE, workload, row, verdict, reason, timing]: (
 
 describe("a cluster with a mistake", () => {
   it.for(CASES)("%s is reported under %s", expectReport);
-  it.for(FURTHER_CASES)("%s is reported under %s", { tags: "release" }, expectReport);
+  it.for(FURTHER_CASES)("%s is reported under %s", expectReport);
 });
 
 it("measures an overlap in a cluster without a leader, but shows no two leaders in its row", async () => {

@@ -1,6 +1,6 @@
 // What Faultline says of generated clusters, against their truth. For the figures of a new set:
 //
-//   CLUSTER_SET=any-text npx vitest run --tagsFilter=release test/costs/peers/truth
+//   CLUSTER_SET=any-text npx vitest run test/costs/peers/truth
 import seedrandom from "seedrandom";
 import { expect, it } from "vitest";
 import { draw } from "./generate.mjs";
@@ -42,7 +42,7 @@ it("measures a sample of clusters rightly", async () => {
   expect(falseFailures.count + falseWarnings.count, odd).toBe(0);
 });
 
-it("is right in nine of ten timings", { tags: "release", timeout: 3_600_000 }, async () => {
+it("is right in nine of ten timings", { timeout: 3_600_000 }, async () => {
   const { odd, ...scores } = await score(process.env["CLUSTER_SET"] ?? "third", { forms: 21, rows: 7 });
   console.log(`${odd}\n${JSON.stringify(scores)}`);
   const share = ({ count, of }: { count: number; of: number }): number => count / of;

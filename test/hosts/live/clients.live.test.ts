@@ -20,7 +20,7 @@ async function runClient(name: string, text: string): Promise<RunResult> {
 
 beforeEach((context) => requireLiveSupport(context));
 
-describe("a live client", { tags: "release" }, () => {
+describe("a live client", () => {
   it.each([
     [
       "class.ts",

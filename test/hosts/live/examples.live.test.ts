@@ -7,7 +7,7 @@ import { longCount } from "../../long-count.ts";
 
 const RUNS = longCount({ release: 2, full: 10 });
 
-describe(`${RUNS} live runs without root`, { tags: "release" }, () => {
+describe(`${RUNS} live runs without root`, () => {
   for (const path of ["scenarios/examples/five-components.yaml", "examples/billing/billing.yaml"])
     it(`of ${path} pass`, { timeout: 900_000, retry: 0 }, async (context) => {
       await requireLiveSupport(context);

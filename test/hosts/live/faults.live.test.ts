@@ -31,7 +31,7 @@ function findLongestGap(answers: readonly { sentAt: number }[]): number {
 
 beforeEach((context) => requireLiveSupport(context));
 
-describe("the network of a live run", { tags: "release" }, () => {
+describe("the network of a live run", () => {
   it("drops datagrams during a partition, and TCP connects after it", async () => {
     const faults = [{ kind: "partition", shape: "isolate", node: "b", at: "1500ms", for: "1500ms" }];
     const { printed } = await runLive({ nodes: pingers(), faults, duration: "6s" });
@@ -80,7 +80,7 @@ describe("the network of a live run", { tags: "release" }, () => {
   });
 });
 
-describe("the processes of a live run", { tags: "release" }, () => {
+describe("the processes of a live run", () => {
   it("stand still during a pause, with their children", async () => {
     const nodes = [shell("(while :; do cut -d ' ' -f 1 /proc/uptime; sleep 0.05; done) & wait")];
     const { printed } = await runLive({
@@ -190,7 +190,7 @@ describe("the processes of a live run", { tags: "release" }, () => {
   });
 });
 
-describe("the clocks of a live Node.js process", { tags: "release" }, () => {
+describe("the clocks of a live Node.js process", () => {
   const measure = async (fault: object): Promise<{ wall: number; monotonic: number }> => {
     const nodes = [{ name: "n", run: join(import.meta.dirname, "programs/clocks.mjs") }];
     const { printed, result } = await runLive({
@@ -220,7 +220,7 @@ describe("the clocks of a live Node.js process", { tags: "release" }, () => {
   });
 });
 
-describe("the disk of a live node", { tags: "release" }, () => {
+describe("the disk of a live node", () => {
   it("delays each real sync by a slow disk", async () => {
     const nodes = [shell("now() { cut -d ' ' -f 1 /proc/uptime; }; touch f; sleep 0.2; now; sync f; now")];
     const faults = [{ kind: "disk-slow", node: "n", syncBy: "500ms", at: "0s" }];

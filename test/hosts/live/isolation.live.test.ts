@@ -15,7 +15,7 @@ const MAIN = join(ROOT, "dist/cli/main.js");
 
 beforeEach((context) => requireLiveSupport(context));
 
-describe("a live run", { tags: "release" }, () => {
+describe("a live run", () => {
   it.each([
     { signal: "SIGINT", exit: [130, null] },
     { signal: "SIGKILL", exit: [null, "SIGKILL"] },

@@ -4,16 +4,12 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { requireLiveSupport } from "./support.ts";
 
-it(
-  "every rule that is checked live catches its bug",
-  { tags: "release", timeout: 2_400_000, retry: 0 },
-  async (context) => {
-    await requireLiveSupport(context);
-    const { status, stdout, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, "try-rules.mjs")], {
-      encoding: "utf8",
-    });
-    expect(stdout, stderr).toContain("✓ election-safety");
-    expect(stdout).not.toContain("✗");
-    expect(status).toBe(0);
-  },
-);
+it("every rule that is checked live catches its bug", { timeout: 2_400_000, retry: 0 }, async (context) => {
+  await requireLiveSupport(context);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, "try-rules.mjs")], {
+    encoding: "utf8",
+  });
+  expect(stdout, stderr).toContain("✓ election-safety");
+  expect(stdout).not.toContain("✗");
+  expect(status).toBe(0);
+});

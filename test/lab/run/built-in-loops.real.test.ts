@@ -27,7 +27,7 @@ it("reports a built-in program that spins in Faultline's own code as a bug of Fa
   expect(result.error?.message).toContain("This is a bug in Faultline");
 });
 
-it("does not blame Faultline for code of the user that a built-in program calls", { tags: "release" }, async () => {
+it("does not blame Faultline for code of the user that a built-in program calls", async () => {
   const result = await runAsBuiltIn(() => {
     for (let i = 0; i >= 0;) i = 1;
   });

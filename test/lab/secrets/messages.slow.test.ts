@@ -82,7 +82,7 @@ describe("a secret in a message", () => {
   });
 });
 
-it("writes an export that is longer than the longest string", { tags: "release" }, async () => {
+it("writes an export that is longer than the longest string", async () => {
   const path = join(folder.path, "long.ndjson");
   await writeWhole(path, Array<string>(600).fill("x".repeat(1e6)));
   expect(statSync(path).size).toBe(600e6);

@@ -40,14 +40,14 @@ describe.runIf(IS_SUPPORTED && HAS_PYTHON)("a store with an operator", () => {
     expect(code).toBe(0);
   });
 
-  it("has the boot times of its members in the finding of a search", { tags: "release" }, async () => {
+  it("has the boot times of its members in the finding of a search", async () => {
     const [loaded] = await loadFile("examples/operator/quorum.yaml");
     const judge = (): void => expect.fail("Every run is a finding.");
     const { found } = await searchPlans(loaded!, { seed: 1, runs: 1, shrinkRuns: 0, judge });
     expect(new Set(found?.input.nodes[0]?.stagger).size).toBe(3);
   });
 
-  it("gets a change of membership in the first run of a search", { tags: "release" }, () => {
+  it("gets a change of membership in the first run of a search", () => {
     const { code, stdout } = run("searched.yaml", FIXED, ["explore", "--runs", "1", "--workers", "1"]);
     expect(stdout).toContain("add a member, and cut links");
     expect(code).toBe(0);

@@ -82,7 +82,7 @@ describe.runIf(IS_SUPPORTED)("a Node.js service with an outbox in SQLite", () =>
     ).toMatchObject(ends(0, /work-resumes[^]*the same in a second process/));
   });
 
-  it("has its lost orders counted", { tags: "release" }, () => {
+  it("has its lost orders counted", () => {
     const { run, edit } = createFolder(OUTBOX);
     edit("app.mjs", 'throw new Error("refused")', 'console.log("refused")');
     expect(run("run shop.yaml --no-report").text).toMatch(/[1-9]\d* of \d+ .* never reached pay POST \/charges/);

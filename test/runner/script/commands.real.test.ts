@@ -26,7 +26,7 @@ describe.runIf(process.platform === "linux" && process.arch === "x64")("a script
       options,
     ));
 
-  it.runIf(hasServer("redis-server"))("steers a real server", { tags: "release" }, () =>
+  it.runIf(hasServer("redis-server"))("steers a real server", () =>
     simulate(
       {
         nodes: [

@@ -21,7 +21,7 @@ function writeDiffering(name: string, realError?: string) {
   return folder.write(`${name}.yaml`, `nodes: [{ name: app, run: ./${name}.mjs }]\nduration: 3s\n`);
 }
 
-describe("confirm", { tags: "release" }, () => {
+describe("confirm", () => {
   it("confirms billing's bug, and keeps both reports and the logs", PATIENT, async (context) => {
     await requireLiveSupport(context);
     const { code, text, summary } = confirm(resolve("examples/billing/draft.yaml"), "--tries", "3");

@@ -108,7 +108,7 @@ describe("run --base", () => {
     expect(listFiles(path)).toEqual(before);
   });
 
-  it("finds two lines that are harmful only together, through the source map of a bundle", { tags: "release" }, () => {
+  it("finds two lines that are harmful only together, through the source map of a bundle", () => {
     const build = `node "${resolve("node_modules/rolldown/bin/cli.mjs")}" worker.js -d dist -s --external ioredis`;
     const { slowDown, shell, blame, write } = createBranch("bank is unreachable", { build });
     slowDown();

@@ -44,7 +44,7 @@ describe("seen damage", () => {
     folder.check(`run ${file}.yaml`, 0);
   });
 
-  it("fails a sweep and a search too", { tags: "release" }, () => {
+  it("fails a sweep and a search too", () => {
     const folder = open("election");
     folder.check("sweep cluster.yaml --seeds 1..2", 1, "no-split-brain");
     folder.check("explore cluster.yaml --runs 4", 1, "no-split-brain");
@@ -117,7 +117,7 @@ describe("every call site is broken", () => {
     open("late-site").check("run job.yaml", 1, "job.mjs:");
   });
 
-  it("also one behind an accepted crash, and its seed repeats that", { tags: "release" }, () => {
+  it("also one behind an accepted crash, and its seed repeats that", () => {
     const folder = open("two-sites");
     folder.check("run job.yaml --update", 0);
     folder.check("run job.yaml", 0, "1 known failure");
@@ -126,7 +126,7 @@ describe("every call site is broken", () => {
     folder.check("run job.yaml --seed incident.each-call-to-books-fails-once.2", 1, "POST /close");
   });
 
-  it("also the 101st", { tags: "release", timeout: 600_000 }, () => {
+  it("also the 101st", { timeout: 600_000 }, () => {
     const folder = open("untested");
     folder.node("write-worker.mjs", "100");
     folder.check("run sites.yaml", 1, "worker.mjs:102");

@@ -61,37 +61,29 @@ describe("the table of a cluster without a leader", () => {
     expect(open().run({ env: { BUG }, only: [row], steps }, 1)).toMatch(rule);
   });
 
-  it(
-    "says that a list lacks an entry, and shows the cut as its cause, although the members talk for five minutes",
-    { tags: "release" },
-    () => {
-      const steps = NOTES.filter(({ request }) => !request.includes("{id}"));
-      const text = open().run(
-        { steps, env: { BUG: "no-repair", CHAT_MS: 180 } },
-        1,
-        "run s.yaml --seed incident.a-member-of-n-is-isolated.1 --reporter verbose",
-      );
-      expect(text).toMatch(/n\d shows only other entries for GET \/notes, although/);
-      expect(text).toMatch(/^ {2}\d{3},\d{3} records/m);
-      expect(text).toMatch(/is needed: the failure vanished in a run without it/);
-      expect(text).toContain("‹…› is masked");
-    },
-  );
+  it("says that a list lacks an entry, and shows the cut as its cause, although the members talk for five minutes", () => {
+    const steps = NOTES.filter(({ request }) => !request.includes("{id}"));
+    const text = open().run(
+      { steps, env: { BUG: "no-repair", CHAT_MS: 180 } },
+      1,
+      "run s.yaml --seed incident.a-member-of-n-is-isolated.1 --reporter verbose",
+    );
+    expect(text).toMatch(/n\d shows only other entries for GET \/notes, although/);
+    expect(text).toMatch(/^ {2}\d{3},\d{3} records/m);
+    expect(text).toMatch(/is needed: the failure vanished in a run without it/);
+    expect(text).toContain("‹…› is masked");
+  });
 
-  it(
-    "names the write, its member and the last answers, with ids that the server chooses and a header",
-    { tags: "release" },
-    () => {
-      const steps = NOTES.map((step) => ({ ...step, headers: { authorization: "letmein" } }));
-      const folder = open();
-      expect(folder.run({ steps, env: { TOKEN: "letmein" } }, 0)).toContain(
-        "acknowledged writes stay; additions count once; data survives",
-      );
-      expect(folder.run({ steps, env: { TOKEN: "letmein", BUG: "no-repair" } }, 1)).toMatch(
-        /n\d shows nothing for GET \/notes\S*, although n\d acknowledged POST \/notes with \S+ at [\d.]+ s\. In the end, n\d.* nothing/,
-      );
-    },
-  );
+  it("names the write, its member and the last answers, with ids that the server chooses and a header", () => {
+    const steps = NOTES.map((step) => ({ ...step, headers: { authorization: "letmein" } }));
+    const folder = open();
+    expect(folder.run({ steps, env: { TOKEN: "letmein" } }, 0)).toContain(
+      "acknowledged writes stay; additions count once; data survives",
+    );
+    expect(folder.run({ steps, env: { TOKEN: "letmein", BUG: "no-repair" } }, 1)).toMatch(
+      /n\d shows nothing for GET \/notes\S*, although n\d acknowledged POST \/notes with \S+ at [\d.]+ s\. In the end, n\d.* nothing/,
+    );
+  });
 
   it("prepares its own keys with the steps of setup", () => {
     const setup = [{ request: "POST /counters/{key}", json: { value: 100 } }];
@@ -99,7 +91,7 @@ describe("the table of a cluster without a leader", () => {
     expect(open().run(options, 0)).toContain("additions count once");
   });
 
-  it("says what it could not judge, and which step to add", { tags: "release" }, () => {
+  it("says what it could not judge, and which step to add", () => {
     const folder = open();
     expect(folder.run({ steps: KEYS.slice(0, 1) }, 0)).toMatch(/"GET \/kv\/\{key\}"[^]*1 survived; no data was judged/);
     expect(folder.run({ steps: [...KEYS, ...COUNTERS.slice(0, 1)] }, 0)).toContain(
@@ -115,7 +107,7 @@ describe("the table of a cluster without a leader", () => {
 });
 
 describe("a promise", () => {
-  it("that the user denies is not judged, by the line that its failure prints", { tags: "release" }, () => {
+  it("that the user denies is not judged, by the line that its failure prints", () => {
     const folder = open();
     const options = { env: { BUG: "no-fsync" }, only: ["all of n loses power twice"] };
     expect(folder.run(options, 1)).toContain("add promises: { durable: false }");
@@ -149,25 +141,21 @@ describe("a promise", () => {
     expect(folder.run({ only, env: { MODE: "sync", BUG: "never-loads" } }, 1)).toContain("data-survives-restart");
   });
 
-  it(
-    "that only a control run breaks is a row, which its seed repeats and an update accepts",
-    { tags: "release" },
-    () => {
-      const folder = open();
-      const only = ["a member of n is paused"];
-      const forgetful = { only, env: { BUG: "never-loads" } };
-      const row =
-        /✗ control run with a restart of all members +failed +control\.restart\n.* although n\d acknowledged (PUT \S+)/;
-      const [, write] = row.exec(folder.run(forgetful, 1, "run s.yaml --output-file.junit=junit.xml"))!;
-      expect(folder.read("junit.xml")).toMatch(/control run with a restart[^>]*>\s*<failure/);
-      expect(folder.run(forgetful, 1, "run s.yaml --seed control.restart")).toContain(write);
-      folder.run(forgetful, 0, "run s.yaml --update");
-      folder.run(forgetful, 0);
-      expect(folder.run({ only }, 0)).toContain("control run with a restart of all members got better");
-    },
-  );
+  it("that only a control run breaks is a row, which its seed repeats and an update accepts", () => {
+    const folder = open();
+    const only = ["a member of n is paused"];
+    const forgetful = { only, env: { BUG: "never-loads" } };
+    const row =
+      /✗ control run with a restart of all members +failed +control\.restart\n.* although n\d acknowledged (PUT \S+)/;
+    const [, write] = row.exec(folder.run(forgetful, 1, "run s.yaml --output-file.junit=junit.xml"))!;
+    expect(folder.read("junit.xml")).toMatch(/control run with a restart[^>]*>\s*<failure/);
+    expect(folder.run(forgetful, 1, "run s.yaml --seed control.restart")).toContain(write);
+    folder.run(forgetful, 0, "run s.yaml --update");
+    folder.run(forgetful, 0);
+    expect(folder.run({ only }, 0)).toContain("control run with a restart of all members got better");
+  });
 
-  it("only warns beside the accepted results of 0.12.0, like a new row", { tags: "release" }, () => {
+  it("only warns beside the accepted results of 0.12.0, like a new row", () => {
     const folder = open();
     const add = [{ name: "cut", faults: [{ kind: "partition", shape: "isolate", node: "n1", for: "5.3s" }] }];
     const more = { incidents: { timings: 1, only: ["a member of n is isolated"], add } };
@@ -185,7 +173,7 @@ describe("a promise", () => {
     expect(folder.run({ more, env: { BUG: "loads-with-holes" } }, 0)).toContain("control run with a restart");
   });
 
-  it("is judged by explore too", { tags: "release" }, () => {
+  it("is judged by explore too", () => {
     const options = { env: { BUG: "no-repair" }, more: { incidents: undefined } };
     expect(open().run(options, 1, "explore s.yaml --runs 4 --shrink-for 1s")).toMatch(/members-agree|writes-stay/);
   });

@@ -72,7 +72,7 @@ describe.each(STYLES)("a store in the style %s", (style) => {
   const own = GROSS[STYLES.indexOf(style) % GROSS.length]!;
   it("passes if it is correct", async () => expect(await run(style, [])).toEqual({ exitCode: 0, text: "" }));
   it(`fails if it ${own}`, () => expectRule(style, own));
-  it.each(GROSS.filter((bug) => bug !== own))("fails if it %s", { tags: "release" }, (bug) => expectRule(style, bug));
+  it.each(GROSS.filter((bug) => bug !== own))("fails if it %s", (bug) => expectRule(style, bug));
 });
 
 it("never passes a store that fails, whatever further bugs and whatever style it gets", async () => {

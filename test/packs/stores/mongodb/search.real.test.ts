@@ -80,22 +80,18 @@ describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
     });
   });
 
-  it(
-    "explains the race of a service on mongoose with its lines, and finds none in a transaction",
-    { tags: "release" },
-    async () => {
-      const { input } = (await loadFile(fixture("race.yaml")))[0]!;
-      const transfer = { request: "POST /transfers", json: { from: 1, to: 6, amount: 30 } };
-      const steps = [{ overlap: [transfer, transfer], hold: "api -> db update accounts" }];
-      const { pattern, screen } = await explainFailure({
-        ...input,
-        workload: [{ ...input.workload![0], steps }],
-      });
-      expect([pattern, listLines(screen, "bank.mjs")]).toEqual(["lost-update", [17, 19, 25]]);
-      const { result, reports } = await tryPairs((await loadFile(fixture("no-race.yaml")))[0]!);
-      expect([result.failures, reports.map(({ verdict }) => verdict)]).toEqual([[], ["holds"]]);
-    },
-  );
+  it("explains the race of a service on mongoose with its lines, and finds none in a transaction", async () => {
+    const { input } = (await loadFile(fixture("race.yaml")))[0]!;
+    const transfer = { request: "POST /transfers", json: { from: 1, to: 6, amount: 30 } };
+    const steps = [{ overlap: [transfer, transfer], hold: "api -> db update accounts" }];
+    const { pattern, screen } = await explainFailure({
+      ...input,
+      workload: [{ ...input.workload![0], steps }],
+    });
+    expect([pattern, listLines(screen, "bank.mjs")]).toEqual(["lost-update", [17, 19, 25]]);
+    const { result, reports } = await tryPairs((await loadFile(fixture("no-race.yaml")))[0]!);
+    expect([result.failures, reports.map(({ verdict }) => verdict)]).toEqual([[], ["holds"]]);
+  });
 
   it("explains two inserts after one check", async () => {
     const steps = [

@@ -108,16 +108,10 @@ describe.each(PROGRAMS)("the store of %s", (program) => {
   });
 });
 
-it.runIf(HAS_MARIADB)(
-  "explore finds a lost update with serializable alone, and shows its lines",
-  { tags: "release" },
-  () => {
-    const args = ["explore", fixture("lost-update.yaml"), "--runs", "1", "--workers", "1"];
-    const { stdout, code } = faultline(folder.path, args, { FAULTLINE_MARIADB: dirname(findServer("mariadb")!) });
-    expect(stdout).toContain("Lost update in POST /transfers: accounts id=1 balance is 970 instead of 940");
-    expect(stdout).toMatch(
-      /both read balance 1000 in accounts at bank\.mjs:14\.[^]*wrote 970 over it at bank\.mjs:17\./,
-    );
-    expect(code).toBe(1);
-  },
-);
+it.runIf(HAS_MARIADB)("explore finds a lost update with serializable alone, and shows its lines", () => {
+  const args = ["explore", fixture("lost-update.yaml"), "--runs", "1", "--workers", "1"];
+  const { stdout, code } = faultline(folder.path, args, { FAULTLINE_MARIADB: dirname(findServer("mariadb")!) });
+  expect(stdout).toContain("Lost update in POST /transfers: accounts id=1 balance is 970 instead of 940");
+  expect(stdout).toMatch(/both read balance 1000 in accounts at bank\.mjs:14\.[^]*wrote 970 over it at bank\.mjs:17\./);
+  expect(code).toBe(1);
+});

@@ -1,5 +1,4 @@
-// The server behaves in the simulation as it does outside, also through its ends. The release phase adds MySQL to the comparison with a free
-// server and to the restarts, and the cases that wait for a minute of real time.
+// The server behaves in the simulation as it does outside, also through its ends.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import mysql from "mysql2/promise";
@@ -45,11 +44,11 @@ describe.each(PROGRAMS)("%s", (program) => {
       expect(await askFreeServer({ QUICK: "1" })).toEqual(QUICK);
     });
 
-  it("gives the same results as a free server", { tags: "release", timeout: 300_000 }, async () => {
+  it("gives the same results as a free server", { timeout: 300_000 }, async () => {
     expect(await askFreeServer({})).toEqual(ALL);
   });
 
-  describe("an acknowledged commit", { tags: program === "mariadb" ? [] : ["release"] }, () => {
+  describe("an acknowledged commit", () => {
     it("survives a kill, a power loss and a stop", async () => {
       const { lines, result } = await runInput(await load(`${program}-restarts`));
       expect(result.outcome).toBe("holds");

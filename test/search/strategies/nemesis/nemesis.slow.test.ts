@@ -146,22 +146,18 @@ describe("the nemesis", () => {
     expect(full!.result.endTime).toBeGreaterThan(20_000_000);
   });
 
-  it(
-    "plays every tactic so that the written faults give the same digest",
-    { tags: "release", timeout: 900_000 },
-    async () => {
-      // A stated window could be too short for the tactics that share a run.
-      const { loaded, survey } = await surveyCluster(cluster("MODE: refuses, FILES: 'yes'"));
-      const search = new ClusterSearch(loaded, survey as SurveyWithCluster);
-      const trials = [];
-      for (const turn of search.rows.keys()) trials.push(await trySeed(search, { seed: `${turn + 1}` }, turn + 1));
-      const played = new Set(trials.flatMap(({ tactics = [] }) => tactics));
-      expect(played.size).toBeGreaterThanOrEqual(30);
-      expect(search.tactics.filter(({ name }) => !played.has(name))).toEqual([]);
-      for (const { result, written } of trials)
-        expect((await runScenario(written(), { seed: result.seed })).result.digest, result.seed).toBe(result.digest);
-    },
-  );
+  it("plays every tactic so that the written faults give the same digest", { timeout: 900_000 }, async () => {
+    // A stated window could be too short for the tactics that share a run.
+    const { loaded, survey } = await surveyCluster(cluster("MODE: refuses, FILES: 'yes'"));
+    const search = new ClusterSearch(loaded, survey as SurveyWithCluster);
+    const trials = [];
+    for (const turn of search.rows.keys()) trials.push(await trySeed(search, { seed: `${turn + 1}` }, turn + 1));
+    const played = new Set(trials.flatMap(({ tactics = [] }) => tactics));
+    expect(played.size).toBeGreaterThanOrEqual(30);
+    expect(search.tactics.filter(({ name }) => !played.has(name))).toEqual([]);
+    for (const { result, written } of trials)
+      expect((await runScenario(written(), { seed: result.seed })).result.digest, result.seed).toBe(result.digest);
+  });
 
   it.each([
     ["only one member if they write no file", "", "", 1],
@@ -308,7 +304,7 @@ describe("recovery", () => {
     expect((await judge(env, rest, workload))?.verdict).toBe("holds");
   });
 
-  it("is checked by a search that names no fault", { tags: "release" }, async () => {
+  it("is checked by a search that names no fault", async () => {
     const { found } = await searchPlans(await load(cluster("BUG: gives-up", { workload: "until: 12s" })), {
       seed: 1,
       runs: 10,

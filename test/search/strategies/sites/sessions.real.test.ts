@@ -132,7 +132,7 @@ describe("examples/chat", () => {
   });
 
   // The guide's own test searches `evicted.yaml`.
-  it("finds the lost message, and names it", { tags: "release" }, async () => {
+  it("finds the lost message, and names it", async () => {
     const { stdout } = await explore("lost", 40);
     const finding = readFileSync(join(folder.path, /^ {2}scenario (\S+)/m.exec(stdout)![1]!), "utf8");
     expect(finding).toMatch(/\n {2}generated:\n {4}- \S+/);
@@ -141,7 +141,7 @@ describe("examples/chat", () => {
   });
 
   const runs = longCount({ release: 40, full: 200 });
-  it(`passes ${runs} runs without the bugs`, { tags: "release", timeout: 900_000 }, async () => {
+  it(`passes ${runs} runs without the bugs`, { timeout: 900_000 }, async () => {
     const { code, stdout } = await explore("chat", runs);
     expect(stdout).toContain(`✓ ${runs} runs, no finding`);
     expect(code).toBe(0);
