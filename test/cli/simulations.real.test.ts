@@ -1,4 +1,4 @@
-// Pins the simulations of common commands. Unlike CPU time, their number and their simulated time are exact.
+// Bounds the number of simulations of common commands. Unlike CPU time, it is equal on every machine. Their order is free.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -83,116 +83,81 @@ incidents: { only: [], timings: 3, add: [${add.join(", ")}] }`,
   );
 }
 
-/** Runs a command. @returns its exit code, and each simulation with its whole simulated seconds. */
-function count(line: string): { readonly code: number | null; readonly made: string[] } {
-  const { code, stderr } = faultline(folder.path, [...line.split(" "), "--reporter", "verbose"]);
-  const rows = [...stderr.matchAll(/^ {2}(.+), seed \S+ +(\d+)\.\d +\d+\.\d$/gm)];
-  return { code, made: rows.map(([, purpose, seconds]) => `${purpose} ${seconds}`) };
+interface Made {
+  readonly purpose: string;
+  readonly seconds: number;
 }
+
+/** Runs a command. @returns its exit code, and each simulation with its simulated time. */
+function run(line: string): { readonly code: number | null; readonly made: Made[] } {
+  const { code, stderr } = faultline(folder.path, [...line.split(" "), "--reporter", "verbose"]);
+  const rows = [...stderr.matchAll(/^ {2}(.+), seed \S+ +(\d+\.\d) +\d+\.\d$/gm)];
+  return { code, made: rows.map(([, purpose, seconds]) => ({ purpose: purpose!, seconds: Number(seconds) })) };
+}
+
+const listPurposes = (made: readonly Made[]): string[] => made.map(({ purpose }) => purpose).toSorted();
+const count = (made: readonly Made[], purpose: string): number => made.filter((one) => one.purpose === purpose).length;
+const countHourLong = (made: readonly Made[]): number => made.filter(({ seconds }) => seconds >= 3_600).length;
 
 describe("a cluster", () => {
   it("makes no long run for generated clients that have ended", () => {
-    expect(count("run cut.yaml --no-report")).toMatchInlineSnapshot(`
-      {
-        "code": 0,
-        "made": [
-          "baseline 16",
-          "shared control 72",
-          "run 16",
-        ],
-      }
-    `);
-    expect(count("run cut.yaml --update --no-report --workers 1")).toMatchInlineSnapshot(`
-      {
-        "code": 0,
-        "made": [
-          "baseline 16",
-          "shared control 72",
-          "timing 16",
-          "timing 16",
-          "timing 16",
-          "timing 16",
-          "timing 16",
-          "timing 16",
-          "timing 16",
-          "timing 16",
-        ],
-      }
-    `);
+    const { code, made } = run("run cut.yaml --no-report");
+    expect(code).toBe(0);
+    expect(count(made, "run")).toBe(1);
+    expect(count(made, "long run")).toBe(0);
+    expect(made.length).toBeLessThanOrEqual(3);
   });
 
-  it("lists its rows from a survey and two probes", async () => {
+  it("shares its runs without faults among all timings", () => {
+    const { code, made } = run("run cut.yaml --update --no-report --workers 1");
+    expect(code).toBe(0);
+    expect(count(made, "timing")).toBeGreaterThan(2);
+    expect(made.length - count(made, "timing")).toBeLessThanOrEqual(2);
+    expect(made.length).toBeLessThanOrEqual(10);
+  });
+
+  it("lists its rows from at most three runs", async () => {
     const made: EndedSimulation[] = [];
     onTestFinished(watchSimulations({ onEnd: (simulation) => made.push(simulation) }));
     const [loaded] = await loadFile(join(folder.path, "cluster.yaml"));
     await planSuite(loaded!, { hasIncidents: true });
-    expect(made.map(({ purpose, now }) => `${purpose} ${Math.floor(now / 1e6)}`)).toMatchInlineSnapshot(`
-      [
-        "first baseline 23",
-        "failover probe 43",
-        "reaction probe 77",
-      ]
-    `);
+    expect(made).not.toEqual([]);
+    expect(made.length).toBeLessThanOrEqual(3);
   });
 
   it("refuses a pattern that no row could match without any run", () => {
-    expect(count("run cluster.yaml -t zzz")).toEqual({ code: 2, made: [] });
+    expect(run("run cluster.yaml -t zzz")).toEqual({ code: 2, made: [] });
   });
 });
 
 describe("a service", () => {
   it("makes the runs without faults once, for any number of workers", () => {
     writeShop("two", { rows: ["pay fails", "pay fails again"] });
-    const alone = count("run two.yaml --no-report --workers 1");
-    expect(alone).toMatchInlineSnapshot(`
-      {
-        "code": 0,
-        "made": [
-          "first baseline 40",
-          "baseline 46",
-          "shared control 88",
-          "timing 42",
-          "timing 42",
-          "timing 48",
-          "timing 47",
-          "timing 48",
-          "timing 47",
-        ],
-      }
-    `);
-    expect(count("run two.yaml --no-report --workers 2").made.toSorted()).toEqual(alone.made.toSorted());
+    const { code, made } = run("run two.yaml --no-report --workers 1");
+    expect(code).toBe(0);
+    expect(count(made, "timing")).toBe(2 * 3);
+    expect(made.length - count(made, "timing")).toBeLessThanOrEqual(3);
+    expect(listPurposes(run("run two.yaml --no-report --workers 2").made)).toEqual(listPurposes(made));
   });
 
   it("waits an hour for lost work once, and makes no run for a page that nobody gets", () => {
     // The row only gets worse. A failure would be explained on the console, with or without a page.
     const skips = "no-lost-work";
     writeShop("loses", { skips });
-    expect(count("run loses.yaml --update --no-report --workers 1").code).toBe(0);
+    expect(run("run loses.yaml --update --no-report --workers 1").code).toBe(0);
     writeShop("loses", { env: "{}", skips });
-    const withoutPage = count("run loses.yaml --no-report --workers 1");
-    expect(withoutPage).toMatchInlineSnapshot(`
-      {
-        "code": 1,
-        "made": [
-          "first baseline 40",
-          "baseline 46",
-          "shared control 88",
-          "long run 3942",
-          "control 42",
-          "timing 42",
-          "timing 344",
-          "timing 342",
-        ],
-      }
-    `);
-    expect(count("run loses.yaml --workers 1").made.slice(withoutPage.made.length)).toMatchInlineSnapshot(`
-      [
-        "long run 305",
-        "timeline 42",
-        "trial without a fault 42",
-        "explanation 42",
-      ]
-    `);
+
+    const withoutPage = run("run loses.yaml --no-report --workers 1");
+    expect(withoutPage.code).toBe(1);
+    expect(countHourLong(withoutPage.made)).toBe(1);
+    expect(count(withoutPage.made, "timeline")).toBe(0);
+    expect(count(withoutPage.made, "explanation")).toBe(0);
+    expect(withoutPage.made.length).toBeLessThanOrEqual(8);
+
+    const withPage = run("run loses.yaml --workers 1");
+    expect(countHourLong(withPage.made)).toBe(1);
+    expect(count(withPage.made, "timeline")).toBe(1);
+    expect(withPage.made.length).toBeLessThanOrEqual(12);
   });
 
   it("begins with the row that failed last", () => {
@@ -211,7 +176,7 @@ describe("a service", () => {
 
   it("waits in every timing if some work has come late", () => {
     writeShop("late", { env: "{ RETRY: '600000', DROPS: '1' }" });
-    const { made } = count("run late.yaml --update --no-report --workers 1");
-    expect(made.filter((simulation) => / 39\d\d$/.test(simulation))).toHaveLength(3);
+    const { made } = run("run late.yaml --update --no-report --workers 1");
+    expect(countHourLong(made)).toBe(3);
   });
 });

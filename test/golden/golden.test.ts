@@ -1,13 +1,12 @@
-import { existsSync, writeFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+// Runs with written faults, one event a line. `UPDATE_GOLDEN=1` rewrites them, and the commit says why they changed.
+import { writeFileSync } from "node:fs";
+import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { buildModel } from "../../src/report/model/build-model.ts";
-import { encodeModel } from "../../src/report/packed/data-block.ts";
-import { recordText } from "../../src/trace/text-trace.ts";
 import { runScenario } from "../../src/examine/examine.ts";
 import { patchScenario, type ScenarioPatch } from "../../src/lab/scenario/patch.ts";
-import { renderGolden, type GoldenPage } from "./render.mjs";
+import { recordText } from "../../src/trace/text-trace.ts";
 import { readText } from "../read-text.mjs";
+import { textTrace } from "./text-trace.mjs";
 
 interface Golden {
   readonly name: string;
@@ -16,29 +15,16 @@ interface Golden {
   readonly patch?: ScenarioPatch;
 }
 
-const folder = new URL("./", import.meta.url);
-const goldens = JSON.parse(readText(new URL("goldens.json", folder))) as Golden[];
-const pagesFile = new URL("pages.json", folder);
-const pages = JSON.parse(readText(pagesFile)) as Record<string, GoldenPage>;
-const isUpdate = process.env["UPDATE_GOLDEN"] === "1";
+const goldens = JSON.parse(readText(new URL("goldens.json", import.meta.url))) as Golden[];
 
-// A changed golden for the same seed is a breaking change: its commit says why.
-describe("golden traces", () => {
-  for (const golden of goldens) {
-    const file = new URL(`${golden.name}.trace`, folder);
-    const isPresent = existsSync(file) && existsSync(golden.path);
-    it.skipIf(!isUpdate && !isPresent)(`tells ${golden.name} exactly as it was told before`, async () => {
-      const tools = { loadFile, runScenario, patchScenario, recordText, buildModel, encodeModel };
-      const { text, page } = await renderGolden(tools, golden);
-      expect(text.split("\n").length).toBeLessThanOrEqual(902);
-      if (isUpdate) {
-        writeFileSync(file, text);
-        pages[golden.name] = page;
-        writeFileSync(pagesFile, `${JSON.stringify(pages, undefined, 2)}\n`);
-      }
-      expect(text).toBe(readText(file));
-      // The report's data may change when the report does; on one version of Node and the next it is the same.
-      expect(page).toEqual(pages[golden.name]);
-    });
-  }
+it.each(goldens)("tells $name exactly as it was told before", async ({ name, path, seed, patch = {} }) => {
+  const [loaded] = await loadFile(path);
+  const { result, trace } = await runScenario(patchScenario(loaded!.input, patch), { seed, keepTrace: true });
+  const heading = `# ${result.scenarioName} seed ${seed}: ${result.counts.records} records, digest ${result.digest}`;
+  const text = `${heading}\n${textTrace(trace!, recordText)}`;
+  expect(text.split("\n").length).toBeLessThanOrEqual(902);
+
+  const file = new URL(`${name}.trace`, import.meta.url);
+  if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(file, text);
+  expect(text).toBe(readText(file));
 });

@@ -4,6 +4,8 @@ import { loadFile } from "../../src/cli/scenario-files.ts";
 import { assemble, type AssembledRun } from "../../src/lab/run/assemble.ts";
 import { runScenario } from "../../src/examine/examine.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../src/lab/scenario/model.ts";
+import { buildModel } from "../../src/report/model/build-model.ts";
+import { encodeModel } from "../../src/report/packed/data-block.ts";
 import { computeDigest, type Trace } from "../../src/trace/trace.ts";
 import { formatDuration, parseDuration } from "../../src/text/units.ts";
 
@@ -55,6 +57,15 @@ async function shortened(path: string): Promise<ScenarioInput> {
   );
   return { ...input, faults, duration: formatDuration(DURATION_US), expect: [], checks: [] };
 }
+
+it.each(goldens)("gives two runs of $name the same data for their pages", async ({ path, seed }) => {
+  const input = { ...(await shortened(path)), checks: "all" } as const;
+  const encodePage = async (): Promise<string> => {
+    const { result, trace } = await runScenario(input, { seed, keepTrace: true });
+    return encodeModel(buildModel({ ...result, timing: { startedAt: "", wallMs: 0 } }, trace as Trace));
+  };
+  expect(await encodePage()).toBe(await encodePage());
+});
 
 describe("golden runs do not move", () => {
   it.each(goldens)("when faults that touched nothing are removed from $name", async ({ path, seed }) => {
