@@ -1,5 +1,5 @@
 // Each top folder and each pack has one file that introduces it. The scenarios in those comments must work.
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, globSync, readdirSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { createCatalog } from "../src/catalog/catalog.ts";
@@ -27,9 +27,16 @@ const entries = folders.map((folder) => {
   return { folder, opening };
 });
 
-it.each(entries)("$folder has an entry file that opens with a comment", ({ opening }) => {
-  expect(opening).not.toBe("");
-});
+const sources = globSync("src/**/*.ts").map((path) => path.replaceAll("\\", "/"));
+
+it.each(entries)(
+  "$folder has an entry file that opens with a sentence, and names only files that exist",
+  ({ opening }) => {
+    expect(opening).toMatch(/^\s*[A-Z`](?:\S*\s+){4,}\S+[.:]\s/);
+    const files = [...opening.matchAll(/`(?:\.\.?\/)*([\w/-]+\.ts)`/g)].map(([, file]) => file!);
+    expect(files.filter((file) => !sources.some((path) => `/${path}`.endsWith(`/${file}`)))).toEqual([]);
+  },
+);
 
 describe("a scenario in an entry file", () => {
   const scenarios = entries.flatMap(({ folder, opening }) => {
