@@ -18,15 +18,10 @@ const TIMED = ["test/**/*.timed.test.ts"];
 /** How long a test may take where processes and browsers take part, ms: a bound on hangs, not on slowness. */
 const HANG_MS = 180_000;
 
-/** The files that `.ci/run` has run ahead of their phase, because they changed or failed last. */
-const ALREADY_RUN = (process.env["ALREADY_RUN"] ?? "").split(" ").filter((file) => file !== "");
-
 const shared: ProjectConfig = {
-  exclude: ALREADY_RUN,
   // Its entries keep the choice of `builtModules`, so a later run would mix sources and built modules.
   fsModuleCache: false,
-  setupFiles: ["test/setup.ts"],
-  tags: [{ name: "release", description: "A long search or count. `.ci/run release` runs it, and the gate does not." }],
+  setupFiles: [".ci/measure-cpu.mjs", "test/setup.ts"],
   // Tests read what is printed, and the variable CI would colour it.
   env: { NO_COLOR: "1" },
   // Processes, not worker threads: the drain calls process._tickCallback and the escape traps patch the globals of the process.

@@ -1,5 +1,14 @@
-# Sourced by .ci/run: installs the programs that its phases need, from Debian if it has them, and otherwise from conda-forge or npm.
-# A program that cannot be installed is listed as skipped, and so are the tests that need it.
+# `bash .ci/install.sh FOLDER NEED...` installs programs, from Debian if it has them, and otherwise from conda-forge or npm. A need is the
+# name of a function `install_NEED`, or `system:NAME`. In FOLDER it writes the environment for the tests to `variables`, and appends the
+# needs that could not be met to `missing`. The tests that need those are skipped.
+set -uo pipefail
+
+has() { command -v "$1" >/dev/null 2>&1; }
+
+skip() {
+  printf -- '-- skipped: %s\n' "$*"
+  printf '%s\n' "$need" >>"$folder/missing"
+}
 
 install_packages() {
   [ "$#" -gt 0 ] || return 0
@@ -7,7 +16,7 @@ install_packages() {
     skip "$*: not installed, and only root can"
     return
   fi
-  say "apt-get install $*"
+  echo "apt-get install $*"
   apt-get update -qq
   apt-get install -y -qq --no-install-recommends "$@" && return
   # A system that lacks one of them still gets the others.
@@ -25,7 +34,7 @@ from_conda() {
 }
 
 install_servers() {
-  local packages=() bin
+  local packages=()
   has redis-server || packages+=(redis-server)
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || has initdb || packages+=(postgresql)
   has pgbouncer || [ -x /usr/sbin/pgbouncer ] || packages+=(pgbouncer)
@@ -40,11 +49,18 @@ install_servers() {
   has python3 || packages+=(python3)
   has mkfs.ext4 || [ -x /usr/sbin/mkfs.ext4 ] || packages+=(e2fsprogs)
   install_packages "${packages[@]}"
+}
 
-  # Debian has neither of these servers.
+# Debian has neither MongoDB nor MySQL.
+install_mongodb() {
+  local bin
   if [ -z "${FAULTLINE_MONGODB:-}" ] && ! has mongod; then
     if bin="$(from_conda mongodb mongodb=8 mongod)"; then export FAULTLINE_MONGODB="$bin"; else skip "MongoDB: not installable; its tests say so"; fi
   fi
+}
+
+install_mysql() {
+  local bin
   if [ -z "${FAULTLINE_MYSQL:-}" ]; then
     if bin="$(from_conda mysql mysql-server=9 mysqld)"; then export FAULTLINE_MYSQL="$bin"; else skip "MySQL: not installable; its tests say so"; fi
   fi
@@ -89,12 +105,12 @@ install_actionlint() {
 }
 
 # test/docs/real-bugs.real.test.ts replays the saved findings of the systems that were installed.
-install_systems() {
-  local system
-  export REPLAYED_SYSTEMS=""
-  for system; do
-    if node examples/systems/install.mjs "$system" >/dev/null; then REPLAYED_SYSTEMS+=" $system"; else skip "$system: not installable; its findings are not replayed"; fi
-  done
+install_system() {
+  if node examples/systems/install.mjs "$1" >/dev/null; then
+    export REPLAYED_SYSTEMS="${REPLAYED_SYSTEMS:-} $1"
+  else
+    skip "$1: not installable; its findings are not replayed"
+  fi
 }
 
 # Unpacks Node.js for another platform, unless it is there. Prints its executable.
@@ -131,19 +147,12 @@ install_qemu() {
   skip "arm64 in QEMU: QEMU or Node.js for arm64 is not installable"
 }
 
-install_for_phases() {
-  if wants wine; then install_wine; fi
-  if wants arm64; then install_qemu; fi
-  if wants slow real live sanitizer searches live-runs properties fixtures; then install_servers; fi
-  if wants real timed searches properties; then install_browsers; fi
-  if wants real live; then install_compose; fi
-  if wants real; then install_actionlint; fi
-  if wants real; then install_languages; fi
-  if wants searches; then
-    local manifests=(examples/systems/*/package.json)
-    manifests=("${manifests[@]%/package.json}")
-    install_systems "${manifests[@]##*/}"
-  elif wants real; then
-    install_systems etcd sentinel
-  fi
+install_clang_format() {
+  has clang-format-14 || install_packages clang-format-14
 }
+
+folder="$1"
+for need in "${@:2}"; do
+  if [[ "$need" == system:* ]]; then install_system "${need#system:}"; else "install_$need"; fi
+done
+env -0 >"$folder/variables"

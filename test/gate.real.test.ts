@@ -1,85 +1,170 @@
-// `.ci/run` in a small project of its own, whose test files pass or fail as each test here arranges it.
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { expect, it } from "vitest";
-import { parse } from "yaml";
-import { run } from "./e2e/npm.ts";
-import { testFolder } from "./e2e/run-cli.ts";
+import { describe, expect, it } from "vitest";
+import { createProject, FAILS, PASSES } from "./gate-project.ts";
+import { readText } from "./read-text.mjs";
 
-const root = testFolder();
-const PASSES = 'it("works", () => {});';
-const FAILS = 'it("works", () => expect(1).toBe(2));';
-const NEEDS_RETRY = 'let tries = 0; it("works", { retry: 1 }, () => expect(++tries).toBe(2));';
+const LEDGER = "test/ledger.tsv";
+const A = "test/a.real.test.ts";
+const B = "test/b.real.test.ts";
 
-function createProject(tests: Record<string, string>) {
-  const folder = mkdtempSync(join(root.path, "project-"));
-  const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
-  cpSync(".ci", join(folder, ".ci"), { recursive: true });
-  // It installs nothing. A gate around this test may have installed the Node.js for Wine.
-  write(".ci/install.sh", "install_for_phases() { unset WINDOWS_NODE; }\n");
-  mkdirSync(join(folder, "test"));
-  mkdirSync(join(folder, "node_modules/.bin"), { recursive: true });
-  symlinkSync(resolve("node_modules/vitest/vitest.mjs"), join(folder, "node_modules/.bin/vitest"));
-  write("package.json", '{ "scripts": { "postprepare": "true" } }');
-  write(
-    "vitest.config.mjs",
-    `const exclude = (process.env.ALREADY_RUN ?? "").split(" ").filter(Boolean);
-    export default { test: { projects: [{ test: { name: "real", globals: true, exclude, tags: [{ name: "release" }] } }] } };`,
-  );
-  const setTest = (name: string, text: string) => write(`test/${name}.real.test.ts`, text);
-  for (const [name, text] of Object.entries(tests)) setTest(name, text);
-  return { write, setTest, gate: (...args: string[]) => run(folder, [".ci/run", ...args]) };
-}
+describe("a run", () => {
+  it("repeats only the file that failed, also after other runs, until it passes", () => {
+    const { write, gate } = createProject({ [A]: PASSES, [B]: FAILS });
+    expect(gate("test/")).toMatchObject({ code: 1, text: expect.stringMatching(/CPU time\n1 passed, 1 failed\n$/) });
+    expect(gate(A)).toMatchObject({ code: 0, text: expect.stringContaining("Left out 1 of 2 test files") });
 
-it("repeats only the file that failed, until it passes", () => {
-  const { setTest, gate } = createProject({ good: PASSES, bad: FAILS });
-  expect(gate("real")).toMatchObject({ code: 1, text: expect.stringMatching(/CPU time\n2 passed, 1 failed\n$/) });
+    write(B, PASSES);
+    const repeated = gate("failed");
+    expect(repeated.text).not.toContain(A);
+    expect(repeated).toMatchObject({ code: 0, text: expect.stringMatching(/\n1 passed, 0 failed\n$/) });
+    expect(gate("failed")).toMatchObject({ code: 2, text: expect.stringContaining("No failure is on record") });
+  });
 
-  // A whole run begins with that file, and does not run it a second time.
-  const { text } = gate("real");
-  expect(text).toMatch(/changed or failed last.*bad\.real.*processes and browsers.*good\.real/s);
-  expect(text).toMatch(/\n2 passed, 1 failed\n$/);
+  it.each([
+    ["an import that fails", 'import "./gone.ts";'],
+    ["a hook that fails", `describe("suite", () => { afterAll(() => expect(1).toBe(2)); ${PASSES} });`],
+    ["an error that nothing catches", 'it("works", () => { void Promise.reject(new Error("lost")); });'],
+    ["a worker that ends", 'it("works", () => { process.kill(process.pid, "SIGKILL"); });'],
+  ])("fails for %s", (_, text) => {
+    const { gate, plan } = createProject({ [A]: text });
+    expect(gate(A)).toMatchObject({ code: 1, text: expect.stringMatching(/ passed, [12] failed\n$/) });
+    expect(plan("failed")).toEqual([A]);
+  });
 
-  setTest("bad", PASSES);
-  const repeated = gate("failed");
-  expect(repeated.text).not.toContain("good.real");
-  expect(repeated).toMatchObject({ code: 0, text: expect.stringMatching(/\n2 passed, 0 failed\n$/) });
-  expect(gate("failed")).toMatchObject({ code: 2, text: expect.stringContaining("No failure is on record") });
-});
+  it("fails a test that needs a retry in a second run", () => {
+    const { gate } = createProject({ [A]: 'let tries = 0; it("works", { retry: 1 }, () => expect(++tries).toBe(2));' });
+    expect(gate(A)).toMatchObject({ code: 0, text: expect.stringContaining("flaky: passed only at a retry") });
+    expect(gate(A)).toMatchObject({ code: 1, text: expect.stringContaining("Needed a retry in an earlier run too") });
+  });
 
-it("keeps the failures of a phase while other phases run", () => {
-  const { gate } = createProject({ bad: FAILS });
-  expect(gate("real").code).toBe(1);
-  expect(gate("wine").code).toBe(0);
-  expect(gate("failed")).toMatchObject({ code: 1, text: expect.stringContaining("bad.real") });
-});
+  it("runs a long test apart from the rest of its file, and each exactly once", () => {
+    const long = `${A} > a (long) > test`;
+    const text = `describe("a (long)", () => { it("test", () => expect(1).toBe(2)); it("test too", () => {}); }); ${PASSES}`;
+    const { gate, plan, read, write } = createProject({ [A]: text }, { [A]: 1, [long]: 500 });
+    write(LEDGER, `${read(LEDGER)}next\t${A}\n`);
+    expect(gate("slice").text).toMatch(/some tests of 1 more.*\n0 skipped.*\n2 passed, 0 failed\n$/);
+    expect(gate(long).text).toMatch(/\n0 skipped.*\n0 passed, 1 failed\n$/);
+    expect(gate(A).text).toMatch(/\n2 passed, 1 failed\n$/);
+    expect(plan("failed")).toEqual([long]);
+  });
 
-it("resumes a release at a phase, and refuses an unknown one", () => {
-  const { gate, write } = createProject({ first: PASSES });
-  write(".ci/laptop.sh", "echo on a laptop\n");
-  const { code, text } = gate("--from=laptop");
-  expect(text).not.toContain("first.real");
-  expect(text).toMatch(/\non a laptop\n.*\n2 passed, 0 failed\n$/s);
-  expect(code).toBe(0);
-  expect(gate("--from=lap")).toMatchObject({ code: 2, text: expect.stringContaining('Invalid argument "--from=lap"') });
-});
-
-it("fails a test that needs a retry in a second run", () => {
-  const { gate } = createProject({ flaky: NEEDS_RETRY });
-  expect(gate("real")).toMatchObject({ code: 0, text: expect.stringContaining("flaky: passed only at a retry") });
-  expect(gate("real")).toMatchObject({
-    code: 1,
-    text: expect.stringContaining("Needed a retry in an earlier run too"),
+  it("refuses an unknown name, and a damaged ledger", () => {
+    const { gate, write } = createProject({});
+    expect(gate("lap top")).toMatchObject({ code: 2, text: expect.stringContaining('Invalid argument "lap top"') });
+    write(LEDGER, "# A conflict\n<<<<<<< HEAD\n");
+    expect(gate()).toMatchObject({ code: 2, text: expect.stringContaining(`${LEDGER}:2: invalid line`) });
   });
 });
 
-it("has each phase of the gate, and each shard of a phase, in the workflow for pull requests", () => {
-  const [, phases = ""] = /^GATE=\((.*)\)$/m.exec(readFileSync(".ci/run", "utf8")) ?? [];
-  const workflow = parse(readFileSync(".github/workflows/checks.yml", "utf8")) as {
-    jobs: { gate: { strategy: { matrix: { part: string[] } } } };
+describe("the tests of a change", () => {
+  const SECONDS = {
+    "test/sim/tcp/long.real.test.ts": 40,
+    "test/sim/tcp/short.real.test.ts": 20,
+    "test/sim/disk/cheap.real.test.ts": 1,
+    "test/suite/rows.real.test.ts": 2,
+    "test/contract/sockets.real.test.ts": 3,
   };
-  const words = workflow.jobs.gate.strategy.matrix.part.flatMap((part) => part.split(" "));
-  const shards = words.filter((word) => word.startsWith("--shard"));
-  expect(new Set(words.filter((word) => !shards.includes(word)))).toEqual(new Set(phases.split(" ")));
-  expect(shards).toEqual(shards.map((_, index) => `--shard=${index + 1}/${shards.length}`));
+  const TCP = [
+    "test/sim/tcp/short.real.test.ts",
+    "test/sim/tcp/long.real.test.ts",
+    "test/sim/disk/cheap.real.test.ts",
+    "test/contract/sockets.real.test.ts",
+  ];
+
+  function createUnchanged() {
+    const files = {
+      ...Object.fromEntries(Object.keys(SECONDS).map((file) => [file, PASSES])),
+      "test/contract/sockets.real.test.ts": 'import { open } from "../../src/sim/tcp/socket.ts";',
+      "src/sim/tcp/socket.ts": "",
+      "src/suite/rows.ts": "",
+    };
+    // The steps fill the first slices.
+    const project = createProject(files, { ...SECONDS, arm64: 50, folders: 50, laptop: 50, mutants: 50, soak: 50 });
+    project.gate("update");
+    project.gate("update");
+    expect(project.plan("changed")).toEqual([]);
+    return project;
+  }
+
+  it("are the nearest and then the cheapest that fit, in any history", () => {
+    const { write, plan, gate, forgetHistory } = createUnchanged();
+    write("src/sim/tcp/socket.ts", "// changed");
+    expect(plan("changed")).toEqual(TCP);
+    forgetHistory();
+    expect(plan("changed")).toEqual(TCP);
+    expect(plan("changed", "--budget=80")).toEqual(TCP.toSpliced(1, 1));
+    expect(gate("--budget=80", "--plan").text).toMatch(/Left out 2 of 5 test files.* 1 test a change/);
+  });
+
+  it("outlast one update, behind those of newer changes", () => {
+    const { write, plan, gate } = createUnchanged();
+    write("src/sim/tcp/socket.ts", "// changed");
+    gate("update");
+    write("src/suite/rows.ts", "// changed");
+    expect(plan("changed")).toEqual(["test/suite/rows.real.test.ts", ...TCP]);
+    gate("update");
+    expect(plan("changed")).toEqual(["test/suite/rows.real.test.ts"]);
+  });
+
+  it("include a file that the ledger lacks, and none that is gone", () => {
+    const { write, remove, plan, gate, read } = createUnchanged();
+    remove("test/suite/rows.real.test.ts");
+    write("test/suite/new.real.test.ts", PASSES);
+    expect(plan("changed")).toEqual(["test/suite/new.real.test.ts"]);
+    gate("update");
+    expect(read(LEDGER)).toMatch(/^time\ttest\/suite\/new.real.test.ts\t.*\testimate$/m);
+    expect(read(LEDGER)).not.toContain("rows.real");
+  });
+});
+
+describe("an update", () => {
+  it("selects one slice after the other, until every entry has run", () => {
+    const files = Array.from({ length: 60 }, (_, index) => `test/${index}.real.test.ts`);
+    const seconds = Object.fromEntries(files.map((file, index) => [file, 20 + ((index * 37) % 200)]));
+    const { gate, plan } = createProject(Object.fromEntries(files.map((file) => [file, PASSES])), seconds);
+    const always = plan("always");
+    const unseen = new Set(plan("release").filter((name) => !always.includes(name)));
+    expect(unseen.size).toBeGreaterThan(files.length);
+    for (let gates = 0; gates < 20 && unseen.size > 0; gates++) {
+      expect(gate("update").code).toBe(0);
+      for (const name of plan("slice")) unseen.delete(name);
+    }
+    expect([...unseen]).toEqual([]);
+  });
+
+  it("records the CPU time of a test and of its child, and no time of a file that failed or was skipped", () => {
+    const spin = "while (process.cpuUsage().user < 500_000);";
+    const { gate, read } = createProject({
+      [A]: `import { execFileSync } from "node:child_process";
+        it("spins", () => void execFileSync(process.execPath, ["-e", "${spin}"]), 60_000);`,
+      [B]: FAILS,
+      "test/c.real.test.ts": 'it.skip("works", () => {});',
+    });
+    gate("test/");
+    gate("times");
+    const cpu = Number(/^time\ttest\/a.real.test.ts\t\S+\t(\S+)\tmeasured$/m.exec(read(LEDGER))?.[1]);
+    expect(cpu).toBeGreaterThanOrEqual(0.5);
+    expect(read(LEDGER).match(/test\/\w(?=.*\testimate$)/gm)).toEqual(["test/b", "test/c"]);
+  });
+
+  it("gives long tests their own entries, drops a renamed one, and reports one that no slice can hold", () => {
+    const test = (name: string, cpu: number) => ({ name, state: "passed", wall: cpu, cpu, error: "" });
+    const tests = [test("short", 2), test("medium", 30), test("long", 100), test("endless", 900)];
+    const log = JSON.stringify({ file: A, wall: 1_033, cpu: 1_033, error: "", tests });
+    const { gate, read } = createProject({ [A]: PASSES, log }, { [`${A} > renamed`]: 100 });
+    expect(gate("times", "log")).toMatchObject({
+      code: 1,
+      text: expect.stringContaining(`${A} > endless is longer than a slice`),
+    });
+    expect(read(LEDGER).match(/(?<=^time\ttest\/a.real.test.ts).*/gm)).toEqual([
+      "\t33.0\t33.0\tmeasured",
+      " > endless\t900.0\t900.0\tmeasured",
+      " > long\t100.0\t100.0\tmeasured",
+    ]);
+  });
+});
+
+it("has a step for each part of the simulations", () => {
+  const parts = readText("test/simulations.mjs").match(/(?<=^ {2})\w+(?=: \[)/gm)!;
+  const calls = readText(".ci/entries.mjs").match(/(?<=\$\{SIMULATIONS\} )[\w ]+/g)!;
+  expect(calls.flatMap((call) => call.split(" ")).sort()).toEqual(parts.sort());
 });

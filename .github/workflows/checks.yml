@@ -1,4 +1,4 @@
-# The whole gate of .ci/run, in parts that run side by side, and `npm test` on macOS and Windows.
+# The gate, and `npm test` on macOS and Windows.
 name: checks
 
 on:
@@ -19,16 +19,6 @@ jobs:
       # Wine runs in a root folder with mounts of its own.
       options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined
     timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        part:
-          - lint unit wine
-          - slow regress sanitizer
-          - real --shard=1/3
-          - real --shard=2/3
-          - real --shard=3/3
-          - live timed
     steps:
       - uses: actions/checkout@v7
       - uses: mamba-org/setup-micromamba@v2
@@ -37,7 +27,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory '*'
-      - run: .ci/run ${{ matrix.part }}
+      - run: .ci/run
 
   laptops:
     strategy:

@@ -135,7 +135,7 @@ describe("workflows", () => {
         expect(await strangersIn(line.split(/\s+/))).toEqual([]);
         calls++;
       }
-      if (run.startsWith(".ci/run ") && existsSync(".ci/run")) calls++;
+      if (run.startsWith(".ci/run") && existsSync(".ci/run")) calls++;
       if (uses !== "./node_modules/faultline") continue;
       expect(Object.keys(action.inputs)).toEqual(expect.arrayContaining(Object.keys(inputs ?? {})));
       calls++;
