@@ -1,17 +1,45 @@
-// The tactics that hold a protected write back across a takeover.
+// A protected write that is held back across a takeover: the rule under written faults, and the search within a budget.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { surveyScenario } from "../../src/examine/discovery.ts";
+import { runScenario } from "../../src/examine/examine.ts";
 import { toLoadedScenario } from "../../src/examine/run-spec.ts";
-import { SHARES } from "../../src/search/strategies/shares.ts";
-import { pickFamily } from "../../src/search/strategies/sites/families.ts";
+import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
+import type { RunResult } from "../../src/results/result.ts";
 import { SiteSearch } from "../../src/search/strategies/sites/site-search.ts";
 
 const PROGRAMS = join(import.meta.dirname, "../verdicts/metamorphic/programs");
+const ACCEPTED = "store accepted a write with a stale fencing token";
+const SEARCH_RUNS_MAX = 60;
 
-/** Makes the first run of a search that belongs to a tactic. */
-async function runTactic(bug: string, family: string, { firstRun }: { firstRun: number }, scale = 1) {
-  const loaded = toLoadedScenario({
+const WRITE = "w -> store POST /rows";
+const hold = (length: string) => ({ kind: "hold", node: "caller", at: { before: WRITE, nth: 5 }, for: length });
+// A restart ends all connections, and so does the store's timeout for idle ones. A write that is still connecting survives both.
+const RESET = { kind: "reset", links: [["caller", "callee"]], at: { before: WRITE, nth: 5 } };
+// The store restarts after the first write of the next holder, which must not tell it the new token again.
+const RESTART = [
+  { kind: "kill", node: "callee", at: { after: WRITE, nth: 6 }, for: "200ms" },
+  { kind: "pause", node: "caller", at: { after: WRITE, nth: 6 }, for: "3s" },
+];
+
+const BUGS = [
+  { title: "checks no token", bug: "yes", scale: 1, faults: [hold("2900ms")] },
+  {
+    title: "checks no token, with a takeover that outlasts an idle connection",
+    bug: "yes",
+    scale: 3,
+    faults: [hold("9s"), RESET],
+  },
+  {
+    title: "forgets its highest token in a restart",
+    bug: "forgets",
+    scale: 1,
+    faults: [hold("2900ms"), RESET, ...RESTART],
+  },
+];
+
+function createScenario(bug: string, scale: number): ScenarioInput {
+  return {
     name: "tokens",
     nodes: [
       { name: "redis", program: "redis" },
@@ -19,35 +47,33 @@ async function runTactic(bug: string, family: string, { firstRun }: { firstRun: 
       { name: "w", count: 2, run: join(PROGRAMS, "holder.mjs"), env: { SHAPE: "fence", SCALE: scale } },
     ],
     duration: "4s",
-  });
-  const search = new SiteSearch(loaded, (await surveyScenario(loaded)).survey);
-  const seeds = Array.from({ length: 100 }, (_, i) => String(i + 1));
-  const isDue = (run: ReturnType<typeof pickFamily>) => run.family === family && run.turn === firstRun;
-  const seed = seeds.find((one) => isDue(pickFamily(one, search.space)))!;
-  const { result, hits } = await search.run({ seed }, { isVaried: true });
-  const { verdict, violation } = result.verdicts.find(({ checker }) => checker === "no-stale-token")!;
-  return { kinds: hits.map(({ fault }) => fault.kind), verdict, headline: violation?.headline };
+  };
 }
 
-const ACCEPTED = "store accepted a write with a stale fencing token";
+const findVerdict = ({ verdicts }: RunResult) => verdicts.find(({ checker }) => checker === "no-stale-token")!;
 
-describe("a write that is held across a takeover", () => {
-  it("shows a resource that checks no token", async () => {
-    expect(await runTactic("yes", "delays", SHARES.staleWrite)).toMatchObject({ kinds: ["hold"], headline: ACCEPTED });
+describe.each(BUGS)("a resource that $title", ({ bug, scale, faults }) => {
+  async function runWritten(planted: string) {
+    const scenario = { ...createScenario(planted, scale), faults: faults as FaultInput[], duration: `${7 * scale}s` };
+    return findVerdict((await runScenario(scenario, { seed: "1" })).result);
+  }
+
+  it("fails under written faults", async () => {
+    expect((await runWritten(bug)).violation?.headline).toBe(ACCEPTED);
   });
 
-  it("arrives although the takeover takes longer than an idle connection lasts", async () => {
-    const run = await runTactic("yes", "delays", SHARES.staleWrite, 3);
-    expect(run).toMatchObject({ kinds: ["hold", "reset"], headline: ACCEPTED });
+  it("passes once it refuses the write, even in the body of a success", async () => {
+    expect((await runWritten("")).verdict).toBe("holds");
   });
 
-  it("shows a resource that forgets its highest token in a restart", async () => {
-    const run = await runTactic("forgets", "kills", SHARES.staleWriteAfterRestart);
-    expect(run).toMatchObject({ kinds: ["hold", "reset", "kill"], headline: ACCEPTED });
-  });
-
-  it("passes a resource that refuses it in the body of a success", async () => {
-    const run = await runTactic("", "kills", SHARES.staleWriteAfterRestart);
-    expect(run).toMatchObject({ kinds: ["hold", "reset", "kill"], verdict: "holds" });
+  it(`is found within ${SEARCH_RUNS_MAX} runs`, async () => {
+    const loaded = toLoadedScenario(createScenario(bug, scale));
+    const search = new SiteSearch(loaded, (await surveyScenario(loaded)).survey);
+    let headline: string | undefined;
+    for (let seed = 1; seed <= SEARCH_RUNS_MAX && headline === undefined; seed++) {
+      const { result } = await search.run({ seed: String(seed) }, { isVaried: true });
+      headline = findVerdict(result).violation?.headline;
+    }
+    expect(headline).toBe(ACCEPTED);
   });
 });
