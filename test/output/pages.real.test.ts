@@ -28,15 +28,22 @@ function readResults(folder: Folder): Record<string, string> {
   );
 }
 
-/** @returns The commands. One that repeats a failure exits with 1. */
-function runOfferedCommands(folder: Folder): string[] {
+/**
+ * @param failedSeeds  The seeds at which a rule has failed. A command that repeats one must exit with 1, and any other with 0.
+ * @returns The commands.
+ */
+function runOfferedCommands(folder: Folder, failedSeeds: readonly string[]): string[] {
   const pages = globSync("reports/**/*.html", { cwd: folder.path });
   const offered = pages.flatMap((page) => readPage(folder.read(page)).commands);
   const commands = [...new Set(offered.map((line) => line.replace(/^(npx )?faultline | --open$/g, "")))];
   const before = readResults(folder);
   for (const command of commands) {
     const { code, text } = folder.run(command);
-    expect([0, 1], `${command}\n${text}`).toContain(code);
+    // The name of a run's folder ends with its seed.
+    const isFailure = failedSeeds.some((seed) =>
+      new RegExp(`(--seeds? |^replay \\S+-)${RegExp.escape(seed)}( |$)`).test(command),
+    );
+    expect(code, `${command}\n${text}`).toBe(isFailure ? 1 : 0);
     expect(readResults(folder), command).toMatchObject(before);
   }
   return commands;
@@ -82,7 +89,8 @@ it("gives a regression the figures of the console and of the JSON", OPTIONS, () 
   for (let i = 0; i < costs.length; i += 3) expect(text).toContain(`${costs[i + 1]} → ${costs[i + 2]}`);
   expect(page.texts(".glance .work .totals .bad")[0]).toBe(`${failed} failed`);
   expect(listRedMarks(folder.read(row!.report!))).toHaveLength(failed);
-  expect(runOfferedCommands(folder)).toContain(`run shop.yaml --seed ${row!.worst!.seed}`);
+  // A single run is not compared with the accepted results, and no rule has failed.
+  expect(runOfferedCommands(folder, [])).toContain(`run shop.yaml --seed ${row!.worst!.seed}`);
 
   // The short seed of the table names the same run, whose page has the accepted figures too.
   const { seed } = row!.worst!;
@@ -109,7 +117,8 @@ it("gives a search the counts of the console and of the JSON", OPTIONS, () => {
   expect(page.texts(".table:has(.incidents) [data-filter='']")).toEqual([
     `All ${plan.scenarios[0]!.incidents!.length}`,
   ]);
-  expect(runOfferedCommands(folder).some((command) => command.startsWith("replay "))).toBe(true);
+  const failedSeeds = failures.map(({ seed }) => seed);
+  expect(runOfferedCommands(folder, failedSeeds).some((command) => command.startsWith("replay "))).toBe(true);
 });
 
 it("counts the failures of rows in a merge, and calls them accepted after an update", OPTIONS, () => {
@@ -126,7 +135,8 @@ it("counts the failures of rows in a merge, and calls them accepted after an upd
   expect(page.texts(".lede")[0]).toMatch(/^1 distinct failure ·/);
   expect(page.texts("#rules td.bad")).toEqual(["failed in 1 row"]);
   expect(page.texts("tr[data-text*=no-uncaught-exception] b.bad")).toHaveLength(failed.length);
-  expect(runOfferedCommands(folder)).toContain(`run poller.yaml --seed ${failed[0]!.worst!.seed}`);
+  const failedSeeds = failed.map(({ worst }) => worst!.seed);
+  expect(runOfferedCommands(folder, failedSeeds)).toContain(`run poller.yaml --seed ${failedSeeds[0]}`);
 
   const words = `${failed.length} failed and accepted`;
   expect(folder.run("run poller.yaml --update").text).toContain(words);
