@@ -22,7 +22,7 @@ const PARTS = {
         stdio: "inherit",
       }).status === 0,
   ],
-  mutants: ["planted bugs, each at its recorded seed", () => mutants([])],
+  mutants: ["planted bugs, each under written faults", () => mutants([])],
   judges: ["mutants of the judges, each with the test that must catch it", () => judges([])],
   promises: ["a bug against each promise of the components, all in one build", () => promises([])],
   five: ["one mutant in each of the five components, in the scenario that has them all", () => five([])],

@@ -1,17 +1,16 @@
 // Proof that the explorer finds, shrinks and explains mutants under faults that it draws itself.
-// `node test/mutants/explore.mjs [B15 …]`: at its recorded seed each is found as recorded; the failure that was shrunk from it, kept
-// in scenarios/corpus, fails so with the bug and passes without it.
-// `… --full`: everything again: sweeps until 20 failures, groups, replays, tampers, shrinks into scenarios/corpus, and records the
-// figures in explore.json. Goes on where it was ended (.soak/explore); needs minutes a bug.
+// `node test/mutants/explore.mjs [B29 …]`: each is found within a budget of runs. The written faults that were once shrunk from it,
+// kept in scenarios/corpus, fail in the same way with the bug and pass without it.
+// `… --full`: sweeps until 20 failures, groups, replays, tampers, shrinks into scenarios/corpus, and prints the figures. It goes on
+// where it was ended (.soak/explore), and needs minutes for each bug.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parse, parseDocument } from "yaml";
 import { parseDuration } from "../../dist/text/units.js";
 import { isMain, spread } from "../pool.mjs";
-import { buildWithBug, catalogue, clean as fromClean, root, withBug } from "./mutate.mjs";
+import { buildWithBug, catalogue, clean as fromClean, findFirst, root, withBug } from "./mutate.mjs";
 
 /** What must come true of each bug, and of all of them. */
 const SEEDS_MAX = { E: 2_000, M: 2_000, H: 10_000 };
@@ -24,13 +23,12 @@ const SHRINK_SECONDS_MAX = 60;
 const COMPONENTS_MIN = 10;
 const HARD_MIN = 3;
 
-const tablePath = fileURLToPath(new URL("explore.json", import.meta.url));
-const table = JSON.parse(readFileSync(tablePath, "utf8"));
+const table = JSON.parse(readFileSync(new URL("explore.json", import.meta.url), "utf8"));
 process.chdir(root);
 const clean = await loadPackage(fromClean);
 if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
 
-/** @returns {Promise<boolean>} true if all bugs were found as recorded. */
+/** @returns {Promise<boolean>} true if all bugs were found. */
 export async function main(args) {
   const isFull = args.includes("--full");
   const wanted = args.filter((arg) => /^[AB]\d+$/.test(arg));
@@ -42,15 +40,15 @@ export async function main(args) {
     const { difficulty, title } = catalogue.find((one) => one.id === id);
     if (problems.length > 0) failed++;
     console.log(`${problems.length === 0 ? "✓" : "✗"} ${id} (${difficulty}) ${row.component}: ${title}`);
+    if (told.seed !== undefined) console.log(`    found in run ${told.seed}`);
     for (const problem of problems) console.log(`    ${problem}`);
     Object.assign(row, told);
-    if (isFull && problems.length === 0) writeFileSync(tablePath, `${JSON.stringify(table, undefined, 2)}\n`);
   });
-  printTable(chosen.filter(({ measured }) => measured !== undefined));
+  if (isFull) printTable(chosen.filter(({ measured }) => measured !== undefined));
   const few = chosen.filter(
     ({ measured }) => measured !== undefined && measured.shrunkFaults <= SHRUNK_FAULTS_MAX,
   ).length;
-  if (few < chosen.length * SHRUNK_FEW_MIN) {
+  if (isFull && few < chosen.length * SHRUNK_FEW_MIN) {
     failed++;
     console.log(`✗ only ${few} of ${chosen.length} were shrunk to ${SHRUNK_FAULTS_MAX} faults or fewer`);
   }
@@ -70,7 +68,7 @@ export async function judged({ id, isFull }) {
   const mutant = catalogue.find((one) => one.id === id);
   const built = isFull ? await buildWithBug(mutant) : undefined;
   try {
-    const problems = await (isFull ? measure(row, mutant, built.directory) : check(row));
+    const problems = await (isFull ? measure(row, mutant, built.directory) : check(row, mutant));
     return { problems, row };
   } catch (error) {
     return { problems: [String(error.stack ?? error)], row };
@@ -86,9 +84,9 @@ async function loadPackage(from) {
   const { drawPlan } = await from("plans/random-plan.js");
   const { runRegressionCase } = await from("search/findings/corpus.js");
   return {
-    async kept(path) {
+    async kept(path, seed) {
       const [loaded] = await loadFile(path);
-      return runRegressionCase(loaded, loaded.input.found.seed);
+      return runRegressionCase(loaded, seed ?? loaded.input.found.seed);
     },
     async drawn(path, seed) {
       const [loaded] = await loadFile(path);
@@ -101,22 +99,28 @@ async function loadPackage(from) {
   };
 }
 
-/** The recorded seed, and the regression case. */
-async function check({ id, template, seed, corpus, fingerprint }) {
+/** Both the drawn faults and the written ones of the regression case must show the failure of that case. */
+async function check(row, { difficulty }) {
+  const { id, template, corpus } = row;
   const planted = await loadPackage(withBug(id));
+  const { fingerprint } = parse(readFileSync(corpus, "utf8")).found;
   const problems = [];
-  const expectFailure = (where, run, wantedPrint) => {
-    if (run.fingerprint !== wantedPrint)
-      problems.push(`${where} with the bug: expected ${wantedPrint}, got ${run.fingerprint ?? "a run that passes"}`);
+  const search = async (kind, path) => {
+    const found = await findFirst(SEEDS_MAX[difficulty], async (seed) => {
+      const run = await planted[kind](path, seed);
+      return run.fingerprint === fingerprint ? run : undefined;
+    });
+    if (found === undefined) {
+      problems.push(`${path} with the bug: no ${fingerprint} in ${SEEDS_MAX[difficulty]} runs`);
+      return undefined;
+    }
+    const without = await clean[kind](path, found.seed);
+    if (without.fingerprint !== undefined)
+      problems.push(`${path} seed ${found.seed} without the bug: expected a pass, got ${without.fingerprint}`);
+    return found.seed;
   };
-  const expectPass = (where, { fingerprint: got }) => {
-    if (got !== undefined) problems.push(`${where} without the bug: expected a run that passes, got ${got}`);
-  };
-  const found = parse(readFileSync(corpus, "utf8")).found;
-  expectFailure(`${template} seed ${seed}`, await planted.drawn(template, seed), fingerprint);
-  expectPass(`${template} seed ${seed}`, await clean.drawn(template, seed));
-  expectFailure(corpus, await planted.kept(corpus), found.fingerprint);
-  expectPass(corpus, await clean.kept(corpus));
+  row.seed = await search("drawn", template);
+  await search("kept", corpus);
   return problems;
 }
 
@@ -183,7 +187,6 @@ async function measure(row, mutant, directory) {
   const [first] = failures;
   const measured = {
     seed: first.seed,
-    fingerprint: first.fingerprint,
     measured: {
       seeds: last + 1,
       failures: failures.length,

@@ -47,8 +47,22 @@ export async function runnerOf(from) {
   };
 }
 
-/** Seeds a difficulty may take. */
+/** Seeds a difficulty may take under written faults. */
 export const SEEDS_MAX = { E: 500, M: 500, H: 5_000 };
+
+/**
+ * Tries the seeds from 1 on, and stops at the first find.
+ *
+ * @param {(seed: string) => Promise<object | undefined>} attempt  Returns what it has found.
+ * @returns that find with its `seed`, or `undefined` if the budget has none.
+ */
+export async function findFirst(seedsMax, attempt) {
+  for (let number = 1; number <= seedsMax; number++) {
+    const found = await attempt(String(number));
+    if (found !== undefined) return { ...found, seed: String(number) };
+  }
+  return undefined;
+}
 
 /** The invariants a result violates, `expect` for a story that did not come true, `crash` for a run that broke. */
 export function violatedBy(result) {

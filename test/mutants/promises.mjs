@@ -1,132 +1,96 @@
-// `node test/mutants/promises.mjs [ID …]`: the bug of each promise is reported by its rule at the recorded seed.
-// `… --measure`: runs each scenario without a bug, and again with each bug whose probe fired, and records the counts in promises/measured.json.
-// A bug that never acts needs a better plan. One that acts and is not reported needs a stricter rule.
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+// `node test/mutants/promises.mjs [ID …]`: under its written faults in promises/cases.yaml, the bug of each promise is reported by its
+// rule at one of the first seeds. The sound code passes at that seed.
+// `… --measure`: under drawn faults, each bug is reported in at least half of the runs in which it acts. A bug that never acts needs a
+// better plan. One that acts and is not reported needs a stricter rule.
+import { parseArgs } from "node:util";
 import { isMain, spread } from "../pool.mjs";
 import { PROBED } from "./catalogue.mjs";
-import { root, withBug } from "./mutate.mjs";
+import { findFirst } from "./mutate.mjs";
 import { probed } from "./promises/list.mjs";
-import { switches } from "./promises/switches.mjs";
+import { applyCase, drawScenario, readCases, run } from "./promises/runs.mjs";
 
+/** The seeds that the written faults of a bug may take. */
+const CASE_SEEDS_MAX = 200;
 /** A measurement ends for a bug after so many runs in which it acts, and for a scenario after so many seeds. */
 const ACTING_RUNS = Number(process.env.RUNS ?? 6);
 const SEEDS_MAX = Number(process.env.SEEDS ?? 100);
 
-const MEASURED = new URL("promises/measured.json", import.meta.url);
-const measured = JSON.parse(readFileSync(MEASURED, "utf8"));
-const scenarios = new Map();
+const cases = readCases();
 
 if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
 
 /** @returns {Promise<boolean>} true if the rules reported the bugs. */
 export async function main(args) {
-  const wanted = args.filter((arg) => !arg.startsWith("--"));
+  const options = { measure: { type: "boolean" } };
+  const { values, positionals: wanted } = parseArgs({ args, options, allowPositionals: true });
   const unknown = wanted.find((id) => !probed.some((one) => one.id === id));
   if (unknown !== undefined) throw new Error(`Unknown promise "${unknown}"; expected an id of test/mutants/promises.`);
   const chosen = probed.filter(({ id }) => wanted.length === 0 || wanted.includes(id));
-  const tasks = [...new Set(chosen.map(({ scenario }) => scenario))].map((scenario) => ({
+  const tasks = [...Map.groupBy(chosen, ({ scenario }) => scenario)].map(([scenario, bugs]) => ({
     id: PROBED,
     scenario,
-    ids: chosen.filter((one) => one.scenario === scenario).map(({ id }) => id),
+    bugs,
   }));
   let failed = 0;
-  await spread(import.meta.url, args.includes("--measure") ? measure : check, tasks, (rows) => {
-    for (const { id, isGood, text, counts } of rows) {
+  await spread(import.meta.url, values.measure ? measure : check, tasks, (rows) => {
+    for (const { id, isGood, text } of rows) {
       if (!isGood) failed++;
       console.log(`${isGood ? "✓" : "✗"} ${id}: ${text}`);
-      if (counts !== undefined) record(id, counts);
     }
   });
   console.log(`${chosen.length - failed} passed, ${failed} failed`);
   return failed === 0;
 }
 
-export async function check({ scenario, ids }) {
+export async function check({ bugs }) {
   const rows = [];
-  for (const id of ids) {
-    const { rule, reason } = probed.find((one) => one.id === id);
-    const { seed, second } = measured[id] ?? {};
-    if (seed === undefined) {
-      rows.push({ id, isGood: reason !== undefined, text: reason ?? "no seed is recorded that reports it" });
-      continue;
-    }
-    const { violated } = await run(scenario, seed, id, { untilSecond: second });
-    rows.push({
-      id,
-      isGood: violated.includes(rule),
-      text: `seed ${seed} of ${scenario} → ${violated.join(" ") || "nothing"}`,
-    });
-  }
+  for (const bug of bugs) rows.push({ id: bug.id, ...(await checkCase(bug)) });
   return rows;
 }
 
-export async function measure({ scenario, ids }) {
-  const tallies = ids.map((id) => ({ id, runs: 0, acted: 0, reported: 0, seed: undefined, second: undefined }));
+/** A bug that no rule can report must still act, so that its reason does not excuse code that is never reached. */
+async function checkCase({ id, rule, scenario, isHidden = false }) {
+  const input = await applyCase(scenario, cases[id]);
+  const found = await findFirst(CASE_SEEDS_MAX, async (seed) => {
+    const { fired, violated } = await run(input, { seed, bug: id });
+    return (isHidden ? fired.has(id) : violated.has(rule)) ? { violated } : undefined;
+  });
+  if (found === undefined)
+    return { isGood: false, text: `${isHidden ? "not reached" : `no ${rule}`} in ${CASE_SEEDS_MAX} seeds` };
+  const sound = await run(input, { seed: found.seed });
+  if (sound.violated.size > 0)
+    return { isGood: false, text: `seed ${found.seed} violates ${listRules(sound)} without the bug` };
+  return { isGood: true, text: `seed ${found.seed} → ${listRules(found) || "it acts"}` };
+}
+
+export async function measure({ scenario, bugs }) {
+  const tallies = bugs.map((bug) => ({ ...bug, runs: 0, acted: 0, reported: 0, isCaught: false }));
   for (let seed = 1; seed <= SEEDS_MAX; seed++) {
-    const open = tallies.filter(
-      (tally) => tally.acted < ACTING_RUNS || (tally.seed === undefined && tally.acted < 3 * ACTING_RUNS),
-    );
+    const open = tallies.filter(({ acted, isCaught }) => acted < (isCaught ? ACTING_RUNS : 3 * ACTING_RUNS));
     if (open.length === 0) break;
-    const sound = await run(scenario, seed, "");
-    if (sound.violated.length > 0)
-      throw new Error(`Seed ${seed} of ${scenario} violates ${sound.violated.join(", ")} without a bug.`);
+    const input = await drawScenario(scenario, seed);
+    const sound = await run(input, { seed });
+    if (sound.violated.size > 0)
+      throw new Error(`Seed ${seed} of ${scenario} violates ${listRules(sound)} without a bug.`);
     for (const tally of open) {
       tally.runs++;
       if (!sound.fired.has(tally.id)) continue;
-      const { violated, times } = await run(scenario, seed, tally.id);
+      const { violated } = await run(input, { seed, bug: tally.id });
       tally.acted++;
-      if (violated.length > 0) tally.reported++;
-      const time = times.get(probed.find(({ id }) => id === tally.id).rule);
-      if (time === undefined || tally.seed !== undefined) continue;
-      tally.seed = seed;
-      tally.second = Math.floor(time / 1_000_000) + 1;
+      if (violated.size > 0) tally.reported++;
+      tally.isCaught ||= violated.has(tally.rule);
     }
   }
-  return tallies.map(({ id, ...counts }) => ({ id, counts, ...judge(id, counts) }));
+  return tallies.map(judge);
 }
 
-function judge(id, { runs, acted, reported, seed }) {
-  const { reason, rule } = probed.find((one) => one.id === id);
-  const isGood = (seed !== undefined && 2 * reported >= acted) || reason !== undefined;
-  if (acted === 0) return { isGood, text: `never reached in ${runs} runs` };
-  const missing = seed === undefined ? `, never by ${rule}` : "";
-  return { isGood, text: `acted in ${acted} of ${runs} runs, reported in ${reported}${missing}` };
+function judge({ id, rule, reason, runs, acted, reported, isCaught }) {
+  if (acted === 0) return { id, isGood: false, text: `never reached in ${runs} runs` };
+  const isGood = (isCaught && 2 * reported >= acted) || reason !== undefined;
+  const missing = isCaught ? "" : `, never by ${rule}`;
+  return { id, isGood, text: `acted in ${acted} of ${runs} runs, reported in ${reported}${missing}` };
 }
 
-function record(id, counts) {
-  measured[id] = counts;
-  const lines = probed
-    .filter((one) => one.id in measured)
-    .map((one) => `  "${one.id}": ${formatCounts(measured[one.id])}`);
-  writeFileSync(MEASURED, `{\n${lines.join(",\n")}\n}\n`);
-}
-
-function formatCounts(counts) {
-  const given = Object.entries(counts).filter(([, value]) => value !== undefined);
-  return `{ ${given.map(([key, value]) => `"${key}": ${value}`).join(", ")} }`;
-}
-
-/**
- * Runs the plan that a seed draws.
- *
- * @param active  Id of the bug that is on; `""` for none.
- * @param untilSecond  The run is interrupted there, because the violation is known to come before.
- */
-async function run(scenario, seed, active, { untilSecond = Infinity } = {}) {
-  const from = withBug(PROBED);
-  const { loadFile } = await from("cli/scenario-files.js");
-  const { drawPlan } = await from("plans/random-plan.js");
-  const { runScenario } = await from("index.js");
-  if (!scenarios.has(scenario))
-    scenarios.set(scenario, (await loadFile(join(root, `scenarios/random/${scenario}.yaml`)))[0]);
-  switches.active = active;
-  switches.fired = new Set();
-  const control = new globalThis.AbortController();
-  const end = { triggers: ["state"], on: ({ time }) => time > untilSecond * 1_000_000 && control.abort() };
-  const options = { seed: String(seed), keepTrace: false, strict: false, signal: control.signal, listeners: [end] };
-  const { result } = await runScenario(drawPlan(scenarios.get(scenario), options.seed), options);
-  const verdicts = result.verdicts.filter(({ verdict }) => verdict === "violated");
-  const times = new Map(verdicts.map(({ checker, violation }) => [checker, violation.time]));
-  return { fired: switches.fired, violated: [...times.keys()], times };
+function listRules({ violated }) {
+  return [...violated].join(" ");
 }

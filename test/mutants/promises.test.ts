@@ -1,15 +1,16 @@
-// Reads the list of promises and its measurement. `node test/mutants/promises.mjs` runs the bugs.
-import { readFileSync } from "node:fs";
+// Reads the list of promises and their cases. `node test/mutants/promises.mjs` runs the bugs.
 import { expect, it } from "vitest";
+import { parse } from "yaml";
 import { createCatalog } from "../../src/catalog/catalog.ts";
+import { readText } from "../read-text.mjs";
 
 interface Promised {
   readonly id: string;
   readonly rule?: string;
   readonly reason?: string;
+  readonly isHidden?: boolean;
   readonly catalogued?: boolean;
 }
-type Counts = Readonly<Record<string, { readonly acted: number; readonly reported: number; readonly seed?: number }>>;
 
 const load = <T>(name: string): Promise<T> => import(new URL(name, import.meta.url).href) as Promise<T>;
 const { promises, probed, tested } =
@@ -17,7 +18,6 @@ const { promises, probed, tested } =
 const { catalogue, probeSources } = await load<{ catalogue: Promised[]; probeSources: () => Map<string, string> }>(
   "catalogue.mjs",
 );
-const measured = JSON.parse(readFileSync(new URL("promises/measured.json", import.meta.url), "utf8")) as Counts;
 
 it("has a bug of its own for each promise", () => {
   const planted = [...probed, ...tested, ...catalogue].map(({ id }) => id);
@@ -36,14 +36,11 @@ it("names a rule that exists for each of them", () => {
   expect(probed.filter(({ rule = "" }) => !rules.includes(rule))).toEqual([]);
 });
 
-it("reports each bug in at least half of the runs in which it acts, or says why not", () => {
-  const unnoticed = probed.filter(({ id, reason }) => {
-    const { acted = 0, reported = 0, seed } = measured[id] ?? {};
-    return reason === undefined && (seed === undefined || 2 * reported < acted);
-  });
-  expect(unnoticed.map(({ id }) => id)).toEqual([]);
+it("has written faults for each of them, and for nothing else", () => {
+  const cases = parse(readText(new URL("promises/cases.yaml", import.meta.url))) as object;
+  expect(Object.keys(cases).toSorted()).toEqual(probed.map(({ id }) => id).toSorted());
 });
 
-it("has seen each bug act, so that no reason excuses one that was never reached", () => {
-  expect(probed.filter(({ id }) => (measured[id]?.acted ?? 0) === 0).map(({ id }) => id)).toEqual([]);
+it("says why a bug is hidden from the rules", () => {
+  expect(probed.filter(({ isHidden, reason }) => isHidden && reason === undefined)).toEqual([]);
 });

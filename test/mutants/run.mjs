@@ -1,86 +1,35 @@
-// `node test/mutants/run.mjs`: each mutant is caught at its recorded seed, the unmutated build is clean there.
-// `… --search [B01 …]`: looks for the first catching seed and records it, running the unmutated build on every seed up to it.
-import { writeFileSync } from "node:fs";
+// `node test/mutants/run.mjs [B01 …]`: under the written faults of its scenario, each mutant breaks one of its rules at one of the
+// first seeds. The unmutated build passes at that seed.
 import { isMain, spread } from "../pool.mjs";
-import { catalogue, clean, runnerOf, SEEDS_MAX, violatedBy, withBug } from "./mutate.mjs";
-
-const cleanSeeds = new Map();
+import { catalogue, clean, findFirst, runnerOf, SEEDS_MAX, violatedBy, withBug } from "./mutate.mjs";
 
 if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
 
 /** @returns {Promise<boolean>} true if all bugs were caught. */
-export async function main(args) {
-  const isSearch = args.includes("--search");
-  const wanted = args.filter((arg) => /^[A-Z]\d+$/.test(arg));
+export async function main(wanted) {
+  const unknown = wanted.find((id) => !catalogue.some((mutant) => mutant.id === id));
+  if (unknown !== undefined) throw new Error(`Unknown mutant "${unknown}"; expected an id of catalogue.json.`);
   const chosen = catalogue.filter(({ id }) => wanted.length === 0 || wanted.includes(id));
-  let passed = 0;
   let failed = 0;
-  const tasks = chosen.map(({ id }) => ({ id, isSearch }));
-  await spread(import.meta.url, work, tasks, ({ isGood, text, found }, { id }) => {
-    if (isGood) passed++;
-    else failed++;
-    console.log(`${isGood ? "✓" : "✗"} ${text}`);
-    if (!isSearch) return;
-    const mutant = catalogue.find((one) => one.id === id);
-    delete mutant.seed;
-    delete mutant.by;
-    Object.assign(mutant, found);
-    writeFileSync(new URL("catalogue.json", import.meta.url), `${JSON.stringify(catalogue, null, 2)}\n`);
+  await spread(import.meta.url, check, chosen, ({ isGood, text }, { id, title }) => {
+    if (!isGood) failed++;
+    console.log(`${isGood ? "✓" : "✗"} ${id} ${title}: ${text}`);
   });
-  console.log(`${passed} passed, ${failed} failed`);
+  console.log(`${chosen.length - failed} passed, ${failed} failed`);
   return failed === 0;
 }
 
-export async function work({ id, isSearch }) {
-  const mutant = catalogue.find((one) => one.id === id);
-  return (isSearch ? search : check)(mutant, await runnerOf(withBug(id)));
-}
-
-async function isClean(scenario, seed) {
-  const key = `${scenario} ${seed}`;
-  if (!cleanSeeds.has(key)) {
-    const result = await (await runnerOf(clean))(scenario, seed);
-    cleanSeeds.set(key, { outcome: result.outcome, violated: violatedBy(result) });
-  }
-  return cleanSeeds.get(key);
-}
-
-/** The report of a mutant; `found` is what a search records of it. */
-function report(isGood, text, found) {
-  return { isGood, text, found };
-}
-
-async function check(mutant, run) {
-  const { id, scenario, seed, caughtBy, title } = mutant;
-  if (seed === undefined) return report(false, `${id} ${title}: no seed is recorded that catches it`);
-  const found = violatedBy(await run(scenario, seed));
-  const by = found.filter((invariant) => caughtBy.includes(invariant));
-  const unmutated = await isClean(scenario, seed);
-  return report(
-    by.length > 0 && unmutated.violated.length === 0,
-    `${id} ${title}: seed ${seed} of ${scenario} → ${by.join(" ") || `not caught (violated: ${found.join(" ") || "nothing"})`}; unmutated ${unmutated.outcome}`,
-  );
-}
-
-async function search(mutant, run) {
-  const { id, scenario, caughtBy, difficulty, title } = mutant;
-  const began = performance.now();
-  for (let seed = 1; seed <= SEEDS_MAX[difficulty]; seed++) {
-    const unmutated = await isClean(scenario, seed);
-    if (unmutated.violated.length > 0)
-      return report(
-        false,
-        `${id} ${title}: the unmutated build fails at seed ${seed}: ${unmutated.violated.join(" ")}`,
-        { seed: mutant.seed, by: mutant.by },
-      );
-    const found = violatedBy(await run(scenario, seed));
-    const by = found.filter((invariant) => caughtBy.includes(invariant));
-    if (by.length === 0) continue;
-    return report(
-      true,
-      `${id} ${title}: first caught at seed ${seed} of ${scenario} by ${by.join(" ")}${found.length > by.length ? ` (also ${found.filter((x) => !by.includes(x)).join(" ")})` : ""}; ${((performance.now() - began) / 1000).toFixed(1)} s`,
-      { seed: String(seed), by },
-    );
-  }
-  return report(false, `${id} ${title}: not caught in ${SEEDS_MAX[difficulty]} seeds of ${scenario}`);
+export async function check({ id, scenario, caughtBy, difficulty }) {
+  const run = await runnerOf(withBug(id));
+  const found = await findFirst(SEEDS_MAX[difficulty], async (seed) => {
+    const rules = violatedBy(await run(scenario, seed)).filter((rule) => caughtBy.includes(rule));
+    return rules.length > 0 ? { rules } : undefined;
+  });
+  if (found === undefined)
+    return { isGood: false, text: `not caught in ${SEEDS_MAX[difficulty]} seeds of ${scenario}` };
+  const runUnmutated = await runnerOf(clean);
+  const unmutated = violatedBy(await runUnmutated(scenario, found.seed));
+  const where = `seed ${found.seed} of ${scenario}`;
+  if (unmutated.length > 0) return { isGood: false, text: `${where} breaks ${unmutated.join(" ")} without the bug` };
+  return { isGood: true, text: `${where} → ${found.rules.join(" ")}` };
 }

@@ -1,10 +1,10 @@
-// `node test/mutants/why.mjs [B13 …]`: the why-slice of mutants at their recorded seeds holds the faults, the decisive message or
-// timer, and the messages that were missing, as why-expectations.json says by hand, in at most 40 records. An expectation with a
-// scenario of its own is about a failure that the explorer found and shrank, at the seed it was kept with.
+// `node test/mutants/why.mjs [B13 …]`: the why-slice of a mutant's first failure holds the faults, the decisive message or timer, and
+// the messages that were missing, as why-expectations.json says by hand, in at most 40 records. An expectation with a scenario of its
+// own is about a failure that the explorer found and shrank.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isMain, spread } from "../pool.mjs";
-import { catalogue, root, withBug } from "./mutate.mjs";
+import { catalogue, findFirst, root, SEEDS_MAX, withBug } from "./mutate.mjs";
 
 const RECORDS_MAX = 40;
 
@@ -26,18 +26,22 @@ export async function main(wanted) {
 }
 
 export async function problemsOf(expected) {
-  const { scenario, seed: recorded } = { ...catalogue.find(({ id }) => id === expected.id), ...expected };
+  const { scenario, difficulty } = { ...catalogue.find(({ id }) => id === expected.id), ...expected };
   const from = withBug(expected.id);
   const { loadScenarios } = await from("cli/scenario-files.js");
   const { runScenario } = await from("index.js");
   const { whySlice } = await from("results/why/slice.js");
   const { recordText } = await from("trace/text-trace.js");
   const [loaded] = await loadScenarios([join(root, scenario)]);
-  const seed = loaded.input.found?.seed ?? recorded;
-  const { result, trace } = await runScenario(loaded, { seed, keepTrace: true, strict: false });
-  const verdict = result.verdicts.find(({ invariant, violation }) => invariant === expected.rule && violation);
-  if (verdict === undefined) return [`${expected.rule} is not violated`];
-  const { records, faults } = whySlice(trace, verdict.violation);
+  const findViolation = async (seed, { keepTrace }) => {
+    const { result, trace } = await runScenario(loaded, { seed, keepTrace, strict: false });
+    const verdict = result.verdicts.find(({ invariant, violation }) => invariant === expected.rule && violation);
+    return verdict && { violation: verdict.violation, trace };
+  };
+  const first = await findFirst(SEEDS_MAX[difficulty], (seed) => findViolation(seed, { keepTrace: false }));
+  if (first === undefined) return [`${expected.rule} is not violated in ${SEEDS_MAX[difficulty]} seeds`];
+  const { violation, trace } = await findViolation(first.seed, { keepTrace: true });
+  const { records, faults } = whySlice(trace, violation);
   const problems = records.length > RECORDS_MAX ? [`${records.length} records`] : [];
   for (const id of expected.faults) {
     const hasStart = records.some(({ index, role }) => {

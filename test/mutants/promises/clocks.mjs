@@ -97,6 +97,7 @@ export const clocks = [
       "return this.isStepped ? Math.max",
       "return this.isStepped && !bug(true) ? Math.max",
     ],
+    isHidden: true,
     reason: "The reference matters only if a peer's timestamp arrives while the clock is back by more than maxOffset.",
   },
   {

@@ -268,6 +268,7 @@ export const raft = [
       "{ success: true, matchIndex, hintIndex",
       "{ success: true, matchIndex: bug(this.#log.lastIndex > matchIndex && this.#log.lastTerm < term) ? this.#log.lastIndex : matchIndex, hintIndex",
     ],
+    isHidden: true,
     reason: "The leader mostly has those further entries too, and the acknowledgement is then true.",
   },
   {
@@ -390,6 +391,7 @@ export const raft = [
       "if (lateMs > 2 * this.#host.config.heartbeatMs) return;",
       "if (lateMs > 2 * this.#host.config.heartbeatMs && !bug(this.#mayCampaign())) return;",
     ],
+    isHidden: true,
     reason:
       "The campaign begins with a pre-vote, which the other members refuse while they hear their leader. It changes nothing.",
   },

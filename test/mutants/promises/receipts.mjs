@@ -124,6 +124,7 @@ export const receipts = [
       "    if (fencing > this.#largest) {\n",
       "    if (fencing > this.#largest && !bug(true)) {\n",
     ],
+    isHidden: true,
     reason: "The next accepted receipt sets the token right. Only a refusal or an old token before that shows the bug.",
   },
   {
@@ -136,6 +137,7 @@ export const receipts = [
       "if (fencing > this.#largest) this.#largest = fencing;\n    if (entry",
       "if (fencing > this.#largest && !bug(true)) this.#largest = fencing;\n    if (entry",
     ],
+    isHidden: true,
     reason: "The next accepted receipt sets the token right. Only a refusal or an old token before that shows the bug.",
   },
   {
