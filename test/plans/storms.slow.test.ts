@@ -58,7 +58,7 @@ async function openCluster(rest: string, { timeoutMs = 2_500, files = "yes" } = 
 
 async function drawStorms(plan: string, options?: { files: string }): Promise<(readonly Fault[])[]> {
   const { draw } = await openCluster(`plan: ${plan}\nduration: 60s`, options);
-  return Array.from({ length: 12 }, (_, i) => draw(i + 1));
+  return Array.from({ length: 100 }, (_, i) => draw(i + 1));
 }
 
 const listNodes = (fault: Fault): string[] => {
