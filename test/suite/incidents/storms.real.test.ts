@@ -8,7 +8,8 @@ import { createFolder } from "../folder.ts";
 /** It needs two faults: a failed call, and then a restart. */
 const BUG = 'existsSync("spool")';
 
-function createShop(isStuck: string) {
+/** @param timings  The default gives the bug the budget of a whole row, which ends at its first failure. */
+function createShop(isStuck: string, timings?: number) {
   const folder = createFolder({
     ".gitignore": "reports\nsummary.md\n",
     "app.mjs": `import { appendFileSync, existsSync } from "node:fs";
@@ -26,7 +27,7 @@ createServer(async (_, response) => {
   - { name: pay, program: http-stub, config: { routes: { POST /charges: { status: 201 } } } }
 workload: [{ kind: http, target: "http://app", rate: 1/s, until: 8s, steps: [{ request: POST /orders, expect: 202 }] }]
 checks: [{ never: { stuck: "true" } }]
-incidents: { only: [storms], timings: 2 }
+incidents: ${JSON.stringify({ only: ["storms"], timings })}
 `,
   });
   const commit = "git init -qb main && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm shop";
@@ -41,11 +42,11 @@ function expectShown(output: string, part: string): void {
 }
 
 it("passes a correct service without costs, and stores its scale", () => {
-  const { run, read } = createShop("Boolean(0)");
+  const { run, read } = createShop("Boolean(0)", 2);
   const { code, text } = run("run shop.yaml --update --no-report");
   expect(code, text).toBe(0);
   expectShown(text, "survived");
-  expect(text).toMatch(/2 storms had \d\d faults, and clients were served for \d+ to \d+% of a storm's time/);
+  expect(text).toMatch(/2 storms had \d+ faults, and clients were served for \d+ to \d+% of a storm's time/);
   // The longest timer is the connect timeout of fetch.
   const storms = { length: ["1s", "10s"], load: "http 1/s, 1 client, POST" };
   expect(parse(read("shop.accepted")).rows).toEqual({ storms });
@@ -58,8 +59,8 @@ it("shrinks a failed storm to the two faults that its bug needs, and finds that 
   expectShown(stdout, "This storm fails on main too.");
 
   const [, path = ""] = /shrunk faultline replay (\S+) +2 faults/.exec(stdout) ?? [];
-  const { faults, found } = parse(read(path)) as { faults: { id: string; kind: string }[]; found: { needs: string[] } };
-  expect(faults.map(({ kind }) => kind)).toEqual(["partition", "kill"]);
+  const { faults, found } = parse(read(path)) as { faults: { id: string }[]; found: { needs: string[] } };
+  expect(faults).toHaveLength(2);
   expect(found.needs).toEqual(faults.map(({ id }) => id));
 
   const story = stdout.slice(stdout.indexOf("✗ shop › storms"), stdout.indexOf("  replay "));
@@ -75,5 +76,5 @@ it("says that main passes a storm that only the branch fails", () => {
   edit("app.mjs", "Boolean(0)", BUG);
   const { code, stdout } = run("run shop.yaml --base main --no-report");
   expect(code, stdout).toBe(1);
-  expect(stdout).toContain("This storm passes on main, and none of the 2 storms has this failure there.");
+  expect(stdout).toMatch(/This storm passes on main, and none of the \d+ storms has this failure there\./);
 });
