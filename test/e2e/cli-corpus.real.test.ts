@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { FindingOrigin } from "../../src/search/findings/shrunk-file.ts";
 import { faultlineWarm } from "./in-process.ts";
-import { faultline, testFolder } from "./run-cli.ts";
+import { testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
 /** Nobody leads within a millisecond, whatever else happens. */
@@ -31,15 +31,15 @@ function edit(change: (text: string) => string): { before: string; after: string
 const kept = (): string => readFileSync(join(corpus, readdirSync(corpus)[0] ?? ""), "utf8");
 
 describe("faultline corpus", () => {
-  it("says what is missing where nothing is kept", () => {
-    const { code, stdout, stderr } = faultline(folder.path, ["corpus", "late.yaml"]);
+  it("says what is missing where nothing is kept", async () => {
+    const { code, stdout, stderr } = await faultlineWarm(folder.path, ["corpus", "late.yaml"]);
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr).toContain("late.yaml CORPUS_EMPTY: Found no kept failure.");
     expect(stderr).toContain("faultline shrink --keep");
   });
 
-  it("runs what shrink keeps, as long as it fails as recorded", () => {
-    const shrunk = faultline(folder.path, ["shrink", "late.yaml", "--seed", "3", "--keep"]);
+  it("runs what shrink keeps, as long as it fails as recorded", async () => {
+    const shrunk = await faultlineWarm(folder.path, ["shrink", "late.yaml", "--seed", "3", "--keep"]);
     expect(shrunk.stdout).toContain("shrunk 1 → 0 faults");
     expect(shrunk.code).toBe(0);
     expect(readdirSync(corpus)).toHaveLength(1);
@@ -48,29 +48,37 @@ describe("faultline corpus", () => {
       recurs: "8 of 8",
       newSeeds: 3,
     });
-    const { code, stdout } = faultline(folder.path, ["corpus"]);
+    const { code, stdout } = await faultlineWarm(folder.path, ["corpus"]);
     expect(stdout).toMatch(/^✓ open {2}scenarios\/corpus\/\S+\.yaml {2}seed 3, it fails as expect:/);
     expect(stdout).toContain("1 kept failure: 1 open, 0 fixed; all as expected\n");
     expect(code).toBe(0);
   });
 
-  it("is judged in the same way by a run of its folder, and skipped by a sweep", () => {
+  it("is judged in the same way by a run of its folder, and skipped by a sweep", async () => {
     folder.write("scenarios/calm.yaml", "nodes: [{ program: ha-node, count: 3 }]\nduration: 1s\n");
-    const run = faultline(folder.path, ["run", "scenarios", "--no-report"]);
+    const run = await faultlineWarm(folder.path, ["run", "scenarios", "--no-report"]);
     expect(run.stdout).toMatch(/kept failure \(open\)[^]*Still fails as recorded/);
     expect(run.code).toBe(0);
-    const swept = faultline(folder.path, ["sweep", "scenarios", "--seeds", "1", "--workers", "1", "--no-report"]);
+    const swept = await faultlineWarm(folder.path, [
+      "sweep",
+      "scenarios",
+      "--seeds",
+      "1",
+      "--workers",
+      "1",
+      "--no-report",
+    ]);
     expect(swept.stderr).toContain("Skipped 1 kept case");
     expect(swept.code).toBe(0);
   });
 
-  it("writes the version that reproduced a failure, and changes nothing else in its file", () => {
+  it("writes the version that reproduced a failure, and changes nothing else in its file", async () => {
     const { before, after } = edit(
       (text) => `# Looked at on a Friday.\n${text.replace(/version: .*/, "version: 0.0.0")}`,
     );
-    faultline(folder.path, ["corpus"]);
+    await faultlineWarm(folder.path, ["corpus"]);
     expect(kept()).toBe(after);
-    expect(faultline(folder.path, ["corpus", "--update"]).code).toBe(0);
+    expect((await faultlineWarm(folder.path, ["corpus", "--update"])).code).toBe(0);
     expect(kept()).toBe(`# Looked at on a Friday.\n${before}`);
   });
 
@@ -81,27 +89,27 @@ describe("faultline corpus", () => {
     expect(stdout).toMatch(/^ {2}never role=leader failed: n\d .*leader/m);
   });
 
-  it("does not let a failure that was fixed come back", () => {
+  it("does not let a failure that was fixed come back", async () => {
     edit((text) => text.replace(/( +)version: .*/, "$&\n$1fixedBy: elections begin in time"));
-    const { code, stdout } = faultline(folder.path, ["corpus"]);
+    const { code, stdout } = await faultlineWarm(folder.path, ["corpus"]);
     expect(stdout).toMatch(
       /^✗ fixed scenarios\/corpus\/\S+\.yaml {2}seed 3\n {2}expected it passes\n {2}observed it fails as /,
     );
     expect(stdout).toContain("It was fixed by: elections begin in time.");
     expect(stdout).toContain("0 open, 1 fixed; 1 not as expected\n");
     expect(code).toBe(1);
-    expect(faultline(folder.path, ["run", "scenarios", "--no-report"]).code).toBe(1);
+    expect((await faultlineWarm(folder.path, ["run", "scenarios", "--no-report"])).code).toBe(1);
   });
 
-  it("takes a fixed failure that passes, and asks what fixed one that passes and is open", () => {
+  it("takes a fixed failure that passes, and asks what fixed one that passes and is open", async () => {
     edit((text) => text.replace("by: 1ms", "by: 2s").replace(/duration: .*/, "duration: 3s"));
-    const fixed = faultline(folder.path, ["corpus"]);
+    const fixed = await faultlineWarm(folder.path, ["corpus"]);
     expect([fixed.code, fixed.stdout]).toEqual([
       0,
       expect.stringMatching(/^✓ fixed .*seed 3, it passes, and 3 of 3 new seeds pass\n/),
     ]);
     edit((text) => text.replace(/\n +fixedBy: .*/, ""));
-    const open = faultline(folder.path, ["corpus"]);
+    const open = await faultlineWarm(folder.path, ["corpus"]);
     expect([open.code, open.stdout]).toEqual([1, expect.stringContaining("--fixed-by")]);
   });
 });

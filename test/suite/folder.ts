@@ -16,7 +16,12 @@ export function createFolder(files: Record<string, string>) {
     writeFileSync(join(path, name), text);
   };
   for (const [name, text] of Object.entries(files)) write(name, text);
-  const env = { PATH: process.env["PATH"], NO_COLOR: "1", FAULTLINE_WORKERS: "1", GITHUB_STEP_SUMMARY: "summary.md" };
+  const env = {
+    PATH: process.env["PATH"] ?? "",
+    NO_COLOR: "1",
+    FAULTLINE_WORKERS: "1",
+    GITHUB_STEP_SUMMARY: "summary.md",
+  };
   const node = (...args: string[]) => {
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: path, env, encoding: "utf8" });
     return { code: status, stdout, text: stdout + stderr };
@@ -25,7 +30,13 @@ export function createFolder(files: Record<string, string>) {
     if (!read(name).includes(from)) throw new Error(`${name} has no "${from}".`);
     write(name, read(name).replaceAll(from, to));
   };
-  return { path, env, read, write, edit, node, run: (line: string) => node(CLI, ...line.split(" ")) };
+  /** Like `run`, but in the test's own process. `faultlineWarm` says which tests can use it. */
+  const runWarm = async (line: string) => {
+    const { faultlineWarm } = await import("../e2e/in-process.ts");
+    const { code, stdout, stderr } = await faultlineWarm(path, line.split(" "), env);
+    return { code, stdout, text: stdout + stderr };
+  };
+  return { path, env, read, write, edit, node, run: (line: string) => node(CLI, ...line.split(" ")), runWarm };
 }
 
 /** Serves from a fallback for a while after `tax` has gone. */

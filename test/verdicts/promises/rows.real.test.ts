@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { createFolder } from "../../suite/folder.ts";
 
-it("kills a service between the calls of its shutdown", () => {
+it("kills a service between the calls of its shutdown", async () => {
   const folder = createFolder({
     "registry.cjs": `let isDraining = false;
 require("node:http").createServer(({ url }, response) => {
@@ -17,12 +17,18 @@ process.on("SIGTERM", () => tell("draining").then(() => setTimeout(() => tell("g
 duration: 10s
 incidents: { timings: 1, only: [worker is killed while it shuts down] }`,
   });
-  expect(folder.run("run s.yaml --no-report")).toMatchObject({ code: 1, text: expect.stringContaining("shuts down") });
+  expect(await folder.runWarm("run s.yaml --no-report")).toMatchObject({
+    code: 1,
+    text: expect.stringContaining("shuts down"),
+  });
   folder.edit("s.yaml", "env: {}", "env: { FIXED: 1 }");
-  expect(folder.run("run s.yaml --no-report")).toMatchObject({ code: 0, text: expect.stringContaining("1 survived") });
+  expect(await folder.runWarm("run s.yaml --no-report")).toMatchObject({
+    code: 0,
+    text: expect.stringContaining("1 survived"),
+  });
 });
 
-it("has that row if a shutdown begins with the same call as the start", () => {
+it("has that row if a shutdown begins with the same call as the start", async () => {
   const folder = createFolder({
     "registry.cjs": `require("node:http").createServer((_, response) => response.end()).listen(80);`,
     "worker.cjs": `const tell = (word) => fetch("http://registry/" + word, { method: "POST" });
@@ -33,10 +39,10 @@ process.on("SIGTERM", () => tell("services").then(() => tell("gone")).then(() =>
 duration: 10s
 incidents: { only: [worker] }`,
   });
-  expect(folder.run("list s.yaml").text).toContain("worker is killed while it shuts down");
+  expect((await folder.runWarm("list s.yaml")).text).toContain("worker is killed while it shuts down");
 });
 
-it("lets the fault of a member outlast a session that is only a timestamp", () => {
+it("lets the fault of a member outlast a session that is only a timestamp", async () => {
   const folder = createFolder({
     "member.cjs": `const peers = process.env.PEERS.split(",");
 const seenAt = new Map(peers.map((peer) => [peer, performance.now()]));
@@ -51,12 +57,14 @@ setInterval(() => {
 duration: 10s
 incidents: { timings: 1, only: [a member of n is isolated] }`,
   });
-  const [, seconds] = /a member of n is isolated +1 timing, fault of ([\d.]+) s/.exec(folder.run("list s.yaml").text)!;
+  const [, seconds] = /a member of n is isolated +1 timing, fault of ([\d.]+) s/.exec(
+    (await folder.runWarm("list s.yaml")).text,
+  )!;
   // The session and one more turn of its check.
   expect(Number(seconds)).toBeGreaterThan(10);
 });
 
-it("takes all nodes of a dependency down, and restarts them in turn", () => {
+it("takes all nodes of a dependency down, and restarts them in turn", async () => {
   const folder = createFolder({
     "server.cjs": `require("node:http").createServer((_, response) => response.end()).listen(80);`,
     "user.cjs": `const timer = setInterval(() => Promise.any([1, 2].map((i) => fetch("http://db" + i, { method: "POST" }))).catch(() => clearInterval(timer)), 1000);
@@ -65,7 +73,7 @@ setInterval(() => {}, 60000);`,
 duration: 10s
 incidents: { timings: 1, only: [db is down, all of db is down, db has a rolling restart] }`,
   });
-  const { text } = folder.run("run s.yaml --no-report");
+  const { text } = await folder.runWarm("run s.yaml --no-report");
   expect(text).toMatch(/✗ all of db is down[^]*1 failed, 2 survived/);
 });
 
