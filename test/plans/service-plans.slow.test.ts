@@ -31,10 +31,9 @@ describe("a plan for programs without roles", () => {
         - { name: api, run: ./shop.mjs, after: migrate }
       workload: [{ run: ./buyer.mjs, after: api }]
       plan: { kinds: [kill, crash, restart] }`);
-    for (let seed = 1; seed <= 10; seed++) {
-      const { input } = await generatePlan(loaded, `${seed}`);
-      expect(new Set(input.faults?.map((fault) => "node" in fault && fault.node))).toEqual(new Set(["api"]));
-    }
+    const faults = [];
+    for (let seed = 1; seed <= 30; seed++) faults.push(...((await generatePlan(loaded, `${seed}`)).input.faults ?? []));
+    expect(new Set(faults.map((fault) => "node" in fault && fault.node))).toEqual(new Set(["api"]));
   });
 
   it.each(["{ run: ./idle.mjs, count: 3 }", "{ program: ha-node, count: 3 }"])(

@@ -72,9 +72,10 @@ it("shrinks a failed storm to the two faults that its bug needs, and finds that 
 });
 
 it("says that main passes a storm that only the branch fails", () => {
-  const { run, edit } = createShop("Boolean(0)");
-  edit("app.mjs", "Boolean(0)", BUG);
+  const { run, edit } = createShop("Boolean(0)", 5);
+  // One failed call is enough, so few storms are. All of them run on main too.
+  edit("app.mjs", 'appendFileSync("spool"', 'console.log("stuck true"');
   const { code, stdout } = run("run shop.yaml --base main --no-report");
   expect(code, stdout).toBe(1);
-  expect(stdout).toMatch(/This storm passes on main, and none of the \d+ storms has this failure there\./);
+  expect(stdout).toContain("This storm passes on main, and none of the 5 storms has this failure there.");
 });
