@@ -1,6 +1,6 @@
 // `node test/mutants/why.mjs [B13 …]`: the why-slice of a mutant's first failure holds the faults, the decisive message or timer, and
 // the messages that were missing, as why-expectations.json says by hand, in at most 40 records. An expectation with a scenario of its
-// own is about a failure that the explorer found and shrank.
+// own is about a failure that the explorer found and shrank, at the seed of that file while it still fails.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isMain, spread } from "../pool.mjs";
@@ -38,7 +38,11 @@ export async function problemsOf(expected) {
     const verdict = result.verdicts.find(({ invariant, violation }) => invariant === expected.rule && violation);
     return verdict && { violation: verdict.violation, trace };
   };
-  const first = await findFirst(SEEDS_MAX[difficulty], (seed) => findViolation(seed, { keepTrace: false }));
+  const kept = loaded.input.found?.seed;
+  const isKeptFailing = kept !== undefined && (await findViolation(kept, { keepTrace: false })) !== undefined;
+  const first = isKeptFailing
+    ? { seed: kept }
+    : await findFirst(SEEDS_MAX[difficulty], (seed) => findViolation(seed, { keepTrace: false }));
   if (first === undefined) return [`${expected.rule} is not violated in ${SEEDS_MAX[difficulty]} seeds`];
   const { violation, trace } = await findViolation(first.seed, { keepTrace: true });
   const { records, faults } = whySlice(trace, violation);
