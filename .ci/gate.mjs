@@ -125,14 +125,17 @@ async function runEntries(runner, chosen) {
   const lint = chosen.filter(({ name }) => name.startsWith("lint"));
   const unit = chosen.filter(({ name }) => name === "unit");
   const others = chosen.filter((entry) => !lint.includes(entry) && !unit.includes(entry));
-  // The quick checks come first, and a failure among them ends the run.
-  for (const stage of [lint, unit, others].filter((entries) => entries.length > 0)) {
-    if (stage === others && unit.length === 0 && !runner.hasFailed)
-      await runner.prepare("npm run --silent postprepare");
-    if (runner.hasFailed) return "stopped";
-    runner.install(await listNeeds(stage));
-    for (const batch of groupBatches(stage)) await runner.run(batch);
-  }
+  const runStage = async (entries) => {
+    runner.install(await listNeeds(entries));
+    for (const batch of groupBatches(entries)) await runner.run(batch);
+  };
+  if (!runner.hasFailed) await runStage(lint);
+  // `npm test` builds for the others.
+  if (!runner.hasFailed && unit.length === 0 && others.length > 0) await runner.prepare("npm run --silent postprepare");
+  if (runner.hasFailed) return "stopped";
+  // Its result comes before the installation of any server.
+  await runStage(unit);
+  await runStage(others);
   return "finished";
 }
 
