@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { checkHistory } from "../../../src/history/check-history.ts";
 import { readHistory } from "../../../src/history/files/read-history.ts";
 import { ednHistories } from "../../../src/report/exports/edn-history.ts";
-import { CRASH, runStore } from "../../packs/workloads/run.ts";
+import { runStack } from "../../packs/http/stack.ts";
+import { CRASH, runStore, STORE } from "../../packs/workloads/run.ts";
 
 describe("the history of a run as EDN", () => {
   it.each([
@@ -24,5 +25,18 @@ describe("the history of a run as EDN", () => {
       model: kind,
       verdict,
     });
+  });
+
+  it("has a file for each model", async () => {
+    const yaml = `nodes: [{ name: db, count: 2, run: ./server.js, env: { ID: "{id}", BUG: none } }]
+workload:
+  - { kind: set, client: ./client.js, env: { KIND: set }, until: 1s, settle: 1s }
+  - { kind: counter, client: ./client.js, env: { KIND: counter }, until: 1s, settle: 1s }`;
+    const { result, trace } = await runStack(yaml, STORE);
+    const models = [...ednHistories(result, trace)].map(([name, pieces]) => [
+      name,
+      checkHistory(readHistory([...pieces].join("")).operations).model,
+    ]);
+    expect(Object.fromEntries(models)).toEqual({ "run.set.edn": "set", "run.counter.edn": "counter" });
   });
 });
