@@ -16,7 +16,9 @@ export function createProject(files: Record<string, string>, seconds: Record<str
   const times = [...STEPS.map((step) => [step, 0] as const), ...Object.entries(seconds)];
   const { path, read, write } = createFolder({
     ".gitignore": "node_modules\nreports\n",
-    "package.json": '{ "scripts": { "postprepare": "true" } }',
+    "package.json": JSON.stringify({
+      scripts: { postprepare: "true", test: "node .ci/node_modules/vitest/vitest.mjs run quick.test" },
+    }),
     "vitest.config.mjs": `export default {
       test: { projects: [{ test: { name: "real", globals: true, setupFiles: [".ci/measure-cpu.mjs"] } }] },
     };`,

@@ -30,6 +30,12 @@ describe("a run", () => {
     expect(plan("failed")).toEqual([A]);
   });
 
+  it("counts the tests of npm test, and goes on after their failure", () => {
+    const { gate, plan } = createProject({ "test/quick.test.ts": `${PASSES} ${FAILS}`, [B]: FAILS });
+    expect(gate("unit", B)).toMatchObject({ code: 1, text: expect.stringMatching(/\n1 passed, 2 failed\n$/) });
+    expect(plan("failed")).toEqual(["unit", B]);
+  });
+
   it("fails a test that needs a retry in a second run", () => {
     const { gate } = createProject({ [A]: 'let tries = 0; it("works", { retry: 1 }, () => expect(++tries).toBe(2));' });
     expect(gate(A)).toMatchObject({ code: 0, text: expect.stringContaining("flaky: passed only at a retry") });
