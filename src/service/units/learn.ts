@@ -255,7 +255,8 @@ class Learner {
       const server = findGroup(run, call.to);
       return trail.some((other) => findGroup(run, other.call.from) === server) ? undefined : "outside";
     }
-    const { mode } = findChange(request) ?? {};
+    const { mode, isAppend = false } = findChange(request) ?? {};
+    if (isAppend && this.#readPlaces.has(this.#namePlace(write))) return undefined;
     const takers = this.#takers.get(this.#namePlace(write)) ?? [];
     const isTaken = takers.some(({ site }) => site === undefined || site !== request.site);
     const lasts = (request.lifetimesMs?.length ?? 0) === 0 && !isTaken;

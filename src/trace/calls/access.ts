@@ -24,6 +24,8 @@ export interface Access {
   readonly sets?: RowValues;
   /** The columns that it reads or tests. Absent if it reads all. */
   readonly columns?: readonly string[] | undefined;
+  /** @internal True for an insert into a stream, which is a queue if anybody reads it. */
+  readonly isAppend?: boolean;
   /** True for a read that locks its rows. */
   readonly isLocking?: boolean;
   /** The name of the table within the call. */

@@ -6,7 +6,9 @@ const { setTimeout: sleep } = require("node:timers/promises");
 const Redis = require("ioredis");
 const { Pool } = require("pg");
 
-const isGuarded = process.argv[2] === "guarded";
+const [, , mode] = process.argv;
+const isGuarded = mode !== "unguarded";
+let orders = 0;
 const db = new Pool({ host: "db", user: "postgres" }).on("error", () => {});
 const redis = new Redis({ host: "bus", autoResendUnfulfilledCommands: false, commandTimeout: 500 }).on(
   "error",
@@ -24,7 +26,9 @@ let last = "0";
 async function consume() {
   const [[, entries] = ["", []]] = (await redis.xread("STREAMS", "orders", last)) ?? [];
   for (const [position, [, order]] of entries) {
-    await db.query(`INSERT INTO shipments (id) VALUES ($1)${isGuarded ? " ON CONFLICT DO NOTHING" : ""}`, [order]);
+    await db.query(`INSERT INTO shipments (id) VALUES ($1)${isGuarded ? " ON CONFLICT DO NOTHING" : ""}`, [
+      mode === "numbered" ? order.split("-")[1] : order,
+    ]);
     last = position;
   }
 }
@@ -39,7 +43,7 @@ db.query(
   repeat(relay);
   repeat(consume);
   createServer(async (_, response) => {
-    const id = randomUUID();
+    const id = mode === "numbered" ? `book-${++orders}` : randomUUID();
     await db.query("INSERT INTO outbox (id, sent) VALUES ($1, false)", [id]);
     response.writeHead(202).end(JSON.stringify({ id }));
   }).listen(80);

@@ -32,6 +32,10 @@ it("passes an outbox whose stream has a message twice, if its consumer inserts i
   expect(await runOutbox("guarded")).toEqual({ exitCode: 0, failures: [], hasFault: true });
 });
 
+it("passes that outbox too if the consumer's insert has no distinctive id", async () => {
+  expect(await runOutbox("numbered")).toEqual({ exitCode: 0, failures: [], hasFault: true });
+});
+
 it("fails that outbox at the consumer's insert, if that has no guard", async () => {
   expect((await runOutbox("unguarded")).failures).toEqual([
     expect.stringMatching(/^db INSERT INTO shipments took effect more than once for 1 of/),

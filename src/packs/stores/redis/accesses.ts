@@ -51,6 +51,7 @@ function describeUse({ name, args, isRead }: RedisCommand, index: number): Use {
     return { mode: "update", sets: { value: name.endsWith("EX") ? third : second } };
   const rows = WITH_MEMBER.test(name) && { where: { member: [second] } };
   if (isRead || name === "GETEX") return { mode: "read", ...rows };
+  if (name === "XADD") return { mode: "insert", isAppend: true };
   if (isNew || INSERT.test(name)) return { mode: "insert", ...rows };
   return { mode: DELETE.test(name) ? "delete" : "unknown", ...rows };
 }

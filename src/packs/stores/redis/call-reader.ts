@@ -22,7 +22,7 @@ const CONDITIONAL =
   /^(SET|[HM]?SETNX|RENAMENX|S(ADD|REM|MOVE|POP)|[HZX]?DEL|UNLINK|[LZ]REM|XACK|GETDEL|P?EXPIRE(AT)?|B?[LR]POP|B?RPOPLPUSH|B?LMOVE|[LR]PUSHX|EXEC)$/;
 /** Further commands that changed nothing if they answer nil, 0, -1 or an empty list. Their callers seldom treat that as a refusal. */
 const COUNTING =
-  /^(PFADD|COPY|MOVE|PERSIST|LINSERT|B?ZPOP(MIN|MAX)|B?[LZ]MPOP|ZREMRANGEBY\w+|XTRIM|XADD|XCLAIM|XREADGROUP|[LRS]POP|B[LR]POP)$/;
+  /^(PFADD|COPY|MOVE|PERSIST|LINSERT|B?ZPOP(MIN|MAX)|B?[LZ]MPOP|ZREMRANGEBY\w+|XTRIM|XADD|XCLAIM|XREADGROUP|[LRS]POP|B[LR]POP|S?PUBLISH)$/;
 const ADDING = /^([LR]PUSH|XADD|[HZ]?INCR\w*|DECR\w*)$/;
 const RETURNS_PUSH = /\breturn\s+redis\.call\(\s*["'][LR]PUSH["']\s*,\s*KEYS\[(\d+)\]/i;
 const HANDSHAKE =
