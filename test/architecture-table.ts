@@ -62,8 +62,10 @@ const SERVICE_EXTENSION = "service/analyse-service.ts";
 /** The scenarios of further runs, and a world that goes on beyond its end. */
 const FURTHER_RUNS = "service/runs";
 const ORIGINS = "service/tasks";
+/** What kind of system a scenario has. It folds runs that others make. */
+const MODEL = "model";
 /** Everything that the folders above the lab and the service build on. */
-const ENGINE = [...LAB, SERVICE, SERVICE_EXTENSION, FURTHER_RUNS];
+const ENGINE = [...LAB, MODEL, SERVICE, SERVICE_EXTENSION, FURTHER_RUNS];
 /** What the folders above the packs build on. */
 const WITH_PACKS = [...ENGINE, "catalog"];
 const SURVEY = "survey";
@@ -236,8 +238,14 @@ export const FOLDERS: readonly Folder[] = [
   // One folder for each question above a run. Each may import those before it.
   { path: "races", mayImport: LAB },
   {
+    path: MODEL,
+    mayImport: [...TRACE, TOPOLOGY, HISTORY, "lab/checkers", "lab/scenario", "lab/pack", "lab/run"],
+    packages: [],
+  },
+  {
     path: SERVICE,
     mayImport: [
+      MODEL,
       TOPOLOGY,
       ...TRACE,
       RESULTS,

@@ -1,29 +1,13 @@
 // Gives the auditor to a scenario that has not asked for it. A written fault, a storm and a test then get the same judge as a row.
-import { mayShow } from "../history/promises/gaps.ts";
 import { chooseAuditedLoads } from "../lab/run/audited-load.ts";
+import { needsOwnRun } from "../lab/scenario/auditor.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../lab/scenario/model.ts";
 import type { WorkloadSpec } from "../lab/scenario/nodes.ts";
 import { listTestedFaults } from "../lab/scenario/start-order.ts";
 import { workloadUntil } from "../lab/scenario/timeline.ts";
-import { isProjectProgram } from "../survey/fault-permissions.ts";
+import { hasDataToJudge } from "../model/audit.ts";
 import { formatDuration } from "../text/units.ts";
 import { recheck } from "./generate-plan.ts";
-
-/**
- * True if plain steps write and read data that the project's own programs may keep: no other server could, or their members know each
- * other. Replicas in front of a database are judged by their calls to it instead.
- */
-export function keepsOwnData(scenario: Scenario): boolean {
-  const choice = chooseAuditedLoads(scenario);
-  if (choice.type !== "audited") return false;
-  const steps = choice.loads.flatMap((load) => load.steps);
-  const isReadBack = steps.some(
-    (write) => write.isWrite && !write.isLogin && steps.some((read) => mayShow(read, write)),
-  );
-  const own = scenario.nodes.filter((group) => isProjectProgram(scenario, group));
-  const knowsPeers = own.some(({ env, args, command }) => JSON.stringify([env, args, command]).includes("{peers"));
-  return isReadBack && (own.length === scenario.nodes.length || knowsPeers);
-}
 
 /**
  * Call it once, for a scenario as its author wrote it. A finding is judged as it was found.
@@ -33,19 +17,36 @@ export function keepsOwnData(scenario: Scenario): boolean {
 export function assumePromises(loaded: LoadedScenario, { getsFaults = false } = {}): LoadedScenario {
   const { input, scenario } = loaded;
   const hasFaults = getsFaults || input.plan !== undefined || listTestedFaults(input).length > 0;
-  // An expectation may be about the last moment of the run, which the final reads would move.
-  const needsItsEnd = !scenario.isOpenEnded && scenario.expect.some(({ metric }) => metric === undefined);
-  if ((input.promises ?? input.found) !== undefined || !hasFaults || needsItsEnd || !keepsOwnData(scenario))
-    return loaded;
+  if ((input.promises ?? input.found) !== undefined || !hasFaults || !hasDataToJudge(scenario)) return loaded;
   return recheck(loaded, withAuditor(scenario, input));
 }
 
-/** The run must wait for the final reads, so it loses its `duration`. Its load keeps its length. */
+/** Adds the key `promises`. A run that has the auditor itself must wait for the final reads. */
 export function withAuditor(scenario: Scenario, written: ScenarioInput): ScenarioInput {
-  const { duration, promises = {}, workload = [], ...input } = written;
+  const input = { ...written, promises: written.promises ?? {} };
+  return needsOwnRun(scenario) ? input : withoutDuration(scenario, input);
+}
+
+/** The run that judges only the promises of a scenario. Its other checks have had a run without the auditor. */
+export function createAuditInput({ scenario, input }: LoadedScenario): ScenarioInput {
+  const { finally: _, expect: __, sometimes: ___, workload = [], ...rest } = withoutDuration(scenario, input);
+  const choice = chooseAuditedLoads(scenario);
+  const isAuditor = (index: number): boolean => choice.type === "audited" && index === choice.index;
+  return {
+    ...rest,
+    // Where the auditor's requests have moved a call, a fault that waits for it may never begin.
+    ...(rest.faults && { faults: rest.faults.map((fault) => ({ ...fault, optional: true })) }),
+    workload: workload.map((entry, i) => (isAuditor(i) ? { ...entry, audit: { ...entry.audit, alone: true } } : entry)),
+  };
+}
+
+/** Its load keeps its length. */
+function withoutDuration(scenario: Scenario, written: ScenarioInput): ScenarioInput {
+  const { duration, workload = [], ...input } = written;
+  if (duration === undefined) return written;
   const withEnd = workload.map((entry, i) => {
     const spec = scenario.workload[i] as WorkloadSpec;
     return spec.run === undefined ? { until: formatDuration(workloadUntil(scenario, spec)), ...entry } : entry;
   });
-  return { ...input, promises, workload: duration === undefined ? workload : withEnd };
+  return { ...input, workload: withEnd };
 }

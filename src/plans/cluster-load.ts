@@ -1,4 +1,6 @@
 // Changes to a scenario that come with the nemesis: a longer load, and other numbers of clients, operations and keys.
+import { hasDataToJudge } from "../model/audit.ts";
+import type { ClusterSurvey } from "../model/clusters.ts";
 import type { RngStream } from "../sim/kernel/rng.ts";
 import type { Micros } from "../trace/record.ts";
 import { formatDuration } from "../text/units.ts";
@@ -16,7 +18,7 @@ import {
 import { withAuditor } from "./assumed-promises.ts";
 import { recheck, withoutPlan } from "./generate-plan.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
-import type { Survey, ClusterSurvey } from "../survey/survey.ts";
+import type { Survey } from "../survey/survey.ts";
 import { pick } from "./pick.ts";
 import { withSettledDisks, withWindow } from "./variations.ts";
 import { canEndLoad } from "../survey/load-end.ts";
@@ -132,8 +134,8 @@ export function withPromises(
   world: ScenarioInput,
 ): ScenarioInput {
   const hasOwnTimes = !scenario.isOpenEnded && scenario.faults.length + scenario.expect.length > 0;
-  const isCluster = cluster.standing === "subject" && cluster.peers.length > 1;
-  if (!isCluster || hasOwnTimes || chooseAuditedLoads(scenario).type !== "audited") return world;
+  const isWanted = hasDataToJudge(scenario, cluster.standing === "subject" ? cluster.peers : []);
+  if (!isWanted || hasOwnTimes || chooseAuditedLoads(scenario).type !== "audited") return world;
   return withAuditor(scenario, world);
 }
 

@@ -1,5 +1,5 @@
 // The promises of a cluster about its data, with their rules and their words.
-import type { PromiseName } from "../history/promises/audit.ts";
+import type { PromiseName } from "../history/promises/names.ts";
 
 interface PromiseWords {
   readonly rule: string;

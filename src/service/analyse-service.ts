@@ -16,6 +16,7 @@ import type { OtherRuns } from "../lab/checkers/other-runs.ts";
 import { mayHaveFaults } from "../lab/checkers/stack/views.ts";
 import type { AnalysisContext, AnalysisExtension, Conclusion, RunAnalysis } from "../lab/run/analysis.ts";
 import type { AssembledRun } from "../lab/run/assemble.ts";
+import { hasAuditor, isAuditAlone } from "../lab/scenario/auditor.ts";
 import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
 import { findDamageMetric } from "../results/damage.ts";
 import { maskLabels, type Metrics } from "../results/metrics.ts";
@@ -28,6 +29,7 @@ import { promiseJudge } from "./promises/promise-rules.ts";
 import type { EndedRun } from "./runs/ended-run.ts";
 import type { EndedWorld } from "./runs/long-run.ts";
 import { OpenWorld } from "./runs/open-world.ts";
+import { servingView } from "./serving/serving.ts";
 import { workMeter, type WorkMeter } from "./units/work-meter.ts";
 import { isService } from "../lab/scenario/services.ts";
 
@@ -61,7 +63,7 @@ export function analyseService(options: ServiceOptions = {}): AnalysisExtension 
       },
       listViews: (run) => [
         ...(mayHaveFaults(run) ? [outageMeter, workMeter] : []),
-        ...(scenario.promises === undefined ? [] : [promiseJudge]),
+        ...(hasAuditor(scenario) ? [promiseJudge] : []),
       ],
       begin: (run, context) => new ServiceAnalysis(run, scenario, { ...options, ...context }),
     };
@@ -85,7 +87,9 @@ class ServiceAnalysis implements RunAnalysis {
     this.#hasServices = scenario.nodes.some(isService);
     // Programs that are no files may share variables with a test, which a further run would change.
     const hasFiles = this.#hasServices || scenario.nodes.some(({ command }) => command !== undefined);
-    this.#createOtherRuns = hasFiles ? options.createOtherRuns : undefined;
+    const hasModules = scenario.workload.some(({ client }) => client !== undefined);
+    const isOfServers = hasModules && !scenario.nodes.some(({ program }) => scenario.catalog.code.program.has(program));
+    this.#createOtherRuns = hasFiles || isOfServers ? options.createOtherRuns : undefined;
     this.#meters = mayHaveFaults(facts)
       ? { outage: checkers.read(outageMeter), work: checkers.read(workMeter) }
       : undefined;
@@ -169,11 +173,13 @@ class ServiceAnalysis implements RunAnalysis {
       readTasks: () => run.code?.readTasks(),
       assume: (check) => this.#world.assume(check),
     });
-    if (scenario.promises !== undefined && !isLive) await run.checkers.read(promiseJudge).consult(others);
-    if (!this.#hasServices) {
-      if (soughtRule === undefined && !isLive) await this.#meters?.outage.consultAboutCluster(others);
-      return;
+    if (hasAuditor(scenario) && !isLive) await run.checkers.read(promiseJudge).consult(others);
+    if (isAuditAlone(scenario)) return;
+    if (soughtRule === undefined && !isLive && this.#meters?.outage.hasFaults === true) {
+      const needsMetrics = scenario.expect.some(({ metric }) => metric === "failover");
+      await run.checkers.read(servingView).consult(others, { needsMetrics });
     }
+    if (!this.#hasServices) return;
     await run.checkers.consult(others, endTime, soughtRule);
     if (soughtRule !== undefined) return;
     await this.#meters?.outage.consult(others);

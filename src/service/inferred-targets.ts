@@ -6,7 +6,7 @@ import { findHolder } from "./holders.ts";
 import { leasesView } from "./leases.ts";
 import { soloWorkersView } from "./regular/solo-worker.ts";
 import type { RunHooks } from "../lab/run/extension.ts";
-import { servingLog } from "./serving/serving-log.ts";
+import { answerLog } from "../model/answers.ts";
 
 const LEADER_ROLES = ["leader", "primary", "followers", "any-follower"];
 
@@ -21,13 +21,13 @@ export function inferTargets(scenario: Scenario): RunHooks {
     nodes.some(({ run }) => run !== undefined) &&
     !nodes.some(({ observe = {} }) => Object.keys(observe).some((state) => /^role\b/.test(state)));
   return {
-    views: [...(needsHolder ? [leasesView] : []), ...(needsLeader ? [soloWorkersView, servingLog] : [])],
+    views: [...(needsHolder ? [leasesView] : []), ...(needsLeader ? [soloWorkersView, answerLog] : [])],
     connect({ cluster, readView }) {
       cluster.findHolder = (key) => findHolder(readView(leasesView), key, cluster.kernel.now);
       if (!needsLeader) return;
       cluster.findSoloWorker = (candidates) =>
         readView(soloWorkersView).findLeader(candidates) ??
-        readView(servingLog)
+        readView(answerLog)
           .loads.map((load) => load.findSoleServer())
           .find((node) => node !== undefined && candidates.includes(node));
     },

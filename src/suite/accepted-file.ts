@@ -85,7 +85,7 @@ export function formatAccepted(accepted: Accepted): string {
   visit(document, {
     Pair(_, { key, value }) {
       if (isSeq(value)) value.flow = !["fails", "unmeasured"].includes(String(key));
-      else if (isMap(value) && String(key) === "nodes") value.flow = true;
+      else if (isMap(value) && ["nodes", "writers"].includes(String(key))) value.flow = true;
     },
   });
   const work = document.get("work");

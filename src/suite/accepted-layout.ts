@@ -17,7 +17,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { durationSchema } from "../sim/faults/units.ts";
-import { PROMISES } from "../history/promises/audit.ts";
+import { PROMISES } from "../history/promises/names.ts";
 import { listMetricUnits } from "../results/metrics.ts";
 import { byCodeUnit } from "../data/plain.ts";
 import { formatDuration, parseDuration } from "../text/units.ts";
@@ -27,7 +27,7 @@ import type { Accepted, Cost, Range, Settings, WorkCost } from "./suite.ts";
 const ENDLESS = "never ends";
 const RANGE_TEXT = "three rising counts or durations, such as [1s, 1.5s, 4s]";
 const LENGTH_TEXT = "a duration, or two rising ones, such as [30s, 45s]";
-const SETTINGS = ["faultline", "revision", "timings", "checks", "margin", "nodes", "promises"] as const;
+const SETTINGS = ["faultline", "revision", "timings", "checks", "margin", "nodes", "promises", "writers"] as const;
 /** A row has this in place of a setting that the head has and the row lacks. */
 const DEFAULT = "default";
 
@@ -47,6 +47,7 @@ const settings = {
   margin: z.string().optional(),
   nodes: z.record(z.string(), z.int().min(0)).or(z.literal(DEFAULT)).optional(),
   promises: z.array(z.enum(PROMISES)).or(z.literal(DEFAULT)).optional(),
+  writers: z.record(z.string(), z.literal("one")).or(z.literal(DEFAULT)).optional(),
 };
 
 export const version1Schema = z.strictObject({

@@ -1,6 +1,6 @@
 // A control run that breaks a promise is a row of its table, whichever incidents are chosen. So it has a seed, a page and an accepted
 // result like any failure. The other controls show nothing, and get no row.
-import type { PromiseName } from "../history/promises/audit.ts";
+import type { PromiseName } from "../history/promises/names.ts";
 import type { ControlName, Lesson } from "../history/promises/learn.ts";
 import type { Accepted, PlannedRow } from "./suite.ts";
 

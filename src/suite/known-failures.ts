@@ -1,6 +1,6 @@
 // The failures that accepted results excuse. Damage that is accepted as a cost is one of them, even if its row lists no such failure:
 // version 0.12 stored only the cost, and a row stores the costs of more timings than its failures.
-import { PROMISES, type PromiseName } from "../history/promises/audit.ts";
+import { PROMISES, type PromiseName } from "../history/promises/names.ts";
 import { DAMAGE_RULES } from "../results/damage.ts";
 import { formatFailureId } from "../examine/failure/failure-ids.ts";
 import type { Accepted, Cost } from "./suite.ts";
@@ -23,4 +23,9 @@ export function listAllKnownFailures(accepted: Accepted | undefined): string[] {
 /** The promises that any row has stored. */
 export function listAcceptedPromises(accepted: Accepted | undefined): PromiseName[] {
   return PROMISES.filter((name) => [...(accepted?.values() ?? [])].some(({ promises }) => promises?.includes(name)));
+}
+
+/** The groups for which any row has stored one writer. */
+export function listAcceptedLeaders(accepted: Accepted): string[] {
+  return [...new Set([...accepted.values()].flatMap(({ writers = {} }) => Object.keys(writers)))];
 }

@@ -5,14 +5,16 @@ import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { describeCommandServices } from "../lab/scenario/services.ts";
 import { listTestedFaults } from "../lab/scenario/start-order.ts";
 import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW, STORM_ROW } from "../lab/scenario/suite-schema.ts";
-import { measureFailover } from "../runner/faults/failover.ts";
+import { describeFacts } from "../model/describe.ts";
+import { findLoad } from "../model/failover.ts";
+import { measureModel } from "../runner/faults/failover.ts";
 import { surveyScenario, type Surveyed } from "../examine/discovery.ts";
 import { hasPassed } from "../examine/without.ts";
 import { describeData } from "./incidents/audited-table.ts";
 import { learnPromises } from "./incidents/incident-run.ts";
 import { listSystemParts, type SystemParts } from "./hits.ts";
-import { listAcceptedPromises } from "./known-failures.ts";
-import { hasSeenFailover, SURVEY_SEED, type Survey } from "../survey/survey.ts";
+import { listAcceptedPromises, listAcceptedLeaders } from "./known-failures.ts";
+import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
 import { forgetRequests } from "../examine/runs/following.ts";
 import type { RunResult } from "../results/result.ts";
 import { readAccepted } from "./accepted-file.ts";
@@ -101,8 +103,10 @@ async function planIncidents(
 ): Promise<SuitePlan> {
   const { scenario } = loaded;
   const surveyed = await surveyScenario(loaded);
-  const measured = await measureFailover(loaded, surveyed.survey);
-  const survey = await withScale(loaded, await withIncidentSurvey(loaded, measured), { skipsStorms });
+  const stored: Accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map();
+  const led = listAcceptedLeaders(stored);
+  const measured = await measureModel(loaded, surveyed.survey, led);
+  const survey = await withScale(loaded, await withIncidentSurvey(loaded, measured, led), { skipsStorms });
   const base = findIncidentBase(loaded, survey);
   // Under the key `explore`, the first survey has kept the written faults.
   const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
@@ -111,7 +115,6 @@ async function planIncidents(
   const incidents = chooseIncidents(base);
   const { only } = readIncidentChoice(scenario);
   const hasOnlyStorms = only?.includes(STORM_ROW) === true;
-  const stored: Accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map();
   const labels = scenario.nodeList.groups.map(({ label }) => label);
   const renames = findRenames(stored, incidents, labels);
   const accepted = applyRenames(stored, renames);
@@ -120,16 +123,22 @@ async function planIncidents(
   const taught = hasRuns ? await learnPromises(base, { seed: SURVEY_SEED }) : undefined;
   const data = hasRuns ? describeData({ ...base, acceptedPromises }, taught) : undefined;
   const controls = taught?.value && planControlRows(taught.value, { held: data?.held ?? [], accepted });
+  const writers = listLeaderGroups(base);
   const settings = {
     load: describeLoad(base.template.scenario),
     ...describeSettings(loaded),
     promises: data?.promises,
+    ...(writers && { writers }),
   };
   return {
     rows: [
       ...(controls ?? []).map((row) => ({ ...row, ...settings })),
       ...chooseIncidents(base, accepted).map((incident) => {
-        const row = { ...planRow(incident, base, accepted), ...(data?.promises && { promises: data.promises }) };
+        const row = {
+          ...planRow(incident, base, accepted),
+          ...(writers && { writers }),
+          ...(data?.promises && { promises: data.promises }),
+        };
         const { length = 0, lengthMax = 0 } = incidents.find(({ name }) => name === incident.name) ?? {};
         if (incident.isStorm) {
           const longestTimer = `reaction takes ${shortSeconds(lengthMax)}`;
@@ -147,6 +156,9 @@ async function planIncidents(
       ...(incidents.every(({ isStorm }) => isStorm) && !hasOnlyStorms
         ? [NO_INCIDENTS]
         : describeCommandServices(base.template.scenario)),
+      ...(hasPassed(faultless) && incidents.length > 0
+        ? describeFacts(base.template.scenario, { ...base.survey, storage: data?.promises && base.survey.storage })
+        : []),
       ...(data?.notes ?? []),
       ...(only === undefined ? describeUnreadFiles(base) : []),
       ...listScenarioNotes(faultless, { judgesData: data?.promises !== undefined && !data.isUnjudged }),
@@ -158,6 +170,12 @@ async function planIncidents(
     survey,
     startUpShare: surveyed.startUpShare,
   };
+}
+
+/** The groups with one writer. Several writers are not stored, since that would hide a leader that the design gets later. */
+function listLeaderGroups({ template: { scenario }, survey }: IncidentBase): PlannedRow["writers"] {
+  const led = scenario.nodeList.groups.filter(({ ids }) => findLoad(survey.loads, ids)?.writers.value === "one");
+  return led.length === 0 ? undefined : Object.fromEntries(led.map(({ label }) => [label, "one" as const]));
 }
 
 /** No client asks a consumer, so if its only effect is a file, no rule sees work that it loses or repeats. */
@@ -183,7 +201,7 @@ async function withScale(
   { skipsStorms }: Pick<PlanJob, "skipsStorms">,
 ): Promise<Survey> {
   const base = findIncidentBase(loaded, survey);
-  const lacksFailover = !hasSeenFailover(base.survey);
+  const lacksFailover = base.survey.cluster?.failover === undefined;
   if (skipsStorms === true && !lacksFailover) return survey;
   const needsScale = chooseIncidents(base).some(
     ({ isStorm, takesTurns, leader, obstacle }) =>

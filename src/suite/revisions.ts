@@ -13,7 +13,7 @@ export interface Revision {
   readonly rows: readonly string[];
   /** The built-in incidents that it adds. */
   readonly incidents: readonly string[];
-  /** True if it has begun to judge data by learned promises. */
+  /** True if it has begun to judge data by learned promises, in some or all scenarios. */
   readonly addsPromises?: true;
 }
 
@@ -72,6 +72,23 @@ export const REVISIONS: readonly Revision[] = [
       "* is cut from *",
     ],
   },
+  // The model sets the leader, the bound on a failover and the auditor of every row.
+  {
+    metrics: ["overlap", "failover"],
+    rows: ["*"],
+    incidents: [
+      "* loses power",
+      "all of *",
+      "*a member of *",
+      "two members of * fail in turn",
+      "the links within * are slow",
+      "*the leader of *",
+      "a voter of * restarts during a cut",
+      "the link of a follower of * flaps",
+      "* is cut from *",
+    ],
+    addsPromises: true,
+  },
 ];
 
 export const REVISION = REVISIONS.length;
@@ -104,9 +121,10 @@ export function isAddedSince({ name, faults }: PlannedRow, accepted: Accepted, r
   );
 }
 
-/** True if the release of the accepted results judged no data. */
+/** True if the accepted results have no promises, and their release judged the data of fewer scenarios. */
 export function precedesPromises(accepted: Accepted): boolean {
-  return listLaterRevisions(accepted, REVISIONS).some(({ addsPromises }) => addsPromises);
+  const hasPromises = [...accepted.values()].some(({ promises }) => promises !== undefined);
+  return !hasPromises && listLaterRevisions(accepted, REVISIONS).some(({ addsPromises }) => addsPromises);
 }
 
 function listLaterRevisions(accepted: Accepted, revisions: readonly Revision[]): readonly Revision[] {

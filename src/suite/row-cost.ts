@@ -25,7 +25,7 @@ export function measureCost(
   outcomes: readonly TimingOutcome[],
   further: readonly TimingOutcome[] = [],
 ): Cost {
-  const { length, lengthMax, load, faults, timings, checks, margin, nodes, promises } = row;
+  const { length, lengthMax, load, faults, timings, checks, margin, nodes, promises, writers } = row;
   const samples = Map.groupBy(
     [...outcomes, ...further].flatMap((outcome) => listSamples(outcome)),
     ({ work }) => work,
@@ -65,6 +65,7 @@ export function measureCost(
     margin,
     nodes,
     ...(promises && { promises }),
+    ...(writers && { writers }),
   };
 }
 

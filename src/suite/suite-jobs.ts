@@ -178,7 +178,9 @@ async function runControl(loaded: LoadedScenario, job: TimingJob, { signal }: Jo
   const verdict = judgeResult(result, []);
   const failures =
     verdict.verdict === "failed" ? await identifyFailures(trial, { written, known: job.known, signal }) : [];
-  const outcome = { ...verdict, seed, failures, judged: [] };
+  const isRefused = job.row.control === "calm" && failures.some(({ known }) => known.length === 0);
+  const advice = ["A failure without faults cannot be accepted. Fix it, or deny its promise under the key promises."];
+  const outcome = { ...verdict, seed, failures, judged: [], ...(isRefused && { exitCode: result.exitCode, advice }) };
   return { outcome, written: written.input, identity: identifyRun(result) };
 }
 

@@ -1,6 +1,6 @@
 // One suite from its plan to its result, with the update of its accepted results.
 import { dirname } from "node:path";
-import { PROMISES } from "../history/promises/audit.ts";
+import { PROMISES } from "../history/promises/names.ts";
 import { PROMISE_WORDS } from "../results/promises.ts";
 import { isJudgedBySearch, listRequiredRules } from "../lab/run/listed-rules.ts";
 import { findAcceptedPath, listOrphans } from "../lab/scenario/accepted-path.ts";

@@ -15,7 +15,7 @@
 //
 // This file has the data of those steps. All of it is plain, and has no wall time.
 import type { ControlName } from "../history/promises/learn.ts";
-import type { PromiseName } from "../history/promises/audit.ts";
+import type { PromiseName } from "../history/promises/names.ts";
 import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
@@ -88,6 +88,8 @@ export interface Settings {
   readonly nodes?: Readonly<Record<string, number>> | undefined;
   /** What the cluster promises about its data; absent without an auditor. */
   readonly promises?: readonly PromiseName[] | undefined;
+  /** The groups of nodes that have one writer; absent without any. */
+  readonly writers?: Readonly<Record<string, "one">> | undefined;
 }
 
 /** What a row is measured under. Costs are comparable only if these are equal. */
@@ -120,7 +122,7 @@ export interface Cost extends Conditions, Settings {
 /** By the names of rows. */
 export type Accepted = ReadonlyMap<string, Cost>;
 
-export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin" | "nodes" | "promises"> {
+export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margin" | "nodes" | "promises" | "writers"> {
   readonly name: string;
   /** With the length and the role: `the leader of worker is paused for 13 s`. */
   readonly title: string;

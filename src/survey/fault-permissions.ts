@@ -2,6 +2,7 @@ import { findDefinition } from "../lab/pack/lookups.ts";
 import { listRefusals } from "../lab/scenario/check-refusals.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import type { NodeGroup } from "../lab/scenario/nodes.ts";
+import { isProjectProgram } from "../lab/scenario/services.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
 
 /** The generated faults that are fair to a machine. */
@@ -104,10 +105,6 @@ export function isServiceStack(scenario: Scenario, { hasLeader }: Survey): boole
 export function hasProjectNodes(scenario: Scenario): boolean {
   const hasModules = scenario.workload.some(({ client }) => client !== undefined);
   return hasModules || scenario.nodes.some((group) => isProjectProgram(scenario, group));
-}
-
-export function isProjectProgram(scenario: Scenario, { run, command, program }: NodeGroup): boolean {
-  return (run ?? command) !== undefined || scenario.catalog.code.program.has(program);
 }
 
 /** Nodes that may not forget, as the packs know them. */

@@ -2,8 +2,11 @@
 //
 // An example. An API calls a cache twice a second, with a timeout of 1 s. The survey has the *site* `api -> cache GET`, the duration
 // of 1 s, and the window in which the clients were active. `fault-permissions.ts` adds which faults are fair to each node.
+import type { LoadModel } from "../model/calm-load.ts";
+import type { ClusterSurvey } from "../model/clusters.ts";
+import type { SessionSurvey } from "../model/sessions.ts";
+import type { StorageByNode } from "../model/storage.ts";
 import type { StepType } from "../trace/calls/step.ts";
-import type { LeaderEvidence } from "../topology/leadership.ts";
 import type { Micros } from "../trace/record.ts";
 import { BASELINE_SEED } from "../service/runs/related-scenarios.ts";
 
@@ -73,51 +76,6 @@ export interface NodeSurvey {
   readonly gaps: Readonly<Partial<Record<Activity, Micros>>>;
 }
 
-/**
- * `subject`: the cluster is what the scenario tests. `part`: it stands beside a service, as a replica set does. `built-in`: it runs
- * Faultline's own programs, which have random plans too.
- */
-export type Standing = "subject" | "part" | "built-in";
-
-/** Facts about a cluster. Plain data. */
-export interface ClusterSurvey {
-  readonly standing: Standing;
-  /** The members among which one may lead. */
-  readonly peers: readonly string[];
-  /** Other members, through which clients reach the peers. */
-  readonly gateways: readonly string[];
-  /** Members that changed a file. The others can keep data only in each other's memory. */
-  readonly durable: readonly string[];
-  /** True if members send each other datagrams, which unlike bytes on a connection can arrive twice. */
-  readonly hasDatagrams: boolean;
-  /** `history` if clients record reads and writes, `requests` for other operations, and `none` for scripts or no clients. */
-  readonly operations: "history" | "requests" | "none";
-  /** True if operations succeeded at every peer, and not only at a leader. */
-  readonly doAllServe?: boolean;
-  /** True if the clients asked several peers and each of those acknowledged writes, or if they made none. */
-  readonly doAllWrite?: boolean;
-  /** True if the run went on after its load, and no peer was the hub of the messages then. A leader's heartbeats would make it one. */
-  readonly isEvenWhenIdle?: boolean;
-  /** From the first success of a client to the end of the load that the nemesis gets by default. */
-  readonly window: readonly [Micros, Micros];
-  /** Absent for a cluster without a leader. */
-  readonly evidence?: LeaderEvidence;
-  /** The time that the others took to replace a leader that was cut off; absent if they did not. */
-  readonly failover?: Micros;
-  /** Set if `failover` is only the first reaction to a cut, after which no other node took a write. */
-  readonly isFailoverGuessed?: true;
-  /** True if the others then acknowledged writes. */
-  readonly survivesCut?: boolean;
-}
-
-/** Servers with clients that keep a connection open for messages, such as a WebSocket. They are no cluster. Plain data. */
-export interface SessionSurvey {
-  readonly servers: readonly string[];
-  readonly clients: readonly string[];
-  /** The servers that wrote no file and called nobody, so that their memory has the only copy of their data. None with `allow: [data-loss]`. */
-  readonly onlyCopies: readonly string[];
-}
-
 /** A group that runs a Node.js file, and connects to other members or serves a workload. Each group is named by its first node. */
 export interface ServiceGroup {
   readonly node: string;
@@ -179,6 +137,12 @@ export interface Survey {
   readonly hasLeader: boolean;
   /** The fault points and the rare paths of its programs, also those that only their source shows. Absent without any. */
   readonly points?: readonly MarkedPoint[];
+  /** By member. Earlier releases lack it. */
+  readonly storage?: StorageByNode;
+  /** Set if the clients of some workload choose among several nodes. */
+  readonly hasChoice?: true;
+  /** In that case: the facts about each load, once a further run has measured them. */
+  readonly loads?: readonly LoadModel[];
   /** Present once a further run has measured it. */
   readonly scale?: Scale;
   /** Present if its members form a cluster. */
@@ -199,25 +163,4 @@ export interface Survey {
 export function isSession({ sessions }: Survey, { from, to }: Pick<Site, "from" | "to">): boolean {
   const { clients = [], servers = [] } = sessions ?? {};
   return (clients.includes(from) && servers.includes(to)) || (clients.includes(to) && servers.includes(from));
-}
-
-/**
- * The evidence for one leader of the whole cluster. Under a load with few keys, the primary of their shard is a hub too. So messages
- * count only if some member refuses writes, or if there is a hub without a load as well.
- */
-export function findLeaderEvidence({ cluster }: Survey): LeaderEvidence | undefined {
-  const isOfLoad = cluster?.evidence === "messages" && cluster.doAllWrite === true && cluster.isEvenWhenIdle === true;
-  return isOfLoad ? undefined : cluster?.evidence;
-}
-
-/** True if the cluster has one leader, and has replaced it. Otherwise the node that was cut off may have led nothing. */
-export function hasSeenFailover(survey: Survey): boolean {
-  const { failover, isFailoverGuessed = false } = survey.cluster ?? {};
-  return failover !== undefined && !isFailoverGuessed && findLeaderEvidence(survey) !== undefined;
-}
-
-/** True if every member of the cluster has taken writes, and nothing shows a leader. */
-export function isLeaderless(survey: Survey): boolean {
-  const hasRoles = survey.nodes.some(({ hasLed, wasPrimary }) => hasLed || wasPrimary);
-  return survey.cluster?.doAllWrite === true && !hasRoles && findLeaderEvidence(survey) === undefined;
 }

@@ -1,10 +1,11 @@
+import { inferStorage } from "../model/storage.ts";
 import type { Step } from "../trace/calls/step.ts";
 import { isCleanExit, isProcessRecord, isStart } from "../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../trace/record.ts";
 import { requestLog } from "../service/outages/requests.ts";
-import { ClusterSurveyor } from "./cluster-surveyor.ts";
+import { ClusterSurveyor } from "../model/clusters.ts";
 import { protectedWritesView } from "./protected-writes.ts";
-import { SessionSurveyor } from "./session-surveyor.ts";
+import { SessionSurveyor } from "../model/sessions.ts";
 import { StepLog } from "./step-log.ts";
 import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
@@ -70,6 +71,9 @@ export class Surveyor {
   readonly #writes = new Map<string, number>();
   /** The time of the exit of each. */
   readonly #oneOffs = new Map<string, Micros>();
+  /** The nodes that have changed a file. */
+  readonly #writing = new Set<string>();
+  readonly #hasChoice: boolean;
   readonly #leaders = new Set<string>();
   readonly #graceful = new Set<string>();
   readonly #primaries = new Set<string>();
@@ -91,10 +95,8 @@ export class Surveyor {
     this.#scenario = scenario;
     this.#readView = readView;
     this.#log = new StepLog(scenario);
-    this.#cluster = new ClusterSurveyor(
-      scenario,
-      readView(requestLog).loads.map(({ facts }) => facts),
-    );
+    this.#cluster = new ClusterSurveyor(scenario, this.#writing);
+    this.#hasChoice = readView(requestLog).loads.some(({ facts }) => facts.nodes.length > 1);
     this.#sessions = new SessionSurveyor(scenario);
     this.#services = new ServiceSurveyor(scenario);
     this.#members = new Set(memberIds);
@@ -179,7 +181,6 @@ export class Surveyor {
     const cluster = this.#cluster.finish(
       timing.window,
       new Set([...this.#oneOffs.keys(), ...(sessions?.clients ?? [])]),
-      result.endTime,
     );
     const service = this.#services.finish(result, new Set(this.#oneOffs.keys()), this.#startUpRecords);
     return {
@@ -194,6 +195,12 @@ export class Surveyor {
       ownDurations: listDurations(this.#ownDurationsMs),
       nodes: [...this.#members].map((id) => this.#describeNode(id, timing.window)),
       hasLeader: this.#leaders.size > 0,
+      storage: inferStorage(this.#scenario, {
+        writing: this.#writing,
+        peers: cluster?.standing === "subject" ? cluster.peers : [],
+        oneOffs: [...this.#oneOffs.keys()],
+      }),
+      ...(this.#hasChoice && ({ hasChoice: true } as const)),
     };
   }
 
@@ -213,7 +220,8 @@ export class Surveyor {
     const { type, from, to, request } = step;
     // Most lines only report another step, which is a site itself.
     if (type === "print") return;
-    this.#cluster.onStep(step, time);
+    if (type === "disk") this.#writing.add(from);
+    this.#cluster.onStep(step);
     this.#sessions.onStep(step);
     const { site, marks } = this.#log.note(step, time);
     this.#services.onStep(step, site);

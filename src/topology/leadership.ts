@@ -38,9 +38,18 @@ export interface Acknowledgement {
   readonly time: Micros;
 }
 
+export interface LeaderWatchOptions {
+  /** False saves time where stronger evidence is certain. */
+  readonly readsMessages?: boolean;
+  /** The model's list, which grows with the run. Without it, only operations that name their server count, as those of built-in clients do. */
+  readonly acknowledgements?: readonly Acknowledgement[] | undefined;
+}
+
 export class LeaderWatch implements TraceListener {
   readonly triggers: readonly string[];
-  readonly acknowledgements: Acknowledgement[] = [];
+  readonly acknowledgements: readonly Acknowledgement[];
+  /** Those that the records of operations show. */
+  readonly #recorded: Acknowledgement[] = [];
   readonly #members: ReadonlySet<string>;
   /** The nodes that claim to lead, with their terms, in the order of their claims. */
   readonly #claims = new Map<string, number>();
@@ -52,10 +61,11 @@ export class LeaderWatch implements TraceListener {
   readonly #stepDowns = new Map<string, Micros>();
   #hasRoles = false;
 
-  /** @param options.readsMessages  False saves time where stronger evidence is certain. */
-  constructor(members: readonly string[], { readsMessages = true } = {}) {
+  constructor(members: readonly string[], { readsMessages = true, acknowledgements }: LeaderWatchOptions = {}) {
+    const ofOperations = acknowledgements === undefined ? ["invoke", "complete"] : [];
     this.#members = new Set(members);
-    this.triggers = ["state:role", "state:process", "invoke", "complete", ...(readsMessages ? ["sent"] : [])];
+    this.acknowledgements = acknowledgements ?? this.#recorded;
+    this.triggers = ["state:role", "state:process", ...ofOperations, ...(readsMessages ? ["sent"] : [])];
   }
 
   on(record: TraceRecord): void {
@@ -77,7 +87,8 @@ export class LeaderWatch implements TraceListener {
 
   /** The node that leads now by this evidence, if one does. */
   findLeader(evidence: LeaderEvidence, now: Micros): string | undefined {
-    if (evidence === "acknowledgements") return this.acknowledgements.at(-1)?.node;
+    if (evidence === "acknowledgements")
+      return this.acknowledgements.findLast(({ node }) => this.#members.has(node))?.node;
     if (evidence === "role") return [...this.#claims].sort(([, a], [, b]) => a - b).at(-1)?.[0];
     return findHub(this.#countMessages(now));
   }
@@ -120,7 +131,7 @@ export class LeaderWatch implements TraceListener {
 
   #onState({ node, key, value, fields, time }: StateRecord): void {
     if (!this.#members.has(node) || (key !== "role" && (key !== "process" || value !== "down"))) return;
-    const leads = key === "role" && LEADING_ROLES.includes(value.toLowerCase());
+    const leads = key === "role" && isLeadingRole(value);
     if (this.#claims.delete(node) && !leads) this.#stepDowns.set(node, time);
     if (!leads) return;
     this.#hasRoles = true;
@@ -133,12 +144,16 @@ export class LeaderWatch implements TraceListener {
     const node = invoke && (readServer(invoke.value) ?? readServer(record.value));
     if (invoke === undefined || node === undefined || !this.#members.has(node)) return;
     this.#asked.add(node);
-    if (record.outcome === "ok") this.acknowledgements.push({ node, beganAt: invoke.time, time: record.time });
+    if (record.outcome === "ok") this.#recorded.push({ node, beganAt: invoke.time, time: record.time });
   }
 }
 
+export function isLeadingRole(role: string): boolean {
+  return LEADING_ROLES.includes(role.toLowerCase());
+}
+
 /** The node that takes part in clearly more messages than any other. @param counts  By node. */
-export function findHub(counts: ReadonlyMap<string, number>): string | undefined {
+function findHub(counts: ReadonlyMap<string, number>): string | undefined {
   const [[node, most] = ["", 0], [, next] = ["", 0]] = [...counts].sort(([, a], [, b]) => b - a);
   return most >= MESSAGES_MIN && most >= HUB_RATIO * next ? node : undefined;
 }

@@ -7,8 +7,9 @@
 //
 // The last word there is a hash of the line's text, so the line may move, also to another file.
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { createMask } from "../../catalog/find-secrets.ts";
+import { recheck } from "../../plans/generate-plan.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { findDamageMetric } from "../../results/damage.ts";
 import type { RunResult } from "../../results/result.ts";
@@ -114,8 +115,11 @@ async function followCode(
   if (trace?.origins !== undefined) return trace;
   if (limitMs === 0) return undefined;
   const detail = { keepTrace: true, notesOrigins: true, createOtherRuns: undefined, strict: false };
+  // A broken promise may come from a run of its own.
+  const input = result.scenario as ScenarioInput;
+  const failed = input.workload?.some(({ audit }) => audit?.alone) === true ? recheck(written, input) : written;
   const { value, isReached } = await withCpuLimit({ limitMs, signal }, (limited) =>
-    startRun(written, { ...detail, purpose: "trace of tasks", seed: result.seed, signal: limited }),
+    startRun(failed, { ...detail, purpose: "trace of tasks", seed: result.seed, signal: limited }),
   );
   return isReached ? undefined : value.trace;
 }

@@ -5,6 +5,8 @@
 //
 // 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
 // 2. The rule asks which tasks made those calls. A run for a page has followed them. Any other is repeated, also for its explanation.
+import { CalmLoadWatch, withProbers, type LoadModel } from "../../model/calm-load.ts";
+import { USUAL_CALLS } from "../../service/calls/refusals.ts";
 import type { Inquiry } from "../../trace/steps.ts";
 import type { RecordedCode } from "../../lab/run/variables/record-variables.ts";
 import type { BaselineReading, OtherRuns, Probe, ProbeResult, Reading } from "../../lab/checkers/other-runs.ts";
@@ -28,13 +30,13 @@ import { RunCache } from "./run-cache.ts";
 import { OWN_CALLS } from "../../service/regular/own-calls.ts";
 import { USUAL } from "../../service/outages/usual.ts";
 import { LEARNED_WORK } from "../../service/units/learn.ts";
-import { USUAL_WRITES } from "../../service/serving/standbys.ts";
 import { analyseService } from "../../service/analyse-service.ts";
 import type { EndedRun } from "../../service/runs/ended-run.ts";
 import { takeTurn } from "./queue.ts";
 
 const FOLLOWED_TASKS = {};
 const LESSONS = { sharedAs: "promises" };
+const LOADS = { sharedAs: "loads" };
 
 type ReadBaseline = <Fold extends TraceListener, Value>(reading: Reading<Fold, Value>) => BaselineReading<Value>;
 
@@ -45,7 +47,7 @@ const withoutSubject: NonNullable<RunHooks["changeRule"]> = (rule) => ({
 
 /** What the engine may ask of any baseline. Each baseline answers all of it, so that none is made twice. */
 function listCommonReadings(): Reading<TraceListener, unknown>[] {
-  const readings: object[] = [ROUTINE, USUAL, LEARNED_WORK, OWN_CALLS, USUAL_WRITES];
+  const readings: object[] = [ROUTINE, USUAL, LEARNED_WORK, OWN_CALLS, USUAL_CALLS];
   return readings as Reading<TraceListener, unknown>[];
 }
 
@@ -57,6 +59,14 @@ export function createOtherRuns(run: EndedRun): OtherRuns {
 /** For a caller outside any run. Each further run waits for its turn. */
 export function openRelatedRuns(run: EndedRun): RelatedRuns {
   return new RelatedRuns(run, (loaded, options) => takeTurn(() => runReliably(loaded, options)));
+}
+
+/** The runs without faults, for a caller that asks before any run is judged. The rules of later runs find them in the cache. */
+export function openSharedRuns(
+  loaded: LoadedScenario,
+  { seed, signal, files }: Pick<EndedRun, "seed" | "files"> & { readonly signal?: AbortSignal | undefined },
+): OtherRuns {
+  return openRelatedRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
 }
 
 /** The further runs of one run. */
@@ -92,15 +102,28 @@ export class RelatedRuns implements OtherRuns {
   async learnPromises(): Promise<ProbeResult<Lesson>> {
     const inputs = createControlInputs(this.#run.loaded);
     if (inputs === undefined) return { problem: "no workload has plain steps that read" };
-    return this.#cache.get(LESSONS, JSON.stringify(inputs.calm), () => learnFromControls(inputs, this.#runControl));
+    return this.#cache.get(LESSONS, JSON.stringify(inputs.calm), () =>
+      learnFromControls(inputs, { scenario: this.#run.loaded.scenario, runControl: this.#runControl }),
+    );
   }
 
-  readonly #runControl: RunControl = async (input, { seed, hooks }) => {
+  measureLoads(): Promise<ProbeResult<readonly LoadModel[]>> {
+    const { loaded } = this.#run;
+    const { finally: _, ...input } = withProbers(loaded.scenario, createBaselineInput(loaded));
+    return this.#cache.get(LOADS, JSON.stringify(input), async (): Promise<ProbeResult<readonly LoadModel[]>> => {
+      const watch = new CalmLoadWatch();
+      await this.#runControl(input, { seed: BASELINE_SEED, hooks: watch.hooks, purpose: "writers probe" });
+      const value = watch.read();
+      return value.length > 0 ? { value } : { problem: "the scenario is invalid without its faults" };
+    });
+  }
+
+  readonly #runControl: RunControl = async (input, { seed, hooks, purpose = "control" }) => {
     const { loaded, signal } = this.#run;
     const control = loadBaseline(loaded, input);
     if (control === undefined) return;
     await this.#start(control, {
-      purpose: "control",
+      purpose,
       seed,
       analysis: analyseService({ isBaseline: true }),
       strict: false,

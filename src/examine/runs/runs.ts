@@ -6,6 +6,7 @@ import { runReliably } from "../../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { resolveRunOptions, type RunOptions } from "../run-spec.ts";
+import { needsAuditRun, runAndAudit } from "./audit-run.ts";
 import { runAnticipating } from "./following.ts";
 import { takeTurn } from "./queue.ts";
 import { createOtherRuns } from "./related-runs.ts";
@@ -21,7 +22,7 @@ export function holdTurn<Result>(work: (start: StartRun) => Promise<Result>): Pr
 }
 
 async function simulate(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
-  const { live = false, notesOrigins = false, skipsComparison = false, extensions = [] } = options;
+  const { live = false, skipsComparison = false, extensions = [] } = options;
   if (live !== false) {
     const { runLive } = await import("../live/run-live.ts");
     const resolved = await resolveRunOptions({ ...options, notesOrigins: false, createOtherRuns });
@@ -33,6 +34,12 @@ async function simulate(loaded: LoadedScenario, options: RunOptions): Promise<Fi
     const followed = { ...options, extensions: [followWrittenExperiment, ...extensions] };
     return runReliably(loaded, await resolveRunOptions(followed));
   }
+  if (!skipsComparison && needsAuditRun(loaded, options)) return runAndAudit(loaded, options, simulateOnce);
+  return simulateOnce(loaded, options);
+}
+
+async function simulateOnce(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
+  const { notesOrigins = false, skipsComparison = false } = options;
   const consulting = await resolveRunOptions({ createOtherRuns, ...options });
   // A repetition that skips the comparison is made for its own extensions, and follows nothing else.
   return notesOrigins || skipsComparison

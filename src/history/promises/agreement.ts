@@ -4,12 +4,12 @@ import { readNumber, type CounterModel } from "./counters.ts";
 import { Registers, type RegisterModel } from "./registers.ts";
 
 /** The path under which the order of an answer's marks counts as one of its parts. */
-const ORDER = "the order of its entries";
+export const ORDER = "the order of its entries";
 const STATUS = "status";
 
 export interface Difference {
   readonly answers: readonly Exchange[];
-  /** `data`: written values differ. `field`: a word does, such as a state. `doubt`: a number, an id, a time or an order does, which may mean nothing. */
+  /** `data`: written values differ, or an order that is data. `field`: a word does, such as a state. `doubt`: a number, an id, a time or an order does, which may mean nothing. */
   readonly kind: "data" | "field" | "doubt";
   /** Absent if the marks differ. */
   readonly path?: string;
@@ -28,6 +28,8 @@ export interface ComparisonOptions extends Meanings {
   readonly volatile: ReadonlySet<string>;
   /** True if a member may have dropped a value by design. */
   readonly expires: boolean;
+  /** The steps whose order of entries is data. */
+  readonly ordered: readonly number[];
 }
 
 /** Equal for the same field in the answers about any key. */
@@ -76,7 +78,7 @@ export function listDifferences(groups: readonly (readonly Exchange[])[], option
 function compareParts(
   answers: readonly Exchange[],
   entries: readonly Write[] | undefined,
-  { counters, volatile }: ComparisonOptions,
+  { counters, volatile, ordered }: ComparisonOptions,
 ): Difference[] {
   const { step } = answers[0] as Exchange;
   const counted = counters.flatMap((model) =>
@@ -100,6 +102,7 @@ function compareParts(
       return isEqual ? [] : [{ answers, kind: "data", path, writes: [] }];
     }
     if (new Set(values).size === 1 || volatile.has(namePart(step, path))) return [];
+    if (path === ORDER && ordered.includes(step)) return [{ answers, kind: "data", path, writes: [] }];
     const isWord = path === STATUS || (path !== ORDER && values.every((value) => !/\d/.test(String(value))));
     return [{ answers, kind: isWord ? "field" : "doubt", path, writes: [] }];
   });

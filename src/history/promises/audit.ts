@@ -11,9 +11,6 @@
 // 5. `gaps.ts` lists the evidence that a pass would need, and that an audit lacks.
 import { byCodeUnit } from "../../data/plain.ts";
 
-export const PROMISES = ["agree", "kept", "counted", "durable", "fresh"] as const;
-export type PromiseName = (typeof PROMISES)[number];
-
 /** The writes that a read can show: those of its round, those with its key, or all. */
 export type Scope = "round" | "key" | "all";
 
@@ -76,6 +73,8 @@ export interface Audit {
   readonly exchanges: readonly Exchange[];
   /** The last time at which a node started again; absent if none did. */
   readonly restartedAt?: number | undefined;
+  /** The same for each node that did. */
+  readonly restarts?: Readonly<Record<string, number>> | undefined;
   /** True if the run has ended while the auditor still waited for the members. */
   readonly isCutShort?: boolean;
 }

@@ -7,9 +7,10 @@ import {
   listWrites,
   type Audit,
   type Exchange,
-  type PromiseName,
   type Write,
+  nameSubject,
 } from "./audit.ts";
+import type { PromiseName } from "./names.ts";
 import { isTooHigh, listMiscounts, listStaleCounts, type Count } from "./counters.ts";
 import type { Lesson, Reading } from "./learn.ts";
 import { listRepeats, type Repeat } from "./repeats.ts";
@@ -29,22 +30,26 @@ const LAST_PHASES = ["final", "later"] as const;
 
 /** @param promises  Those to judge. They also decide what is excused. */
 export function listBreaches(audit: Audit, reading: Reading, promises: readonly PromiseName[]): Breach[] {
-  const { restartedAt = -Infinity } = audit;
+  const { restartedAt = -Infinity, restarts = {} } = audit;
+  const forgottenAt = Math.max(
+    promises.includes("durable") ? -Infinity : restartedAt,
+    ...reading.forgetful.map((node) => restarts[node] ?? -Infinity),
+  );
   const precedesRestart = ({ begunAt }: Write): boolean => begunAt < restartedAt;
-  const mayBeForgotten = (write: Write): boolean => !promises.includes("durable") && precedesRestart(write);
+  const mayBeForgotten = (write: Write): boolean => write.begunAt < forgottenAt;
   const all = listWrites(audit, reading.acknowledgements);
   const writes = all.map((write) => (mayBeForgotten(write) ? { ...write, isAcknowledged: false } : write));
   const run = { audit, writes };
-  const isFresh = promises.includes("fresh");
+  const isFresh = (step: number): boolean => promises.includes("fresh") && !reading.lagging.includes(step);
   const models = [...Map.groupBy(reading.registers, ({ step }) => step)];
   const views = new Map(
-    models.map(([step, own]) => [step, new Registers(own, writes, chooseOrder(audit, step, isFresh))]),
+    models.map(([step, own]) => [step, new Registers(own, writes, chooseOrder(audit, step, isFresh(step)))]),
   );
   const expires = reading.expires && !promises.includes("kept");
   const isUnexplained = ({ shown }: Miss): boolean => shown !== undefined || !expires;
   const nameLoss = (write: Write | undefined): PromiseName => (write && precedesRestart(write) ? "durable" : "kept");
 
-  const stale = isFresh ? listStale(run, reading).filter((own) => own.type !== "miss" || isUnexplained(own.miss)) : [];
+  const stale = listStale(run, reading, isFresh).filter((own) => own.type !== "miss" || isUnexplained(own.miss));
   // The members might still have caught up.
   if (audit.isCutShort === true) return stale;
 
@@ -71,12 +76,24 @@ export function listBreaches(audit: Audit, reading: Reading, promises: readonly 
   });
   const repeats = listRepeats(run).map((repeat): Breach => ({ promise: "counted", type: "repeat", repeat }));
   const isJudged = ({ promise }: Breach): boolean => promises.includes(promise);
-  return [...losses, ...counts, ...repeats, ...differences, ...listSilences(audit, reading), ...stale].filter(isJudged);
+  const lasting = [...losses, ...counts, ...repeats, ...differences, ...listSilences(audit, reading)].filter(isJudged);
+  // A read that lacks a lost write is not late. Its remedy would be wrong, and as the earlier failure it would be the main one.
+  const isOfLoss = (breach: Breach): boolean =>
+    [...losses, ...counts].some(
+      (loss) => isJudged(loss) && loss.promise !== "counted" && haveSameSubject(loss, breach),
+    );
+  return [...lasting, ...stale.filter((breach) => !isOfLoss(breach))];
 }
 
-function listStale(run: Evidence, { registers, counters }: Reading): Breach[] {
-  const misses = registers.flatMap((model) => listStaleReads(model, run));
-  const counts = counters.flatMap((model) => listStaleCounts(model, run)).filter((count) => !isTooHigh(count));
+function haveSameSubject(one: Breach, other: Breach): boolean {
+  const [first, second] = [one, other].map((breach) => nameSubject(listReadsOf(breach)[0] as Exchange));
+  return first === second;
+}
+
+function listStale(run: Evidence, { registers, counters }: Reading, isFresh: (step: number) => boolean): Breach[] {
+  const misses = registers.flatMap((model) => (isFresh(model.step) ? listStaleReads(model, run) : []));
+  const all = counters.flatMap((model) => (isFresh(model.step) ? listStaleCounts(model, run) : []));
+  const counts = all.filter((count) => !isTooHigh(count));
   return [
     ...misses.map((miss): Breach => ({ promise: "fresh", type: "miss", miss })),
     ...counts.map((count): Breach => ({ promise: "fresh", type: "count", count })),
@@ -101,7 +118,9 @@ function listSilences(audit: Audit, { served, servedByAll }: Reading): Breach[] 
 /** The promises that a control run breaks, whether or not they count. */
 export function listBrokenPromises(control: Audit, lesson: Lesson): PromiseName[] {
   return lesson.judgeable.filter((name) =>
-    listBreaches(control, lesson, [...lesson.promises, name]).some((own) => own.promise === name && isCertain(own)),
+    listBreaches(control, { ...lesson, lagging: [], forgetful: [] }, [...lesson.promises, name]).some(
+      (own) => own.promise === name && isCertain(own),
+    ),
   );
 }
 

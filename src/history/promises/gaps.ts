@@ -1,13 +1,6 @@
 // The evidence that an audit lacks. A run with a gap cannot pass, since the damage may lie just there.
-import {
-  isAnswered,
-  isSuccess,
-  listLastReads,
-  type Audit,
-  type AuditedStep,
-  type Exchange,
-  type PromiseName,
-} from "./audit.ts";
+import { isAnswered, isSuccess, listLastReads, type Audit, type AuditedStep, type Exchange } from "./audit.ts";
+import type { PromiseName } from "./names.ts";
 import type { Meanings } from "./agreement.ts";
 import type { Reading } from "./learn.ts";
 

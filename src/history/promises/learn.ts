@@ -1,18 +1,25 @@
 // What the control runs teach about a cluster: which read shows which write. Damage in a control never takes a promise away.
 //
-// Only two promises depend on the design: fresh reads, if the controls have none that is stale, and durability, if data reaches a disk.
-import { listDifferences, listPassingParts, namePart, readParts, type Difference, type Meanings } from "./agreement.ts";
+// Only two promises depend on the design. A read must be fresh if no control has it stale, and data must be durable if it reaches a disk.
+import {
+  listDifferences,
+  listPassingParts,
+  namePart,
+  readParts,
+  type Difference,
+  type Meanings,
+  ORDER,
+} from "./agreement.ts";
 import {
   isAnswered,
   isSuccess,
   listLastReads,
   listWrites,
-  PROMISES,
   type Acknowledgement,
   type Audit,
   type Exchange,
-  type PromiseName,
 } from "./audit.ts";
+import { PROMISES, type PromiseName } from "./names.ts";
 import { fitCounters, isTooLow, listMiscounts, listStaleCounts } from "./counters.ts";
 import { fitRegisters } from "./register-fit.ts";
 import { countLosses, listStaleReads, type Evidence, type RegisterModel } from "./registers.ts";
@@ -42,6 +49,12 @@ export interface Reading extends Meanings {
   readonly served: readonly number[];
   /** True if values vanish without a fault, as those with a TTL do. That excuses a missing value only if `kept` is denied. */
   readonly expires: boolean;
+  /** The reads that may show old data, as a search may. */
+  readonly lagging: readonly number[];
+  /** The reads whose entries have one order at all members, even after messages were held. Their order is data. */
+  readonly ordered: readonly number[];
+  /** The nodes whose restart may lose any data. */
+  readonly forgetful: readonly string[];
 }
 
 /** Plain data. */
@@ -55,10 +68,18 @@ export interface Lesson extends Reading {
   readonly broken?: Readonly<Partial<Record<ControlName, readonly PromiseName[]>>>;
 }
 
-/** @param usesFiles  True if the members have written their data to files. */
+/** What the model knows about the place of the data. */
+export interface DataPlace {
+  /** True if the members have written their data to files. */
+  readonly usesFiles: boolean;
+  readonly forgetful: readonly string[];
+  /** True if a disk or a database could have kept the data over a restart. Otherwise only the memory of a node that went on running has. */
+  readonly hasStore: boolean;
+}
+
 export function learn(
   { calm, slow, stalled, restart }: Controls,
-  { usesFiles }: { readonly usesFiles: boolean },
+  { usesFiles, forgetful, hasStore }: DataPlace,
 ): Lesson {
   const audits = [calm, slow];
   const acknowledgements = findAcknowledgements(audits);
@@ -69,12 +90,14 @@ export function learn(
   const countAllLosses = (run: Evidence, phase?: "later"): number =>
     registers.reduce((sum, model) => sum + countLosses(model, run, phase), 0) +
     counters.flatMap((model) => listMiscounts(model, run, phase).filter(isTooLow)).length;
-  const isStale = (run: Evidence): boolean =>
-    registers.some((model) => listStaleReads(model, run).length > 0) ||
-    counters.some((model) => listStaleCounts(model, run).length > 0);
+  const held = toEvidence(stalled);
+  const lagging = [...runs, held].flatMap((run) => [
+    ...registers.flatMap((model) => (listStaleReads(model, run).length > 0 ? model.step : [])),
+    ...counters.flatMap((model) => (listStaleCounts(model, run).length > 0 ? model.step : [])),
+  ]);
 
   const compare = ({ audit, writes }: Evidence): Difference[] =>
-    listDifferences(listLastReads(audit), { ...meanings, writes, volatile: new Set(), expires: false });
+    listDifferences(listLastReads(audit), { ...meanings, writes, volatile: new Set(), expires: false, ordered: [] });
   const differences = runs.flatMap(compare);
   const isData = ({ kind, path, answers }: Difference): boolean =>
     kind === "data" || path === "status" || holdsMarks(audits, (answers[0] as Exchange).step, path);
@@ -84,6 +107,10 @@ export function learn(
     ...listChangedParts(calm),
     ...listRestartedParts(calm, restart),
   ];
+
+  const unordered = [...differences, ...compare(held)].flatMap(({ path, answers }) =>
+    path === ORDER ? (answers[0] as Exchange).step : [],
+  );
 
   const hasData = registers.length + counters.length > 0;
   const hasEvidence: Record<PromiseName, boolean> = {
@@ -95,9 +122,8 @@ export function learn(
   };
   const keepsAll = listLastReads(restart).flat().some(isAnswered) && countAllLosses(toEvidence(restart)) === 0;
   const isByDesign: Partial<Record<PromiseName, boolean>> = {
-    // Data that a restart has kept was on some disk, also if that belongs to a database.
-    durable: usesFiles || keepsAll || showsEarlierWrite(restart),
-    fresh: ![...runs, toEvidence(stalled)].some(isStale),
+    durable: usesFiles || (hasStore && (keepsAll || showsEarlierWrite(restart))),
+    fresh: lagging.length === 0,
   };
   const judgeable = PROMISES.filter((name) => hasEvidence[name]);
   return {
@@ -107,6 +133,9 @@ export function learn(
     acknowledgements,
     volatile: [...new Set(volatile)],
     expires,
+    lagging: [...new Set(lagging)].sort((a, b) => a - b),
+    ordered: [...new Set(registers.map(({ step }) => step))].filter((step) => !unordered.includes(step)),
+    forgetful,
     judgeable,
     promises: judgeable.filter((name) => isByDesign[name] ?? true),
   };
@@ -122,7 +151,15 @@ export function guessReading(audit: Audit): Reading {
     acknowledgements,
     volatile: listPassingParts(audit),
     expires: false,
+    lagging: [],
+    ordered: [],
+    forgetful: [],
   };
+}
+
+/** The reads that show data, and that no control has had stale. */
+export function listFreshReads({ registers, counters, lagging }: Reading): number[] {
+  return [...new Set([...registers, ...counters].map(({ step }) => step))].filter((step) => !lagging.includes(step));
 }
 
 /** A read with a wrong answer in a control keeps its best meaning, so that a mistake cannot make it look like no data. */
@@ -145,7 +182,25 @@ function fitMeanings(runs: readonly Evidence[]): Meanings {
   // The key in the answer of a counter exists from its first addition on, which says nothing more.
   const isCounterKey = ({ step, effects }: RegisterModel): boolean =>
     counters.some((model) => model.step === step) && !effects.some((effect, i) => effect === "sets" && hasValue(i));
-  return { registers: all.filter((model) => !isCounterKey(model)), counters };
+  // An amount of `{n}` is a mark too, and a sum shows it until the second addition.
+  const isSum = ({ step, effects }: RegisterModel): boolean =>
+    counters.some(
+      (model) =>
+        model.step === step &&
+        effects.every(
+          (effect, i) =>
+            effect !== "sets" || model.addends.some((addend) => addend.step === i && addend.amount !== undefined),
+        ) &&
+        runs.every((run) => !isList(step, run)),
+    );
+  return { registers: all.filter((model) => !isCounterKey(model) && !isSum(model)), counters };
+}
+
+/** True if an answer shows several values, as a statement does that lists the deposits beside their sum. */
+function isList(step: number, { audit }: Evidence): boolean {
+  return audit.exchanges.some(
+    (read) => read.step === step && read.marks.filter((mark) => mark !== read.key).length > 1,
+  );
 }
 
 /** True if the final reads show any value, although all members have restarted since the last write. */

@@ -23,11 +23,16 @@ export interface Reply {
   readonly isRead?: boolean;
 }
 
+/** Which nodes of a group acknowledge writes: one at a time, the owner of each key, or all. */
+export type Writers = "one" | "per-key" | "all";
+
 /** @internal A workload whose clients make operations at a rate. */
 export interface LoadFacts {
   readonly clients: readonly string[];
   /** The nodes among which its clients choose; empty if that is not known. */
   readonly nodes: readonly string[];
+  /** The key `writers` of those nodes. */
+  readonly writers?: Writers | undefined;
   /** True if it has the key `probes`. A dense load then still has no probers. */
   readonly isProbed: boolean;
   /** The node of each prober. */

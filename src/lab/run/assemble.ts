@@ -8,7 +8,7 @@ import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import type { Checker } from "../checkers/checker.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
-import type { Scenario } from "../scenario/model.ts";
+import type { Scenario, FaultInput } from "../scenario/model.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
 import { createCluster, shimsFor } from "./create-cluster.ts";
 import { restoreStores, withoutSetUp, type Snapshot } from "./snapshot/snapshot.ts";
@@ -156,7 +156,9 @@ export async function assemble(
   });
   const { faults } = stack;
   const addedFaults: Scenario["faults"] = [];
-  const addFault: FaultRun["add"] = (spec) => {
+  const writtenFaults: FaultInput[] = [];
+  const addFault: Steering["addFault"] = (spec, written) => {
+    if (written !== undefined) writtenFaults.push(written);
     addedFaults.push(spec);
     facts.push(faultFacts(spec, catalog));
     return faults.add(spec);
@@ -178,6 +180,7 @@ export async function assemble(
     cluster,
     faults,
     addFault,
+    writtenFaults,
     listViolated,
     isRuleWaiting,
     readView,

@@ -8,6 +8,7 @@ import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { FaultFacts } from "../checkers/facts.ts";
 import { recordsAs } from "../checkers/history/history-kinds.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
+import { isAuditAlone } from "../scenario/auditor.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { findDefinition, findWorkload, listedRules, projectCheckers } from "../pack/lookups.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
@@ -60,7 +61,7 @@ export function checkerRequest(
   const files = scenario.nodeList.members.flatMap(({ id, group }) => (group.run === undefined ? [] : id));
   const services = scenario.nodeList.members.flatMap(({ id, group }) => (isService(group) ? id : []));
   return {
-    checks: listed.filter(
+    checks: (isAuditAlone(scenario) ? [] : listed).filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
     ),
     catalogue: [
@@ -128,6 +129,7 @@ export function checkerRequest(
 /** Requirements on programs say nothing after a program died. */
 function listUnaskedRules(scenario: Scenario): Checker[] {
   const { catalog, skipChecks = [], expect } = scenario;
+  if (isAuditAlone(scenario)) return catalog.analysis.createPromiseRules(scenario);
   const replaced = [...skipChecks, ...expect.map(({ metric = "" }) => DAMAGE_RULES[metric])];
   const damageRules = catalog.analysis.damageRules.filter(({ name }) => !replaced.includes(name));
   return [

@@ -19,7 +19,7 @@ import type { Warning } from "../../results/warning-kinds.ts";
 import type { Checker } from "../checkers/checker.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { View } from "../checkers/views/views.ts";
-import type { LoadedScenario, Scenario } from "../scenario/model.ts";
+import type { LoadedScenario, Scenario, FaultInput } from "../scenario/model.ts";
 import type { ScriptPlayer } from "../stack/script-player.ts";
 import type { Readiness } from "../stack/start-order.ts";
 import type { RunFiles } from "./files-of-run.ts";
@@ -72,8 +72,10 @@ export interface Steering {
   readonly files: Pick<RunFiles, "data" | "all">;
   readonly cluster: SimWorld;
   readonly faults: Pick<FaultRun, "observe" | "areOver" | "areStopped" | "startNoMore" | "expectMore" | "expectCalls">;
-  /** {@link FaultRun.add}, and the rules learn of the fault. */
-  readonly addFault: FaultRun["add"];
+  /** {@link FaultRun.add}, and the rules learn of the fault. @param written  The same fault as a scenario would have it. */
+  readonly addFault: (spec: Parameters<FaultRun["add"]>[0], written?: FaultInput) => ReturnType<FaultRun["add"]>;
+  /** @internal The written forms that {@link addFault} has been given. */
+  readonly writtenFaults: readonly FaultInput[];
   /** The rules that the run has broken so far. Those that need its end, such as the final reads, are not among them. */
   readonly listViolated: (only?: string) => readonly string[];
   /** {@link CheckerSet.isWaiting} */

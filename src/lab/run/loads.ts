@@ -1,7 +1,7 @@
 // The facts about each workload by which its requests are counted.
 import { parseDuration } from "../../text/units.ts";
 import { findWorkload } from "../pack/lookups.ts";
-import { isProber, type LoadFacts, type NodeFacts, type Reply } from "../checkers/facts.ts";
+import { isProber, type LoadFacts, type NodeFacts, type Reply, type Writers } from "../checkers/facts.ts";
 import type { ClientConfig } from "../pack/workload.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
@@ -36,6 +36,7 @@ export function listLoads(scenario: Scenario, nodes: readonly NodeFacts[]): Load
     return {
       clients: ids,
       nodes: asked,
+      writers: findDeclaredWriters(scenario, asked),
       isProbed: spec.probes !== undefined && asked.length > 1,
       probers: new Map(probers),
       period: intervalMs * roundSize * 1_000,
@@ -49,6 +50,11 @@ export function listLoads(scenario: Scenario, nodes: readonly NodeFacts[]): Load
       readReply,
     };
   });
+}
+
+/** The key `writers` of the first of these nodes that has one. */
+export function findDeclaredWriters({ nodeList }: Scenario, nodes: readonly string[]): Writers | undefined {
+  return nodeList.members.find(({ id, group }) => nodes.includes(id) && group.writers !== undefined)?.group.writers;
 }
 
 /** The clients that can go on after their end, in a long run. */

@@ -99,12 +99,15 @@ const workloadFields = z.strictObject({
     })
     .optional()
     .describe(
-      "Adds [a write to each node every 250 ms](metrics.md#clusters), unless the load is as dense. The incidents of a cluster set this key themselves.",
+      "Adds [a write to each node every 250 ms](metrics.md#clusters), unless the load is as dense. Faultline sets this key in the runs that it makes.",
     ),
   audit: z
     .strictObject({
-      from: durationSchema().describe("Time of the auditor's first request, counted like the workload's `from`."),
-      until: durationSchema().describe("Time at which the auditor stops writing."),
+      from: durationSchema()
+        .optional()
+        .describe("Time of the auditor's first request, counted like the workload's `from`."),
+      until: durationSchema().optional().describe("Time at which the auditor stops writing."),
+      alone: z.boolean().optional().describe("The run judges only the promises."),
       watch: durationSchema().optional().describe("Time after the final reads at which it reads everything again."),
     })
     .optional()

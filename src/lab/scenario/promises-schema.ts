@@ -1,6 +1,6 @@
 // The key `promises`, which has an auditor judge the data of a cluster.
 import { z } from "zod";
-import { PROMISES, type PromiseName } from "../../history/promises/audit.ts";
+import { PROMISES, type PromiseName } from "../../history/promises/names.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
 import type { Micros } from "../../trace/record.ts";

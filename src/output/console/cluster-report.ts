@@ -1,7 +1,7 @@
 // The console's lines about the cluster of a search: what the survey found, and what the nemesis tried.
+import type { ClusterSurvey } from "../../model/clusters.ts";
 import type { LeaderEvidence } from "../../topology/leadership.ts";
 import { formatCount, listWords, plural, shortSeconds } from "../../text/words.ts";
-import type { ClusterSurvey } from "../../survey/survey.ts";
 import { describeTactic, listTacticNames } from "../../search/strategies/nemesis/tactics.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
 import type { RunStatistics } from "../../search/sweep/statistics.ts";
@@ -19,15 +19,15 @@ const LEADERS: Readonly<Record<LeaderEvidence, string>> = {
 
 /** Says which nodes form the cluster, and how the search recognises their leader. */
 export function describeCluster({ survey }: SweptScenario): string[] {
-  const { peers = [], standing, evidence, failover } = survey?.cluster ?? {};
+  const { peers = [], standing, evidence, failover, takeover } = survey?.cluster ?? {};
   if (peers.length < 2) return [];
   const replaced =
     failover === undefined
-      ? "No other node replaced it while it was cut off."
+      ? `No other node ${takeover === undefined ? "replaced it" : "acknowledged a write"} while it was cut off.`
       : `After its loss, clients were served again within ${shortSeconds(failover)}.`;
   let leader = evidence === undefined ? NO_LEADER : `${LEADERS[evidence]} ${replaced}`;
   // The middle of a chain has the most messages too.
-  if (evidence === "messages" && failover === undefined)
+  if (evidence === "messages" && takeover === undefined)
     leader = `${NO_LEADER} Tactics for a leader aim at the node with the most messages.`;
   // Services that call each other get a share of the same tactics, but are no cluster.
   const subject =

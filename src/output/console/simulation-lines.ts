@@ -12,11 +12,13 @@ const LISTED_MAX = 40;
 /** What a simulation is for, where its name does not say so. */
 const AIMS: Readonly<Partial<Record<Purpose, string>>> = {
   "first baseline": "to see which faults fit",
+  "writers probe": "to see which nodes acknowledge writes",
   "failover probe": "to see whether a leader is replaced, and how soon",
   "reaction probe": "to see how long the faults of a storm must last",
   baseline: "to learn the usual work",
   "shared control": "to confirm the usual work",
   control: "to compare with a run without faults",
+  audit: "to judge the data",
   "long run": "to see whether late work still arrives",
   "trace of tasks": "to find the lines of code",
   "trial without a fault": "to see which faults the failure needs",

@@ -1,5 +1,6 @@
 // The kinds of fault that a storm may use, and the nodes that each may hit. Nothing here depends on what a node was seen to do, apart from
 // the data that it may lose.
+import { listForgetful } from "../../model/storage.ts";
 import type { Effect } from "../../sim/faults/drawing.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
 import { unknownName } from "../../lab/scenario/unknown-name.ts";
@@ -52,9 +53,8 @@ export class Victims {
   constructor(scenario: Scenario, survey: Survey | undefined) {
     this.#scenario = scenario;
     this.#survey = survey;
-    const { cluster } = survey ?? {};
-    const keepsFiles = cluster?.standing !== "subject" || cluster.durable.length > 0;
-    this.forgetful = keepsFiles ? [] : cluster.peers;
+    const forgetful = listForgetful(survey?.storage);
+    this.forgetful = forgetful.length > 1 ? forgetful : [];
     const named = scenario.plan?.kinds?.map((name, index) => this.#resolveKind(name, index));
     this.kinds = named ?? this.#listDefaultKinds().filter((kind) => this.permits(kind.kind));
   }

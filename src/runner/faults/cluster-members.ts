@@ -1,7 +1,8 @@
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { listFirstIds } from "../../lab/scenario/nodes.ts";
+import type { ClusterSurvey } from "../../model/clusters.ts";
 import type { SimWorld } from "../../sim/world.ts";
-import type { ClusterSurvey, Survey } from "../../survey/survey.ts";
+import type { Survey } from "../../survey/survey.ts";
 import { ActionLimits } from "./action-limits.ts";
 
 /** A partition, as the limits of a scenario know it. */

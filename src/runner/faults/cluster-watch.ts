@@ -1,4 +1,6 @@
 // Follows a cluster during a run: its steps, its leader, and the answers that its clients get.
+import { followAnswers } from "../../model/answers.ts";
+import type { ClusterSurvey } from "../../model/clusters.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import { isWrite, LeaderWatch } from "../../topology/leadership.ts";
 import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../trace/record.ts";
@@ -6,7 +8,6 @@ import { isAnswered, readFacts } from "../../lab/checkers/history/recorded-opera
 import type { Steering } from "../../lab/run/extension.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { StepLog } from "../../survey/step-log.ts";
-import type { ClusterSurvey } from "../../survey/survey.ts";
 
 /** A step, with what the run so far says about it. */
 export interface SeenStep {
@@ -67,7 +68,8 @@ export class ClusterWatch {
       scenario.nodeList.memberIds.map((id) => [id, { site: "", to: "", time: -Infinity, linkTimes: new Map() }]),
     );
     this.log = new StepLog(scenario);
-    this.leaders = new LeaderWatch(peers, { readsMessages: evidence === "messages" });
+    const acknowledgements = followAnswers(run).findAcknowledgements(peers);
+    this.leaders = new LeaderWatch(peers, { readsMessages: evidence === "messages", acknowledgements });
     // An error in an observer would otherwise count as one of the program in whose event it was called.
     const report = (seen?: SeenStep): void => {
       try {

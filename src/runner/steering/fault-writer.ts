@@ -57,7 +57,7 @@ export class FaultWriter {
   /** Adds a draft to the run. @returns the function that ends it. */
   start(fault: NamedFault): () => void {
     const { schema } = this.#scenario.catalog.faultKinds.of(fault as unknown as FaultSpec);
-    const end = this.#run.addFault(schema.parse(fault, { jitless: true }) as FaultSpec & NamedFault);
+    const end = this.#run.addFault(schema.parse(fault, { jitless: true }) as FaultSpec & NamedFault, fault);
     this.#ids.add(fault.id);
     this.faults.push(fault);
     return end;

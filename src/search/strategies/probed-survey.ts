@@ -1,7 +1,7 @@
 // The probes that a search makes after its run without faults. They measure the times by which its faults are scaled.
 import { measureScale } from "../../examine/reactions.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { measureFailover } from "../../runner/faults/failover.ts";
+import { measureModel } from "../../runner/faults/failover.ts";
 import { hasProjectNodes } from "../../survey/fault-permissions.ts";
 import type { Survey } from "../../survey/survey.ts";
 
@@ -10,7 +10,7 @@ const adopted = new WeakMap<Survey, Survey>();
 export async function probeSurvey(loaded: LoadedScenario, faultless: Survey): Promise<Survey> {
   const known = adopted.get(faultless);
   if (known !== undefined) return known;
-  const survey = await measureFailover(loaded, faultless);
+  const survey = await measureModel(loaded, faultless);
   const hasStorms = survey.cluster?.standing === "subject" || loaded.scenario.plan !== undefined;
   return hasStorms && hasProjectNodes(loaded.scenario) ? measureScale(loaded, survey) : survey;
 }

@@ -1,6 +1,7 @@
 // The strategies of a search. A seed goes to the first row that takes it.
 import { hashText } from "../../data/hash.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { isProjectProgram } from "../../lab/scenario/services.ts";
 import { SURVEY_SEED, type Survey } from "../../survey/survey.ts";
 import type { Strategy } from "../../runner/failures/trial.ts";
 import { searchFirstStart, skipsSnapshot } from "./first-start.ts";
@@ -10,7 +11,7 @@ import { takesSeed } from "./pairs/pair-seeds.ts";
 import type { Budget } from "../../plans/budget.ts";
 import { trySeed, type SearchStrategy } from "./seed.ts";
 import { measureScale } from "../../examine/reactions.ts";
-import { hasProjectNodes, isProjectProgram } from "../../survey/fault-permissions.ts";
+import { hasProjectNodes } from "../../survey/fault-permissions.ts";
 import {
   assignRun,
   isUnguessedStorm,

@@ -1,7 +1,7 @@
 // The division of a search: every share of its runs, and every probability within a run. Stored seeds depend on these values.
 import { hashText } from "../../data/hash.ts";
+import type { Standing } from "../../model/clusters.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
-import type { Standing } from "../../survey/survey.ts";
 
 /** The seeds 1, 2, … take these families in turn: each once from mild to harsh, then those that find most. */
 // prettier-ignore

@@ -11,12 +11,19 @@ import {
 } from "../../lab/checkers/checker.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
-import { createKindNamer, findRefusal, suggestsLostState, USUAL_REFUSALS } from "./refusals.ts";
+import {
+  createKindNamer,
+  findRefusal,
+  suggestsLostState,
+  USUAL_CALLS,
+  type UsualCalls,
+  isAbandoned,
+} from "./refusals.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { TIMES } from "../times.ts";
 import { aftermathView } from "../failures/aftermath.ts";
 import { placeAt } from "../recovery/circumstances.ts";
-import { callEndsView, isAbandoned, watchCalls } from "../recovery/failing-calls.ts";
+import { callEndsView, watchCalls } from "../recovery/failing-calls.ts";
 import { requestInquiryView } from "../recovery/failing-requests.ts";
 import { inquiryView } from "../recovery/inquiry.ts";
 import { LastingFailures, UNKNOWN, type Course, type Failures } from "../recovery/lasting.ts";
@@ -32,7 +39,7 @@ const FAILURES_MIN = 3;
 export const recovers = defineChecker("recovers", {
   title: "Calls succeed again after the faults",
   headline: "Calls kept failing after the faults had ended",
-  rule: "After the faults have ended, each kind of call that always succeeded before them succeeds again.",
+  rule: "After the faults have ended, each kind of call that always succeeds without faults succeeds again.",
   details: [
     "No step of a workload keeps getting a 5xx or no answer, even for a part of its requests, unless it does so without faults too.",
     `If the scenario names the rule, or the run cannot be continued, a call must succeed within \`bound\`, by default ${formatDuration(TIMES.patience)}.`,
@@ -42,7 +49,7 @@ export const recovers = defineChecker("recovers", {
   needs: ["sent:tcp.data"],
   isAboutStoppedWork: true,
   triggers: ["point:client.expected"],
-  unexercised: "no kind of call was made both before the first fault and after the faults",
+  unexercised: "no kind of call that had succeeded was made after the faults",
   takesBound: true,
   premises: needsFault,
   create: (context) => new Recovers(context),
@@ -54,6 +61,8 @@ interface Kind {
   hasSucceeded: boolean;
   hasFailed: boolean;
   wasSlow: boolean;
+  /** True if a fault came before its first call, so that only the baseline shows whether it usually succeeds. */
+  readonly needsBaseline?: boolean;
   /** End of the faults to which the fields below refer. */
   healedAt: Micros;
   hasRecovered: boolean;
@@ -68,9 +77,11 @@ interface Kind {
   overdue?: Violation | undefined;
 }
 
-/** Refusals that count as failures only if the baseline has none of them. */
+/** Failures that count only if the baseline confirms them: it has none of the refusals, and the kind always succeeds there. */
 interface Suspicion {
-  /** As in {@link USUAL_REFUSALS}. */
+  /** Set for a kind with {@link Kind.needsBaseline}. */
+  kind?: string;
+  /** As in {@link USUAL_CALLS}. */
   readonly refusals: Set<string>;
   /** Gives the first finding that rests on them. */
   report?: () => void;
@@ -97,7 +108,7 @@ class Recovers implements CheckerFold {
   /** Present in a run that may be continued. */
   readonly #inquiry;
   readonly #requests;
-  #usualRefusals: readonly string[] | undefined;
+  #usual: UsualCalls | undefined;
   #course: Course<Failures> = UNKNOWN;
   #hasOtherFailure = false;
 
@@ -132,7 +143,7 @@ class Recovers implements CheckerFold {
   async consult(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void> {
     const isSuspected = ({ hasRecovered, suspicion }: Kind): boolean => !hasRecovered && suspicion !== undefined;
     if (this.#suspicions.size > 0 || [...this.#kinds.values()].some(isSuspected))
-      this.#usualRefusals = (await runs.readBaseline(USUAL_REFUSALS)).value;
+      this.#usual = (await runs.readBaseline(USUAL_CALLS)).value;
     this.#hasOtherFailure = hasFailed && this.consults() === "last";
     if (this.#hasOtherFailure) return;
     await this.#followCalls(runs, endTime);
@@ -222,15 +233,16 @@ class Recovers implements CheckerFold {
     const { refusals } = suspicion;
     if (this.#isUnusual(suspicion)) return true;
     this.#context.judged();
-    if (this.#usualRefusals === undefined)
+    if (this.#usual === undefined && refusals.size > 0)
       this.#context.unchecked(
         `${[...refusals].join(", ")}, because no run without faults shows if that answer is usual`,
       );
     return false;
   }
 
-  #isUnusual({ refusals }: Suspicion): boolean {
-    return this.#usualRefusals?.every((refusal) => !refusals.has(refusal)) === true;
+  #isUnusual({ refusals, kind }: Suspicion): boolean {
+    if (this.#usual === undefined || (kind !== undefined && !this.#usual.reliable.includes(kind))) return false;
+    return this.#usual.refusals.every((refusal) => !refusals.has(refusal));
   }
 
   #onCall(call: Call, phase: CallPhase): void {
@@ -239,9 +251,11 @@ class Recovers implements CheckerFold {
     const event = isGivenUp ? lost : phase === "answered" && lost === undefined ? answered : undefined;
     if (event === undefined || call.from === PROBE_NODE) return;
     const healedAt = this.#findHealedAt(call);
-    if (healedAt === Infinity) return;
     const name = this.#nameKind(call);
     const isFailure = isGivenUp || answered?.outcome === "failed";
+    const isOfFault = healedAt === Infinity ? answered?.outcome === "ok" : healedAt >= 0 && isFailure;
+    if (isOfFault) this.#kinds.getOrInsertComputed(name, createUnprovenKind);
+    if (healedAt === Infinity) return;
     const isLoggedOut =
       suggestsLostState(answered?.text) && this.#context.run.stack?.resumable?.includes(call.from) === true;
     const refusal = isLoggedOut || this.#scripts.has(call.from) ? undefined : findRefusal(call);
@@ -277,6 +291,7 @@ class Recovers implements CheckerFold {
       kind.breakerOpenAt = event.time;
       return;
     }
+    if (kind.needsBaseline === true) (kind.suspicion ??= { refusals: new Set() }).kind = name;
     if (refusal !== undefined) {
       (kind.suspicion ??= { refusals: new Set() }).refusals.add(`${name} ${refusal}`);
       this.#refused.set(call.from, call);
@@ -356,19 +371,24 @@ class Recovers implements CheckerFold {
       });
   }
 
-  #describe({ healedAt, failures, first }: Kind, call: Call): Violation {
+  #describe({ healedAt, failures, first, needsBaseline = false }: Kind, call: Call): Violation {
     const { time, record } = call.lost ?? call.answered ?? call.sent;
     return {
       record,
       time,
       nodes: [call.from, call.to],
-      message: `${this.#nameKind(call)} always succeeded before the faults, and never since they ended at ${formatSeconds(healedAt)}: it failed ${formatTimes(failures)}, last at ${formatSeconds(time)} with ${formatFailure(call)}`,
+      message: `${this.#nameKind(call)} ${needsBaseline ? "always succeeds without faults" : "always succeeded before the faults"}, and never since they ended at ${formatSeconds(healedAt)}: it failed ${formatTimes(failures)}, last at ${formatSeconds(time)} with ${formatFailure(call)}`,
       expected: `a success within ${formatDuration(this.#bound)}`,
       observed: formatFailure(call),
       related: [(first ?? call).sent.record],
       facts: { isStall: true, operation: call.request.kind },
     };
   }
+}
+
+function createUnprovenKind(): Kind {
+  const usual = { hasSucceeded: true, hasFailed: false, wasSlow: false, needsBaseline: true };
+  return { ...usual, healedAt: -1, hasRecovered: true, failures: 0 };
 }
 
 function formatFailure({ answered, lost }: Call): string {

@@ -19,9 +19,7 @@ import type { Annotations, OutagePeriods } from "../../trace/annotations.ts";
 import { overlapLog, type OverlapLog, type ReplicaOverlap } from "../regular/overlap.ts";
 import { readOwnCalls, type OwnCalls } from "../regular/own-calls.ts";
 import { findGapMax, keepAwaited, keepRegular, measureSharedControl } from "../recovery/control.ts";
-import { servingLog, type ServingLog } from "../serving/serving-log.ts";
-import { readServing, type Serving } from "../serving/serving.ts";
-import { confirmStandbys } from "../serving/standbys.ts";
+import { type Serving, servingView, type ServingView } from "../serving/serving.ts";
 
 /** What a scenario does without faults. Without it, the time before the first fault shows what is usual for its clients. */
 export interface MeterBaseline {
@@ -43,7 +41,7 @@ export class OutageMeter implements TraceListener {
   periods: OutagePeriods | undefined;
   readonly #faults: readonly StartedFault[];
   readonly #requests: RequestLog;
-  readonly #serving: ServingLog;
+  readonly #serving: ServingView;
   readonly #log: SuccessLog | undefined;
   readonly #leases: Leases | undefined;
   readonly #overlaps: OverlapLog | undefined;
@@ -56,7 +54,7 @@ export class OutageMeter implements TraceListener {
   constructor(views: Views) {
     this.#faults = views.of(faultLog).effective;
     this.#requests = views.of(requestLog);
-    this.#serving = views.of(servingLog);
+    this.#serving = views.of(servingView);
     this.#log = views.run.stack?.services?.[0] === undefined ? undefined : views.of(successLog);
     this.#overlaps = this.#log && views.of(overlapLog);
     this.#leases = this.#log && views.of(leasesView);
@@ -85,7 +83,6 @@ export class OutageMeter implements TraceListener {
 
   async consult(runs: OtherRuns): Promise<void> {
     if (this.#faults.length === 0 || this.#log === undefined || this.#log.run.isLive === true) return;
-    await this.consultAboutCluster(runs);
     if (this.#log.kinds.size === 0 || !isPlainService(this.#log)) return;
     const { work: guessed = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
     const readControl = async (): Promise<RegularWork[] | undefined> =>
@@ -99,11 +96,6 @@ export class OutageMeter implements TraceListener {
     this.baseline = { work, replies: (await runs.readBaseline(USUAL)).value, ownCalls: await readOwnCalls(runs, work) };
     // Of two timers that fire together the same one always wins, which only looks like a leader.
     if (this.readReplicas(Infinity)?.writes !== undefined) this.#control = await readControl();
-  }
-
-  /** The part of {@link consult} that needs no service. */
-  async consultAboutCluster(runs: OtherRuns): Promise<void> {
-    await confirmStandbys(this.#serving, runs);
   }
 
   /** The reason why a run with faults has no downtime, as a clause. */
@@ -161,7 +153,7 @@ export class OutageMeter implements TraceListener {
       const series = [...ofSteps, ...ofWork];
       this.periods = locateOutages(series, losses);
       if (annotations !== undefined) annotations.outage = this.periods;
-      if (annotations !== undefined && serving?.rivalry !== undefined)
+      if (annotations !== undefined && serving?.rivalry?.writers.value === "one")
         annotations.twoLeaders = serving.overlaps.map(({ from, to, nodes }) => ({ from, to, nodes }));
       const times = measureTimes(series, faults);
       return { ...unserved, ...times, ...measureWaits(ofSteps), ...(overlap && { overlap }), ...serving?.metrics };
@@ -171,7 +163,7 @@ export class OutageMeter implements TraceListener {
   /** What the clients of clusters have got. @param since  Leaves out the faults that began earlier. */
   readServing(now: Micros, since: Micros = 0): Serving | undefined {
     const from = this.#findStart(since);
-    return from < Infinity ? readServing(this.#serving, { from, to: now }) : undefined;
+    return from < Infinity ? this.#serving.read({ from, to: now }) : undefined;
   }
 
   /** For how long two replicas did the work of one. @returns `undefined` if no work belongs to one of several replicas. */

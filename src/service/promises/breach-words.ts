@@ -1,5 +1,5 @@
 // Words a broken promise: the write, the member that acknowledged it, and what each member showed in the end. Also words a gap.
-import { readParts, type Difference } from "../../history/promises/agreement.ts";
+import { readParts, type Difference, ORDER } from "../../history/promises/agreement.ts";
 import {
   isAnswered,
   listLastReads,
@@ -7,6 +7,8 @@ import {
   type Audit,
   type Exchange,
   type Write,
+  isSuccess,
+  type Leaves,
 } from "../../history/promises/audit.ts";
 import { listReadsOf, type Breach } from "../../history/promises/breaches.ts";
 import { isTooHigh, type Count } from "../../history/promises/counters.ts";
@@ -19,6 +21,7 @@ import { formatSeconds } from "../../text/units.ts";
 import { listWords, plural, shorten } from "../../text/words.ts";
 
 const VALUE_MAX = 60;
+const ANSWER_MAX = 2 * VALUE_MAX;
 /** More members with the same answer are counted. */
 const NAMES_MAX = 4;
 
@@ -70,7 +73,7 @@ export function describeBreach(breach: Breach, audit: Audit): Violation {
     ...(writes[0] && { since: writes[0].begunAt }),
     nodes: [...new Set([read.node, ...writes.map(({ node }) => node)])],
     ...(breach.type === "silence" && { headline: `${read.node} no longer serves` }),
-    message: `${wrong}. In the end, ${inTheEnd}.`,
+    message: `${wrong}. In the end, ${inTheEnd}.${quoteAnswer(read)}`,
     expected,
     // The members may have caught up since a stale read.
     observed: read.phase === "load" ? `${read.node} shows ${show(read)} at ${formatSeconds(read.time)}` : inTheEnd,
@@ -177,6 +180,7 @@ function describeDifference({ answers, path, writes }: Difference): Finding {
   const marks = new Set(writes.flatMap((write) => write.marks));
   const show = (read: Exchange): string => {
     if (path === undefined) return showAmong(read, marks);
+    if (path === ORDER) return showOrder(read, answers);
     const value = readParts(read)[path];
     return value === undefined ? showMarks(read.marks) : shorten(String(value), VALUE_MAX);
   };
@@ -200,6 +204,18 @@ function describeDifference({ answers, path, writes }: Difference): Finding {
   };
 }
 
+/** The entries of a list from the first place at which some of these answers differ. */
+function showOrder(read: Exchange, answers: readonly Exchange[]): string {
+  const listShared = ({ marks }: Exchange): string[] =>
+    marks.filter((mark) => answers.every((own) => own.marks.includes(mark)));
+  const [first = [], ...others] = answers.map(listShared);
+  const place = Math.max(
+    0,
+    first.findIndex((mark, i) => others.some((own) => own[i] !== mark)),
+  );
+  return `${showMarks(listShared(read).slice(place, place + 3))} from entry ${place + 1} on`;
+}
+
 function describeWrite({ request, marks }: Write): string {
   const values = marks.filter((mark) => !request.includes(mark) && !mark.startsWith("round "));
   return values.length === 0 ? request : `${request} with ${values[0] ?? ""}`;
@@ -220,9 +236,25 @@ function showAmong(read: Exchange, wanted: ReadonlySet<string>): string {
   return marks.length === 0 ? describeAbsence(read) : showMarks(marks);
 }
 
-/** A list that lacks one entry is not empty. */
-function describeAbsence({ marks }: Exchange): string {
-  return marks.length === 0 ? "nothing" : "only other entries";
+/** A list that lacks one entry is not empty, and neither is an answer with other data. */
+function describeAbsence(read: Exchange): string {
+  if (read.marks.length > 0) return "only other entries";
+  return listContent(read).length === 0 ? "nothing" : "none of the written values";
+}
+
+/** The parts of a successful answer that are not empty. */
+function listContent(read: Exchange): [string, Leaves[string]][] {
+  const isEmpty = ([path, value]: [string, Leaves[string]]): boolean =>
+    value === null || value === "" || (value === 0 && path.endsWith(".length"));
+  return isSuccess(read) ? Object.entries(read.leaves).filter((leaf) => !isEmpty(leaf)) : [];
+}
+
+/** A sentence with the answer that was judged. The audit keeps its parts, and not its text. */
+function quoteAnswer(read: Exchange): string {
+  if (!isAnswered(read)) return "";
+  const parts = Object.entries(read.leaves).map(([path, value]) => `${path} = ${String(value)}`);
+  const body = parts.length === 0 ? "" : ` with ${shorten(parts.join(", "), ANSWER_MAX)}`;
+  return ` The judged answer of ${read.node} was ${read.status}${body}.`;
 }
 
 function showMarks(marks: readonly string[]): string {

@@ -1,17 +1,20 @@
 // One rule for each promise of a cluster. `history/promises` finds the breaches, and `breach-words.ts` words them.
-import { PROMISES, type Audit, type PromiseName } from "../../history/promises/audit.ts";
-import { isCertain, listBreaches, type Breach } from "../../history/promises/breaches.ts";
+import type { Audit, Exchange } from "../../history/promises/audit.ts";
+import { PROMISES, type PromiseName } from "../../history/promises/names.ts";
+import { isCertain, listBreaches, type Breach, listReadsOf } from "../../history/promises/breaches.ts";
 import { listGaps } from "../../history/promises/gaps.ts";
-import type { Lesson } from "../../history/promises/learn.ts";
+import { type Lesson, listFreshReads } from "../../history/promises/learn.ts";
 import { defineChecker, type Checker, type CheckerContext } from "../../lab/checkers/checker.ts";
+import { faultLog, type FaultLog } from "../../lab/checkers/faults/fault-log.ts";
 import { auditLog, type AuditLog } from "../../lab/checkers/history/audit-log.ts";
 import type { OtherRuns, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import { defineView } from "../../lab/checkers/views/views.ts";
 import { chooseAuditedLoads } from "../../lab/run/audited-load.ts";
+import { hasAuditor, isAuditAlone } from "../../lab/scenario/auditor.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { listHeldPromises, type StatedPromises } from "../../lab/scenario/promises-schema.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
-import { sentence, withoutPeriod } from "../../text/words.ts";
+import { sentence, withoutPeriod, listWords } from "../../text/words.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { nameControlSeed } from "../../history/promises/control-seeds.ts";
 import { describeBreach, describeGap } from "./breach-words.ts";
@@ -46,14 +49,16 @@ export class PromiseJudge implements TraceListener {
 
 export const promiseJudge = defineView((views) => new PromiseJudge(views.of(auditLog)));
 
-/** Empty without the key `promises`. */
+/** Empty without the key `promises`, and if the auditor gets a run of its own. */
 export function createPromiseRules(scenario: Scenario): Checker[] {
   const { promises: stated } = scenario;
   if (stated === undefined) return [];
   const choice = chooseAuditedLoads(scenario);
+  if (choice.type === "audited" && !hasAuditor(scenario)) return [];
   const history = "the workload records a history, which has rules of its own. Remove the key promises";
   const obstacle = choice.type === "audited" ? undefined : choice.type === "history" ? history : choice.advice;
-  const isRow = scenario.workload.some(({ audit }) => audit !== undefined);
+  const isRow = scenario.workload.some(({ audit }) => audit?.until !== undefined);
+  const hasOwnChecks = isAuditAlone(scenario);
   return PROMISES.filter((name) => stated[name] !== false).map((name) => {
     const { rule, claim, headline } = PROMISE_WORDS[name];
     return defineChecker(rule, {
@@ -64,7 +69,9 @@ export function createPromiseRules(scenario: Scenario): Checker[] {
       triggers: [],
       create(context) {
         const judge = context.views.of(promiseJudge);
-        return { on: () => undefined, end: () => judgePromise(context, name, { judge, stated, obstacle, isRow }) };
+        const faults = context.views.of(faultLog);
+        const subject = { judge, stated, obstacle, isRow, hasOwnChecks, faults };
+        return { on: () => undefined, end: () => judgePromise(context, name, subject) };
       },
     });
   });
@@ -77,9 +84,13 @@ interface Subject {
   readonly obstacle: string | undefined;
   /** True in a table, where a control that breaks a promise has a row of its own. */
   readonly isRow: boolean;
+  /** True if another run has judged the scenario's own checks. Its data is then not the only point of the test. */
+  readonly hasOwnChecks: boolean;
+  readonly faults: FaultLog;
 }
 
-function judgePromise(context: CheckerContext, name: PromiseName, { judge, stated, obstacle, isRow }: Subject): void {
+function judgePromise(context: CheckerContext, name: PromiseName, subject: Subject): void {
+  const { judge, stated, obstacle, isRow, hasOwnChecks, faults } = subject;
   const isDeclared = stated[name] === true;
   const giveUp = (reason: string): void =>
     isDeclared ? context.inconclusive(`the promise cannot be judged: ${reason}`) : context.notApplicable(reason);
@@ -87,24 +98,34 @@ function judgePromise(context: CheckerContext, name: PromiseName, { judge, state
   if (judge.lesson === undefined) return giveUp("it needs control runs, which this run cannot have");
   const { value: lesson, problem } = judge.lesson;
   if (lesson === undefined) return context.inconclusive(`the data cannot be judged: ${problem}`);
-  const held = listHeldPromises(stated, lesson.promises).filter((own) => lesson.judgeable.includes(own));
-  const { audit, breaches } = judge.judge(lesson, held);
+  const assumed = listFreshReads(lesson).length > 0 ? [...lesson.promises, "fresh" as const] : lesson.promises;
+  const held = listHeldPromises(stated, assumed).filter((own) => lesson.judgeable.includes(own));
+  const lagging = stated.fresh === true ? [] : lesson.lagging;
+  const hasFaults = faults.started.some(({ from }) => from > 0);
+  if (isRow && hasFaults && held.includes(name) && isBrokenWithoutFaults(name, { ...lesson, lagging }))
+    return context.warn(`it could not be judged, because the control run without faults breaks it`);
+  const { audit, breaches } = judge.judge({ ...lesson, lagging }, held);
   const own = breaches.filter(({ promise }) => promise === name);
   const certain = own.find(isCertain);
   const isTested = name !== "durable" || audit.restartedAt !== undefined;
   if (held.includes(name) && isTested) context.judged(audit.exchanges.length);
   if (certain !== undefined)
-    return context.violated({ ...describeBreach(certain, audit), hint: adviseOnBreach(certain, audit) });
+    return context.violated({ ...describeBreach(certain, audit), hint: adviseOnBreach(certain, audit, lesson) });
 
   // One rule speaks for all about what is missing.
   const undenied = listHeldPromises(stated, PROMISES);
   const [gap] = name === undenied[0] && !audit.isCutShort ? listGaps(audit, lesson, undenied) : [];
-  if (gap !== undefined) return context.inconclusive(describeGap(gap, lesson));
+  // A table names the steps that no read shows, once for all rows.
+  const isMinor = gap?.type === "unmatched" && hasOwnChecks && (isRow || !isDeclared);
+  if (gap !== undefined && !isMinor) return context.inconclusive(describeGap(gap, lesson));
+  if (gap !== undefined && !isRow) context.warn(describeGap(gap, lesson));
   if (!lesson.judgeable.includes(name)) return giveUp(describeMissingEvidence(name));
-  if (!held.includes(name)) return context.notApplicable(describeExemption(name));
+  if (!held.includes(name)) return context.notApplicable(describeExemption(name, lesson));
   if (audit.isCutShort === true) return context.inconclusive(UNFINISHED);
   const [control] = Object.entries(lesson.broken ?? {}).find(([, names]) => names.includes(name)) ?? [];
-  if (control !== undefined && !isRow)
+  const isPartial = name === "fresh" && lagging.length > 0;
+  if (isPartial) context.unchecked(`${nameLagging(lesson)}, because a control run shows old data there`);
+  if (control !== undefined && !isRow && !isPartial)
     return context.inconclusive(
       `a control run breaks this promise. To see that, use --seed ${nameControlSeed(control)}`,
     );
@@ -112,11 +133,21 @@ function judgePromise(context: CheckerContext, name: PromiseName, { judge, state
   if (own[0] !== undefined) context.warn(withoutPeriod(describeBreach(own[0], audit).message));
 }
 
+/** Such a failure is told once, in the row of that control. A write that is lost without a fault is lost at a restart too. */
+function isBrokenWithoutFaults(name: PromiseName, { broken: { calm = [] } = {}, lagging }: Lesson): boolean {
+  if (name === "fresh" && lagging.length > 0) return false;
+  return calm.includes(name) || (name === "durable" && calm.includes("kept"));
+}
+
 /** Each denial hides the damage just shown, and says so. */
-function adviseOnBreach(breach: Breach, { exchanges }: Audit): string {
+function adviseOnBreach(breach: Breach, { exchanges, steps }: Audit, { lagging }: Lesson): string {
   const { promise } = breach;
   const denial = `Only if that is intended, add promises: { ${promise}: false }, which turns this rule off`;
-  if (promise === "fresh") return `The write may have been acknowledged before it was replicated. ${denial}`;
+  if (promise === "fresh") {
+    const { step } = listReadsOf(breach)[0] as Exchange;
+    const fact = lagging.includes(step) ? "" : `${steps[step]?.name ?? ""} is fresh in every control run. `;
+    return `${fact}The write may have been acknowledged before it was replicated. ${denial}`;
+  }
   if (promise === "agree") return `${denial}. If the members only need longer, write promises: { within: 30m }`;
   if (breach.type !== "miss") return denial;
   const { read, write } = breach.miss;
@@ -130,8 +161,13 @@ function adviseOnBreach(breach: Breach, { exchanges }: Audit): string {
 }
 
 /** Why a promise for which the steps give evidence is not assumed, as a clause. */
-export function describeExemption(name: PromiseName): string {
-  return name === "fresh" ? "a control run shows old data" : "the members write their data to no file";
+export function describeExemption(name: PromiseName, lesson: Lesson): string {
+  if (name !== "fresh") return "the members write their data to no file";
+  return `a control run shows old data for ${nameLagging(lesson)}`;
+}
+
+export function nameLagging({ steps, lagging }: Lesson): string {
+  return listWords([...new Set(lagging.map((step) => steps[step]?.name ?? ""))]);
 }
 
 export function describeMissingEvidence(name: PromiseName): string {

@@ -1,10 +1,9 @@
 // Follows kinds of calls that have not succeeded since the faults, for the rule `recovers`.
-import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
 import { TIMES } from "../times.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
-import { createKindNamer, findRefusal } from "../calls/refusals.ts";
+import { createKindNamer, findRefusal, isAbandoned } from "../calls/refusals.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import type { Place } from "./circumstances.ts";
 import type { Failures, Watch } from "./lasting.ts";
@@ -18,11 +17,6 @@ export interface FailingKind {
   readonly refusals: readonly string[];
   /** True if it has failed more often than it takes to notice a dead connection. */
   readonly isPersistent: boolean;
-}
-
-/** True if the caller has just given up a call that had reached its server. */
-export function isAbandoned({ lost, received, answered }: Call, phase: CallPhase): boolean {
-  return phase === "lost" && lost?.by === "caller" && received !== undefined && answered === undefined;
 }
 
 class CallEnds implements TraceListener {

@@ -35,7 +35,7 @@ export function createControlInputs(loaded: LoadedScenario): Record<ControlName,
     promises: within === undefined ? {} : { within },
     faults: fault === undefined ? faults : [...faults, { ...fault, since: "ready" } as FaultInput],
     workload: workload.map((entry, index) => {
-      const audit = { from: at(TIMES.auditFrom), until: at(until), ...(fault === undefined && { watch }) };
+      const audit = { from: at(TIMES.auditFrom), until: at(until), alone: true, ...(fault === undefined && { watch }) };
       return { ...entry, until: at(until), ...(index === choice.index && { audit }) };
     }),
   });

@@ -43,9 +43,9 @@ const UNUSED_KEYS: readonly string[] = [
  * form drops or rounds those, so that their runs share a few baselines, and a saved finding needs no stored one.
  */
 export function createBaselineInput({ input, scenario }: LoadedScenario): ScenarioInput {
-  // A storm has `on-failure` where other runs have `and-report`. Both start a process again, and no rule judges a baseline.
+  // A row at the start-up has `on-failure` where other runs have `and-report`. Both start a process again, and no rule judges a baseline.
   const nodes = input.nodes.map((group) => ({
-    ...omit(group, ["stagger", "surge"]),
+    ...omit(group, ["stagger", "surge", "writers"]),
     ...(group.restart === "and-report" && { restart: "on-failure" as const }),
   }));
   const workload = input.workload?.map((written, i) => {

@@ -1,5 +1,7 @@
 // Which nodes could reach each other when, from the states of their links and processes.
-import type { Micros, StateRecord } from "../../trace/record.ts";
+import { defineView } from "../../lab/checkers/views/views.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { Span } from "../regular/tally.ts";
 
 /** A time in which the nodes fell into several sets, with no path between them. */
@@ -17,8 +19,8 @@ interface Period {
 
 const LINK = "link>";
 
-export class CutLog {
-  static readonly triggers = ["state:process", `state:${LINK}*`];
+export class CutLog implements TraceListener {
+  readonly triggers: readonly string[] = ["state:process", `state:${LINK}*`];
   /** The moments at which a node stopped running or a link was cut. */
   readonly breaks: Micros[] = [];
   readonly #nodes: readonly string[];
@@ -29,7 +31,9 @@ export class CutLog {
     this.#nodes = nodes;
   }
 
-  on({ node, key, value, time, origin }: StateRecord): void {
+  on(record: TraceRecord): void {
+    if (record.kind !== "state") return;
+    const { node, key, value, time, origin } = record;
     const isLink = key.startsWith(LINK);
     if (origin !== "world" || (!isLink && key !== "process") || !this.#nodes.includes(node)) return;
     const name = isLink ? `${node} ${key.slice(LINK.length)}` : node;
@@ -78,6 +82,10 @@ export class CutLog {
     return begun.map((period, i) => ({ ...period, to: begun[i + 1]?.from ?? now }));
   }
 }
+
+export const cutLog = defineView(
+  ({ run }) => new CutLog(run.nodes.flatMap(({ id, role }) => (role === "node" ? id : []))),
+);
 
 function isLinked(broken: ReadonlySet<string>, a: string, b: string): boolean {
   return !broken.has(`${a} ${b}`) && !broken.has(`${b} ${a}`);

@@ -7,14 +7,14 @@ import type { Micros } from "../../trace/record.ts";
 import { outageMeter, type OutageMeter } from "../outages/meter.ts";
 import type { LeaderWrite, Rivalry } from "./rivalry.ts";
 
-const DECLARATION = `If two writers are intended, add skipChecks: [${NO_SPLIT_BRAIN}]`;
+const OF_REPLICAS = `If two writers are intended, add skipChecks: [${NO_SPLIT_BRAIN}]`;
 
 export const noSplitBrain = defineChecker(NO_SPLIT_BRAIN, {
   title: "One node leads at a time",
   headline: "Two nodes led at once",
   rule: "If one node alone makes or acknowledges some writes without faults, no fault leaves two nodes doing that at once.",
   details: [
-    "Two nodes that acknowledge writes beside a standby are rivals, also if they do so without faults.",
+    "It judges the nodes of a workload if they have [one writer](facts.md#writers). If that is unknown, writes on both sides of a partition are a warning.",
     "A limit on the metric `overlap` replaces this rule.",
   ],
   unexercised: "no node makes or acknowledges writes alone",
@@ -34,7 +34,7 @@ export const noSplitBrain = defineChecker(NO_SPLIT_BRAIN, {
 });
 
 function judgeCluster(context: CheckerContext, meter: OutageMeter, endTime: Micros): void {
-  const { leaderWrites = 0, rivalry, isLeaderGuessed = false, onlyAsked = [] } = meter.readServing(endTime) ?? {};
+  const { leaderWrites = 0, rivalry, onlyAsked = [] } = meter.readServing(endTime) ?? {};
   context.judged(leaderWrites);
   for (const node of onlyAsked)
     context.warn(
@@ -42,9 +42,15 @@ function judgeCluster(context: CheckerContext, meter: OutageMeter, endTime: Micr
     );
   if (rivalry === undefined) return;
   const seen = describeOverlap(rivalry.overlap);
-  if (isLeaderGuessed) return context.warn(`${seen}, although the members' messages suggest one leader`);
-  const message = `${seen}, although the cluster is taken to have one leader`;
-  context.violated(describeRivalry(rivalry, { message, verb: "acknowledges" }));
+  const { writers } = rivalry;
+  if (writers.source === "unknown")
+    return context.warn(
+      `${seen}. Whether they may is unknown, because ${writers.reason}. To decide it, give them writers: one, per-key or all`,
+    );
+  const evidence = writers.source === "measured" ? `without faults, ${writers.evidence}` : writers.evidence;
+  const message = `${seen}, although the cluster has one writer`;
+  const hint = `The cluster has one writer: ${evidence}. If several may write, give its nodes writers: all or writers: per-key`;
+  context.violated({ ...describeRivalry(rivalry, { message, verb: "acknowledges" }), hint });
 }
 
 function judgeReplicas(context: CheckerContext, meter: OutageMeter, endTime: Micros): void {
@@ -55,7 +61,7 @@ function judgeReplicas(context: CheckerContext, meter: OutageMeter, endTime: Mic
   const message = describeOverlap(overlap);
   // Only the user knows whether a deployment runs the old and the new process together.
   if (overlap.isOfDeployment === true) context.warn(message);
-  else context.violated(describeRivalry({ overlap, writes }, { message, verb: "sends" }));
+  else context.violated({ ...describeRivalry({ overlap, writes }, { message, verb: "sends" }), hint: OF_REPLICAS });
 }
 
 function describeRivalry(
@@ -77,7 +83,6 @@ function describeRivalry(
     nodes: [second.node, first.node],
     headline: `${second.node} and ${first.node} led at once`,
     message,
-    hint: DECLARATION,
     expected: `${work} at one node at a time`,
     observed: describeOverlap(overlap),
     related: [first.record],

@@ -3,17 +3,18 @@
 // Each node that clients ask is followed by itself. It *stops* at a request that fails or hangs after one that it has served, and it
 // *starts* at an answer after none or after a failure. An outage lasts from a stop to the next answer of any node, if that is a start.
 // The answer of a node that never stopped shows that the work was not down, but only out of reach for some clients.
+import { inferUsualAnswers, type UsualAnswers } from "../../model/calm-load.ts";
 import type { Micros } from "../../trace/record.ts";
 import { forgiveDelay } from "../downtime/backlog.ts";
 import type { Outage } from "../downtime/downtime.ts";
-import type { Answer } from "./serving-log.ts";
+import type { Answer } from "../../model/answers.ts";
 
 /** A node hangs if it lets a request wait for this much longer than usual, and answers no other. Probes come every 250 ms. */
 const HANG: Micros = 400_000;
 
 export interface ServingCircumstances {
-  /** The start of the run's first fault. What happens before it is usual. */
-  readonly calmUntil: Micros;
+  /** By step: what its requests get without faults. */
+  readonly usual: Readonly<Record<string, UsualAnswers>>;
   /** Outages count from this time. */
   readonly from: Micros;
   /** The probes, for work that they do not make themselves. A thin load would notice the end of an outage late. */
@@ -26,12 +27,12 @@ interface Change {
 }
 
 export function listServingOutages(answers: readonly Answer[], circumstances: ServingCircumstances): Outage[] {
-  const { calmUntil, from, standIns } = circumstances;
+  const { usual, from, standIns } = circumstances;
   const byNode = groupByNode(answers);
   const changes = [
-    ...[...byNode.values()].flatMap((own) => listChanges(own, calmUntil)),
+    ...[...byNode.values()].flatMap((own) => listChanges(own, usual)),
     ...[...groupByNode(standIns)].flatMap(([node, probes]) =>
-      keepConfirmed(listChanges(probes, calmUntil), byNode.get(node) ?? []),
+      keepConfirmed(listChanges(probes, usual), byNode.get(node) ?? []),
     ),
   ].sort((a, b) => a.time - b.time);
 
@@ -59,12 +60,12 @@ function groupByNode(answers: readonly Answer[]): Map<string, Answer[]> {
 }
 
 /** @param answers  Those of one node. */
-function listChanges(answers: readonly Answer[], calmUntil: Micros): Change[] {
-  const { latency, errors } = learnUsual(answers.filter(({ time }) => time < calmUntil));
+function listChanges(answers: readonly Answer[], usual: ServingCircumstances["usual"]): Change[] {
   const changes: Change[] = [];
   let servedAt: Micros | undefined;
-  for (const { begunAt, time, isServed, text } of answers) {
-    if (!isServed && errors.has(text)) continue;
+  for (const { begunAt, time, isServed, text, step } of answers) {
+    const { latency = 0, errors = [] } = usual[step] ?? {};
+    if (!isServed && errors.includes(text)) continue;
     const silentSince = Math.max(begunAt + (isServed ? latency : 0), servedAt ?? Infinity);
     const hasStopped = servedAt !== undefined && (!isServed || time - silentSince > HANG);
     if (hasStopped) changes.push({ time: silentSince, type: "stop" });
@@ -76,19 +77,10 @@ function listChanges(answers: readonly Answer[], calmUntil: Micros): Change[] {
   return changes;
 }
 
-/**
- * A node that serves may still refuse some requests, such as transactions that conflict. Such an error comes again after successes.
- * One series of errors, or slow answers early in the run, may be a change of leader during the start-up.
- */
-function learnUsual(calm: readonly Answer[]): { readonly latency: Micros; readonly errors: ReadonlySet<string> } {
-  const served = calm.filter(({ isServed }) => isServed);
-  const later = served.slice(Math.ceil(served.length / 2));
-  const breaks = calm.filter(({ isServed }, i) => !isServed && calm[i - 1]?.isServed === true);
-  const recurring = [...Map.groupBy(breaks, ({ text }) => text)].filter(([, { length }]) => length > 1);
-  return {
-    latency: later.reduce((longest, { begunAt, time }) => Math.max(longest, time - begunAt), 0),
-    errors: new Set(recurring.map(([text]) => text)),
-  };
+/** True if these answers would count as an outage, unless the model finds them usual. */
+export function mayBeUsual(answers: readonly Answer[]): boolean {
+  const steps = [...Map.groupBy(answers, ({ step }) => step).values()].map(inferUsualAnswers);
+  return steps.some(({ latency, errors }) => latency > HANG || errors.length > 0);
 }
 
 /** An acknowledged probe stands for other work at its node, unless the next request for that work fails there. */

@@ -1,12 +1,12 @@
 // The times in which two nodes acknowledged writes, and should not have.
 //
-// That any two nodes acknowledge writes is normal where standbys forward them. It shows two leaders only if no path joined the two
-// nodes, or if one node alone acknowledges writes without faults.
+// Two nodes may both acknowledge a write that only one of them has made, since a standby can forward it. So an acknowledgement shows a
+// second writer only if no path joined the two nodes, or if the caller knows that its node has not forwarded it.
 import type { Micros } from "../../trace/record.ts";
 import type { Span } from "../regular/tally.ts";
 import type { Sides } from "./cuts.ts";
 import type { Rivalry } from "./rivalry.ts";
-import type { Answer } from "./serving-log.ts";
+import type { Answer } from "../../model/answers.ts";
 import { byCodeUnit } from "../../data/plain.ts";
 
 export interface Overlap extends Span {
@@ -23,7 +23,8 @@ interface Spell extends Span {
 
 interface OverlapCircumstances {
   readonly sides: readonly Sides[];
-  readonly hasSoleServer: boolean;
+  /** True for an acknowledgement that is certainly the server's own. Without it, only those on two sides of a cut count. */
+  readonly isOwn?: ((write: Answer) => boolean) | undefined;
   /** The moments at which a node stopped running or a link was cut, in order. Each may have deposed a leader. */
   readonly breaks: readonly Micros[];
   /** The node that acknowledged the last write before the given ones. */
@@ -33,12 +34,9 @@ interface OverlapCircumstances {
 type Past = Pick<OverlapCircumstances, "breaks" | "firstLeader">;
 
 /** @returns them in order, and joined where they meet. */
-export function listOverlaps(
-  writes: readonly Answer[],
-  { sides, hasSoleServer, ...past }: OverlapCircumstances,
-): Overlap[] {
+export function listOverlaps(writes: readonly Answer[], { sides, isOwn, ...past }: OverlapCircumstances): Overlap[] {
   const sorted = writes.toSorted((a, b) => a.begunAt - b.begunAt);
-  if (hasSoleServer) return join(findPairs(listSpells(sorted), past, () => true));
+  const own = isOwn && sorted.map((write) => (write.isAcknowledged && !isOwn(write) ? asRefused(write) : write));
   let next = 0;
   const found = sides.flatMap(({ from, to, sideOf }) => {
     const within: Answer[] = [];
@@ -46,14 +44,18 @@ export function listOverlaps(
     const spells = listSpells(within.filter(({ begunAt, time }) => begunAt >= from && time <= to));
     return findPairs(spells, past, (a, b) => sideOf.get(a) !== sideOf.get(b));
   });
-  return join(found);
+  return join([...findPairs(listSpells(own ?? []), past, () => true), ...found]);
+}
+
+export function asRefused(write: Answer): Answer {
+  return { ...write, isServed: false, isAcknowledged: false };
 }
 
 /** A node that sends its client on to another node has refused the write, although the client sees only that other node's answer. */
 function withRedirect(write: Answer): Answer[] {
   const { asked, server } = write;
   if (asked === "" || asked === server) return [write];
-  return [{ ...write, server: asked, isServed: false, isAcknowledged: false }, write];
+  return [asRefused({ ...write, server: asked }), write];
 }
 
 function listSpells(writes: readonly Answer[]): Spell[] {

@@ -1,37 +1,39 @@
 // The promises in a table of incidents: which tables judge data, what their runs get for that, and the lines that say so.
-import { PROMISES, type PromiseName } from "../../history/promises/audit.ts";
+import { PROMISES, type PromiseName } from "../../history/promises/names.ts";
 import { listUnreadSteps } from "../../history/promises/gaps.ts";
-import type { Lesson } from "../../history/promises/learn.ts";
+import { type Lesson, listFreshReads } from "../../history/promises/learn.ts";
 import type { ProbeResult } from "../../lab/checkers/other-runs.ts";
 import { chooseAuditedLoads } from "../../lab/run/audited-load.ts";
+import { needsOwnRun } from "../../lab/scenario/auditor.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { declarePromises, listHeldPromises, type StatedPromises } from "../../lab/scenario/promises-schema.ts";
-import { keepsOwnData } from "../../plans/assumed-promises.ts";
+import { hasDataToJudge } from "../../model/audit.ts";
 import { recheck } from "../../plans/generate-plan.ts";
 import type { SearchedScenario } from "../../plans/variations.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
-import { describeExemption } from "../../service/promises/promise-rules.ts";
+import { describeExemption, nameLagging } from "../../service/promises/promise-rules.ts";
 import { listWords } from "../../text/words.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import { OPEN_SPAN } from "./watcher-span.ts";
 
-/** True for the table of a cluster or of programs that keep their own data, and for any scenario with the key `promises`. */
-function wantsAudit({ template: { scenario }, survey: { cluster } }: SearchedScenario): boolean {
-  const isCluster = cluster?.standing === "subject" && cluster.peers.length > 1;
-  return scenario.promises !== undefined || (scenario.incidents !== undefined && (isCluster || keepsOwnData(scenario)));
+/** The incidents of a search are judged like its other runs. */
+function hasData({ template: { scenario }, survey: { cluster } }: SearchedScenario): boolean {
+  if (scenario.incidents === undefined) return scenario.promises !== undefined;
+  return hasDataToJudge(scenario, cluster?.standing === "subject" ? cluster.peers : []);
 }
 
 export function isAudited(base: SearchedScenario): boolean {
-  return wantsAudit(base) && chooseAuditedLoads(base.template.scenario).type === "audited";
+  return hasData(base) && chooseAuditedLoads(base.template.scenario).type === "audited";
 }
 
-/** @param open  The scenario of a timing. Its run must wait for the final reads, so it loses its `duration`. */
+/** @param open  The scenario of a timing. If it has the auditor itself, it waits for the final reads, and so loses its `duration`. */
 export function withAudit(open: LoadedScenario, base: IncidentBase): LoadedScenario {
   const choice = chooseAuditedLoads(open.scenario);
-  if (!wantsAudit(base) || choice.type !== "audited") return open;
-  const { duration: _, promises = {}, workload = [], ...input } = open.input;
+  if (!hasData(base) || choice.type !== "audited") return open;
+  const { duration, promises = {}, workload = [], ...input } = open.input;
   return recheck(open, {
     ...input,
+    ...(duration !== undefined && needsOwnRun(open.scenario) && { duration }),
     promises: declarePromises(promises, base.acceptedPromises ?? []),
     workload: workload.map((entry, index) => (index === choice.index ? { ...entry, audit: OPEN_SPAN } : entry)),
   });
@@ -52,7 +54,7 @@ export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | u
   const { scenario } = base.template;
   const choice = chooseAuditedLoads(scenario);
   // A history has rules of its own, and the user's own checks may judge data too.
-  if (!wantsAudit(base) || choice.type === "history") return { isUnjudged: false, notes: [] };
+  if (!hasData(base) || choice.type === "history") return { isUnjudged: false, notes: [] };
   const hasOwnChecks =
     scenario.finally.length > 0 || [scenario.checks].flat().some((check) => typeof check === "object");
   const unjudged = (advice: string): DataReport =>
@@ -81,11 +83,16 @@ function describePromises(
   held: readonly PromiseName[],
   { stated, lesson }: { readonly stated: StatedPromises; readonly lesson: Lesson },
 ): string {
+  const isPartlyFresh = stated.fresh === undefined && !held.includes("fresh") && listFreshReads(lesson).length > 0;
   const lacking = PROMISES.filter((name) => !held.includes(name) && lesson.judgeable.includes(name)).map((name) => {
     const isDenied = stated[name] === false || lesson.promises.includes(name);
-    return `${PROMISE_WORDS[name].claim} (${isDenied ? "denied" : describeExemption(name)})`;
+    if (!isDenied && name === "fresh" && isPartlyFresh)
+      return `whether ${nameLagging(lesson)} is fresh (a control run shows old data)`;
+    return `${PROMISE_WORDS[name].claim} (${isDenied ? "denied" : describeExemption(name, lesson)})`;
   });
-  const promised = `Promises: ${held.map((name) => PROMISE_WORDS[name].claim).join("; ") || "none"}.`;
+  const fresh = listWords([...new Set(listFreshReads(lesson).map((step) => lesson.steps[step]?.name ?? ""))]);
+  const claims = [...held.map((name) => PROMISE_WORDS[name].claim), ...(isPartlyFresh ? [`${fresh} is fresh`] : [])];
+  const promised = `Promises: ${claims.join("; ") || "none"}.`;
   return lacking.length === 0 ? promised : `${promised} Not judged: ${lacking.join("; ")}.`;
 }
 

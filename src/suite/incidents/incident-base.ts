@@ -1,9 +1,10 @@
 // The form of a scenario on which its incidents build: without faults, and with a load that goes on.
-import type { PromiseName } from "../../history/promises/audit.ts";
+import type { PromiseName } from "../../history/promises/names.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { listStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
+import { withoutPeerServices } from "../../model/hidden-peers.ts";
 import { withoutWrittenFaults } from "../../plans/generate-plan.ts";
 import { surveyScenario } from "../../examine/discovery.ts";
 import { findFixedLoad } from "../../survey/load-end.ts";
@@ -11,11 +12,10 @@ import type { Survey } from "../../survey/survey.ts";
 import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { findReason } from "../../examine/failure/failure.ts";
-import { measureFailover } from "../../runner/faults/failover.ts";
+import { measureModel } from "../../runner/faults/failover.ts";
 import { hasPassed } from "../../examine/without.ts";
 import type { SearchedScenario } from "../../plans/variations.ts";
 import { withFarewells } from "./farewells.ts";
-import { withoutPeerServices } from "../../survey/hidden-peers.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
 
@@ -51,8 +51,12 @@ export function findIncidentBase(loaded: LoadedScenario, survey: Survey): Incide
   return { ...searched, loaded, obstacle: findObstacle(searched) };
 }
 
-/** Surveys the form for incidents too, where that differs from the one that a search has surveyed. */
-export async function withIncidentSurvey(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
+/** Surveys the form for incidents too, where that differs from the one that a search has surveyed. `led` is that of {@link measureModel}. */
+export async function withIncidentSurvey(
+  loaded: LoadedScenario,
+  survey: Survey,
+  led: readonly string[] = [],
+): Promise<Survey> {
   const own = findOwnForm(loaded);
   const isWanted = loaded.input.incidents !== undefined || survey.service?.hasFailed === false;
   const complete = (template: LoadedScenario, usual: Survey): Promise<Survey> | Survey =>
@@ -61,7 +65,7 @@ export async function withIncidentSurvey(loaded: LoadedScenario, survey: Survey)
   if (!isWanted) return survey;
   const { survey: ownSurvey, result } = await surveyScenario(own);
   if (hasPassed(result))
-    return { ...survey, ofIncidents: { survey: await complete(own, await measureFailover(own, ownSurvey)) } };
+    return { ...survey, ofIncidents: { survey: await complete(own, await measureModel(own, ownSurvey, led)) } };
   const index = loaded.input.workload?.findIndex((entry) => isRepeated(entry, loaded)) ?? -1;
   const obstacle =
     index < 0

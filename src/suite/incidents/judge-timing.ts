@@ -19,7 +19,6 @@ import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
 import { hasTwoLeaders, NO_SPLIT_BRAIN } from "../../results/damage.ts";
 import { isPromiseRule } from "../../results/promises.ts";
-import { isLeaderless } from "../../survey/survey.ts";
 import { keepFeltWork } from "./felt-work.ts";
 import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
@@ -70,8 +69,7 @@ export function judgeTiming(
       : Object.entries(whole).filter(([, own]) => own?.measuredBy);
   const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
   const hidden = Object.entries(own ?? {}).filter(([metric]) => metric in INCIDENT_COUNTS);
-  const isOfPeers = subject !== undefined && isLeaderless(subject.base.survey) && !hasTwoLeaders(result);
-  const felt = keepFeltWork({ ...Object.fromEntries(hidden), ...(isOfPeers ? dropLeaderMetrics(all) : all) });
+  const felt = keepFeltWork({ ...Object.fromEntries(hidden), ...all });
   const metrics = subject?.incident.ways === undefined ? dropMissedOverlap(felt, result) : keepCounts(felt);
   const { workCounts } = result;
   // Breaks of single calls follow each other, so their backlog may take any time to drain.
@@ -91,11 +89,6 @@ export function judgeTiming(
   const advised = { ...verdict, ...(advice.length > 0 && { advice }), ...(isEarlyFailure && { isEarlyFailure }) };
   if (cost.storm !== undefined) return { ...advised, storm: cost.storm, seed };
   return { ...advised, ...cost, metrics, ...details, seed };
-}
-
-/** Where every member takes writes, two that do so at once are no finding. */
-function dropLeaderMetrics({ overlap: _, failover: __, ...others }: Metrics): Metrics {
-  return others;
 }
 
 /** The cost in time of single breaks depends on their number, their order and luck. */

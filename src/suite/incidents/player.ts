@@ -1,5 +1,6 @@
 // Starts an incident in a run that is under way, at the moment that its timing aims at. `round-watch.ts` then waits for its end.
 // A search may play a few in a row.
+import { followAnswers } from "../../model/answers.ts";
 import { findGapMax } from "../../service/recovery/control.ts";
 import { faultLog } from "../../lab/checkers/faults/fault-log.ts";
 import { spinningView } from "../../service/calls/spinning.ts";
@@ -11,6 +12,7 @@ import { findLastSuccess } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { successLog } from "../../service/regular/success-log.ts";
 import { FaultWriter, type Moment, type NamedFault } from "../../runner/steering/fault-writer.ts";
+import { servingView } from "../../service/serving/serving.ts";
 import { watchSetUp } from "../../survey/set-up.ts";
 import { StepLog } from "../../survey/step-log.ts";
 import type { Site, Survey } from "../../survey/survey.ts";
@@ -24,7 +26,6 @@ import { requestLog } from "../../service/outages/requests.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
 import type { Aim } from "./timings.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
-import { servingLog } from "../../service/serving/serving-log.ts";
 import { CallSweep } from "./call-sweep.ts";
 import { HiddenCounts } from "./hidden-counts.ts";
 import type { CallPlace } from "../../sim/faults/trigger.ts";
@@ -52,7 +53,7 @@ export interface PlayerOptions extends WatchOptions {
 }
 
 export class IncidentPlayer {
-  static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog, spinningView, servingLog];
+  static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog, spinningView, servingView];
   readonly played: Round[] = [];
   /** The time at which it stopped waiting. */
   endedAt: Micros | undefined;
@@ -86,7 +87,9 @@ export class IncidentPlayer {
     this.#clients = new Set(scenario.nodeList.clientIds);
     for (const { incident } of options.aims) {
       if (incident.leader === undefined) continue;
-      const watch = new LeaderWatch(incident.leader.nodes, { readsMessages: incident.leader.evidence === "messages" });
+      const { nodes, evidence } = incident.leader;
+      const acknowledgements = followAnswers(run).findAcknowledgements(nodes);
+      const watch = new LeaderWatch(nodes, { readsMessages: evidence === "messages", acknowledgements });
       this.#leaders.set(incident, watch);
       run.cluster.trace.listen(watch);
     }
@@ -101,6 +104,7 @@ export class IncidentPlayer {
     });
     run.faults.observe((step, place) => this.#onStep(step, place));
     run.readView(outageMeter).baseline = options.baseline;
+    run.readView(servingView).models = survey.loads;
     const course = this.#playAll();
     const poll = (): void => {
       this.#watchLeader();

@@ -1,11 +1,12 @@
 // The time in which probers or an auditor watch a cluster. It is decided while the run is under way, and then written down as the key
 // `probes` or `audit`.
-import { findWorkload } from "../../lab/pack/lookups.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { Machines } from "../../lab/run/machines.ts";
 import type { ClientConfig } from "../../lab/pack/workload.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isLeaderless, type Survey } from "../../survey/survey.ts";
+import { withProbers } from "../../model/calm-load.ts";
+import { areShared, findLoad } from "../../model/failover.ts";
+import type { Survey } from "../../survey/survey.ts";
 import { formatDuration } from "../../text/units.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
@@ -23,12 +24,8 @@ export function withProbes(loaded: LoadedScenario, survey: Survey): LoadedScenar
   const { input, scenario } = loaded;
   const { cluster } = survey;
   if (cluster?.standing !== "subject" || cluster.peers.length < 2 || cluster.gateways.length > 0) return loaded;
-  if (isLeaderless(survey)) return loaded;
-  const workload = input.workload?.map((entry) => {
-    const canProbe = entry.kind !== undefined && findWorkload(scenario, entry.kind).asksNodes === "with-probes";
-    return canProbe ? { ...entry, probes: OPEN_SPAN } : entry;
-  });
-  return workload === undefined ? loaded : recheck(loaded, { ...input, workload });
+  if (areShared(findLoad(survey.loads, cluster.peers)?.writers.value)) return loaded;
+  return input.workload === undefined ? loaded : recheck(loaded, withProbers(scenario, input, OPEN_SPAN));
 }
 
 export class WatcherSpan {
@@ -64,7 +61,8 @@ export class WatcherSpan {
 
   connect({ cluster }: Steering): void {
     const on = (record: TraceRecord): void => {
-      const load = this.#loads.find(({ watcher }) => watcher === record.node);
+      // The auditor may get a run of its own, in which it starts with the clients.
+      const load = this.#loads.find(({ clients, watcher = clients[0] }) => watcher === record.node);
       if (load !== undefined && isProcessRecord(record) && isStart(record)) load.startedAt = record.time;
     };
     cluster.trace.listen({ triggers: ["state:process"], on });

@@ -1,6 +1,7 @@
 // Audits that are written by hand, one for each trap of judging plain requests.
 import { describe, expect, it } from "vitest";
-import { PROMISES, type Audit, type Exchange } from "../../../src/history/promises/audit.ts";
+import type { Audit, Exchange } from "../../../src/history/promises/audit.ts";
+import { PROMISES } from "../../../src/history/promises/names.ts";
 import { listBreaches } from "../../../src/history/promises/breaches.ts";
 import { learn as learnWith } from "../../../src/history/promises/learn.ts";
 
@@ -10,7 +11,8 @@ const steps = [
   { name: "GET /kv/{key}", isWrite: false, scope: "key", hasKey: true, hasId: false, members },
 ] as const;
 
-const learn = (controls: Parameters<typeof learnWith>[0], usesFiles = false) => learnWith(controls, { usesFiles });
+const learn = (controls: Parameters<typeof learnWith>[0], usesFiles = false) =>
+  learnWith(controls, { usesFiles, forgetful: [], hasStore: true });
 
 type Part = Partial<Exchange>;
 

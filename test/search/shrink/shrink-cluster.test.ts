@@ -188,11 +188,11 @@ it.each([
   ["the median after a lucky one", [6, 1, 5], 5],
 ])("the survey takes %s", async (_, seconds, typical) => {
   const left = [...seconds];
-  const { failover } = await findTypicalFailover(() => {
+  const { takeover } = await findTypicalFailover(() => {
     const time = left.shift()!;
-    return Promise.resolve({ findings: { failover: time * 1e6 }, isSlow: time > 2.5 });
+    return Promise.resolve({ findings: { takeover: time * 1e6 }, isSlow: time > 2.5 });
   });
-  expect(failover).toBe(typical * 1e6);
+  expect(takeover).toBe(typical * 1e6);
   expect(left).toEqual([]);
 });
 

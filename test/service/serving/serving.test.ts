@@ -1,9 +1,8 @@
-import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CutLog } from "../../../src/service/serving/cuts.ts";
 import { listServingOutages } from "../../../src/service/serving/outages.ts";
 import { listOverlaps } from "../../../src/service/serving/overlaps.ts";
-import { hasRivalWriters, ServedLoad, type Answer } from "../../../src/service/serving/serving-log.ts";
+import type { Answer } from "../../../src/model/answers.ts";
 
 const SECOND = 1_000_000;
 
@@ -19,6 +18,8 @@ function ask(node: string, letters: string, more: Partial<Answer> = {}): Answer[
       record: -1,
       asked: node,
       server: node,
+      called: [],
+      consulted: [],
       ...times,
       ...outcome,
     };
@@ -29,9 +30,9 @@ function ask(node: string, letters: string, more: Partial<Answer> = {}): Answer[
 const inSeconds = (spans: readonly { from: number; to: number }[]) =>
   spans.map(({ from, to }) => `${from / SECOND}-${to / SECOND}`);
 
-function listOutages(answers: Answer[][], { faultAt = 2, standIns = [] as Answer[] } = {}) {
+function listOutages(answers: Answer[][], { faultAt = 2, standIns = [] as Answer[], errors = [] as string[] } = {}) {
   const from = faultAt * SECOND;
-  return inSeconds(listServingOutages(answers.flat(), { calmUntil: from, from, standIns }));
+  return inSeconds(listServingOutages(answers.flat(), { usual: { write: { latency: 0, errors } }, from, standIns }));
 }
 
 describe("outages", () => {
@@ -48,7 +49,7 @@ describe("outages", () => {
   });
 
   it("are open if nobody serves again", () => {
-    const [outage] = listServingOutages(ask("n1", "+++---"), { calmUntil: 0, from: 0, standIns: [] });
+    const [outage] = listServingOutages(ask("n1", "+++---"), { usual: {}, from: 0, standIns: [] });
     expect(outage).toEqual({ from: 3 * SECOND, to: 5 * SECOND, isOpen: true });
   });
 
@@ -62,9 +63,9 @@ describe("outages", () => {
     expect(listOutages([ask("n1", "+++"), ...queued])).toEqual(["3-7"]);
   });
 
-  it("ignore an error that recurs without faults, but not one of the first election", () => {
-    expect(listOutages([ask("n1", "+x+x++xx+")], { faultAt: 5 })).toEqual([]);
-    expect(listOutages([ask("n1", "+--+++--+")], { faultAt: 5 })).toEqual(["6-8"]);
+  it("ignore an error that is usual without faults", () => {
+    expect(listOutages([ask("n1", "+x+x++xx+")], { faultAt: 5, errors: ["x"] })).toEqual([]);
+    expect(listOutages([ask("n1", "+--+++--+")], { faultAt: 5, errors: ["x"] })).toEqual(["6-8"]);
   });
 
   it("of rare reads end when a probe shows the new leader, unless reads fail there too", () => {
@@ -78,6 +79,7 @@ function createCuts(changes: [second: number, from: string, to: string, value: s
   const cuts = new CutLog(["n1", "n2", "n3"]);
   for (const [second, node, to, value] of changes)
     cuts.on({
+      kind: "state",
       node,
       key: to === "" ? "process" : `link>${to}`,
       value,
@@ -94,9 +96,12 @@ const MUTE: Parameters<typeof createCuts>[0] = [
 
 describe("overlaps", () => {
   const sides = createCuts(MUTE).listSides(20 * SECOND);
-  const list = (answers: Answer[][], options = { sides, hasSoleServer: false }, breaks: number[] = []) =>
-    inSeconds(listOverlaps(answers.flat(), { ...options, breaks: breaks.map((second) => second * SECOND) }));
-  const alone = { sides: [], hasSoleServer: true };
+  const list = (
+    answers: Answer[][],
+    options: Omit<Parameters<typeof listOverlaps>[1], "breaks"> = { sides },
+    breaks: number[] = [],
+  ) => inSeconds(listOverlaps(answers.flat(), { ...options, breaks: breaks.map((second) => second * SECOND) }));
+  const alone = { sides: [], isOwn: () => true };
 
   it("need acknowledgements on both sides of a cut where standbys forward", () => {
     expect(list([ask("n1", "++++++++--"), ask("n2", "++---+++++")])).toEqual(["5-7"]);
@@ -120,12 +125,19 @@ describe("overlaps", () => {
 
   it("need no cut where one node acknowledges all writes without faults", () => {
     const answers = [ask("n1", "++++++++--"), ask("n2", "-----+++++")];
-    expect(list(answers, { sides: [], hasSoleServer: true })).toEqual(["5-7"]);
-    expect(list(answers, { sides: [], hasSoleServer: false })).toEqual([]);
+    expect(list(answers, { sides: [], isOwn: () => true })).toEqual(["5-7"]);
+    expect(list(answers, { sides: [] })).toEqual([]);
+  });
+
+  it("leave out the writes that a standby has forwarded", () => {
+    const isOwn = ({ consulted }: Answer) => consulted.length === 0;
+    const forwarded = ask("n2", "+++++", { consulted: ["n1"] });
+    expect(list([ask("n1", "++++++++"), forwarded], { sides: [], isOwn })).toEqual([]);
+    expect(list([ask("n1", "++++++++"), forwarded, ask("n2", "     +++++")], { sides: [], isOwn })).toEqual(["5-7"]);
   });
 
   it("do not take a leader that nobody asked for one that went on", () => {
-    expect(list([ask("n1", "+++     ++"), ask("n2", "---++++---")], { sides: [], hasSoleServer: true })).toEqual([]);
+    expect(list([ask("n1", "+++     ++"), ask("n2", "---++++---")], { sides: [], isOwn: () => true })).toEqual([]);
   });
 
   it("do not join two terms of office that pauses separate", () => {
@@ -152,44 +164,5 @@ describe("cuts", () => {
   it("leave a majority until one of its nodes goes down", () => {
     const cuts = createCuts([...MUTE, [6, "n2", "", "down"]]);
     expect(cuts.measureMajority(["n1", "n2", "n3"], { from: 3 * SECOND, to: 9 * SECOND })).toBe(3 * SECOND);
-  });
-});
-
-describe("the learner of a leader", () => {
-  /** Each text has the answers of one node. @returns true if the rule has two leaders to report. */
-  function fails(calm: string[], later: string[]): boolean {
-    const nodes = calm.map((_, i) => `n${i + 1}`);
-    const answer = (texts: string[]) =>
-      texts.flatMap((text, i) => ask(nodes[i]!, text, { record: 1 })).sort((a, b) => a.time - b.time);
-    const load = new ServedLoad({ nodes } as never);
-    load.answers.push(...answer(calm));
-    load.onFirstFault();
-    const writes = load.withUsualAcknowledgements(answer(later));
-    return (
-      load.hasLeader && listOverlaps(writes, { sides: [], hasSoleServer: load.hasSoleServer, breaks: [] }).length > 0
-    );
-  }
-  const SPLIT = ["++++++++--", "-----+++++", "----------"];
-  const term = fc
-    .tuple(fc.nat(9), fc.integer({ min: 1, max: 10 }))
-    .map(([from, length]) => ("-".repeat(from) + "+".repeat(length)).padEnd(10, "-").slice(0, 10));
-
-  it("still fails a split brain if a second bug gives further nodes a term without faults", async () => {
-    await fc.assert(
-      fc.property(term, fc.array(term, { maxLength: 3 }), (first, rivals) => {
-        const standby = "-".repeat(10);
-        expect(fails([first, standby, standby], SPLIT)).toBe(true);
-        expect(fails([first, ...rivals, standby], SPLIT)).toBe(true);
-      }),
-    );
-  });
-
-  it("takes neither the owners of shards nor the writers beside a silent node for rivals", () => {
-    const judge = (...texts: string[]) =>
-      hasRivalWriters(texts.flatMap((text, i) => ask(`n${i}`, text, { record: 1 })));
-    expect(judge("+-++-+", "-+--+-", "------")).toBe(false);
-    expect(judge("++++++", "++++++", "++++++")).toBe(false);
-    const writers = [...ask("n1", "++++", { record: 1 }), ...ask("n2", "++++", { record: 1 })];
-    expect(hasRivalWriters([...writers, ...ask("n3", "----")])).toBe(false);
   });
 });

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { surveyScenario } from "../../../src/examine/discovery.ts";
 import { toLoadedScenario } from "../../../src/examine/run-spec.ts";
+import { measureModel } from "../../../src/runner/faults/failover.ts";
 import { chooseIncidents } from "../../../src/suite/incidents/choose-incidents.ts";
 import { fitRemedies } from "../../../src/suite/incidents/fit-remedies.ts";
 import { findIncidentBase, withIncidentSurvey } from "../../../src/suite/incidents/incident-base.ts";
@@ -26,7 +27,10 @@ export function createStack(
 
 export async function listRows(scenario: object) {
   const loaded = toLoadedScenario(scenario as never);
-  const base = findIncidentBase(loaded, await withIncidentSurvey(loaded, (await surveyScenario(loaded)).survey));
+  const base = findIncidentBase(
+    loaded,
+    await withIncidentSurvey(loaded, await measureModel(loaded, (await surveyScenario(loaded)).survey)),
+  );
   const incidents = chooseIncidents(base);
   async function play(name: string, timing = 1) {
     const incident = incidents.find((candidate) => candidate.name === name);

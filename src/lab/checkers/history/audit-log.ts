@@ -45,6 +45,7 @@ export class AuditLog implements TraceListener {
   readonly #ofAuditor: Exchange[] = [];
   #end: AuditEnd | undefined;
   #restartedAt: Micros | undefined;
+  readonly #restarts = new Map<string, Micros>();
 
   constructor(nodes: readonly string[]) {
     this.#nodes = new Set(nodes);
@@ -56,7 +57,7 @@ export class AuditLog implements TraceListener {
     else if (record.kind === "point")
       this.#add(JSON.parse(record.fields["exchange"] as string) as ExchangeFields, record);
     else if (isProcessRecord(record) && isStart(record) && this.#nodes.has(record.node) && this.#end === undefined) {
-      if (this.#started.has(record.node)) this.#restartedAt = record.time;
+      if (this.#started.has(record.node)) this.#restarts.set(record.node, (this.#restartedAt = record.time));
       this.#started.add(record.node);
     }
   }
@@ -71,7 +72,8 @@ export class AuditLog implements TraceListener {
   read(usualSteps?: Audit["steps"]): Audit | undefined {
     const { steps = usualSteps, isSettled = false } = this.#end ?? {};
     if (steps === undefined) return undefined;
-    return prepareAudit({ steps, exchanges: this.#exchanges, restartedAt: this.#restartedAt, isCutShort: !isSettled });
+    const restarts = { restartedAt: this.#restartedAt, restarts: Object.fromEntries(this.#restarts) };
+    return prepareAudit({ steps, exchanges: this.#exchanges, ...restarts, isCutShort: !isSettled });
   }
 }
 

@@ -1,6 +1,7 @@
 // The *auditor* is one further client beside the `http` workloads. It sends their steps to every member, in a way that leaves
 // evidence, and reads everything at every member after the load. `history/promises` judges what it records.
-import { nameSubject, PROMISES, type Exchange } from "../../../history/promises/audit.ts";
+import { nameSubject, type Exchange } from "../../../history/promises/audit.ts";
+import { PROMISES } from "../../../history/promises/names.ts";
 import { listBreaches, listReadsOf, type Breach } from "../../../history/promises/breaches.ts";
 import { guessReading } from "../../../history/promises/learn.ts";
 import { prepareAudit } from "../../../history/promises/pages.ts";

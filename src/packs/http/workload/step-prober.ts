@@ -38,7 +38,7 @@ export function startStepProber(env: NodeEnv, config: ProberSettings): RunningPr
   const readBack = steps.filter(({ as }) => as?.read !== undefined).slice(0, 1);
   // In a history, a probe would overwrite the evidence of a lost write. A new key would lack what `setup` has created for the others.
   const hasOwnKey = readBack.length > 0 && findStepsForKeys(fields.setup?.map(toStep) ?? []).size === 0;
-  const key = formatKey(hasOwnKey && (fields.writeOnceKeys ?? keys > 1) ? keys + index : index % keys);
+  const isApart = hasOwnKey && (fields.writeOnceKeys ?? keys > 1);
   const users = prepared.users.copy();
   let sent = 0;
   let isSpared = false;
@@ -59,6 +59,8 @@ export function startStepProber(env: NodeEnv, config: ProberSettings): RunningPr
     return {
       async write() {
         if (isSpared) return undefined;
+        // Plain steps take all keys in turn, so that the owner of one key does not look like the leader of all.
+        const key = formatKey(isApart ? keys + index : (index + (readBack.length > 0 ? 0 : sent)) % keys);
         const number = FIRST_NUMBER + sent++ * count + index;
         const names = new Map<string, Plain>([["client", client + 1], ["n", number], ...prepared.listNames(key)]);
         return (await send(round, names)) ? names : undefined;

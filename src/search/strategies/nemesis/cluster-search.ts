@@ -1,4 +1,5 @@
 // One run of the nemesis. It depends only on its seed and on the survey.
+import type { ClusterSurvey } from "../../../model/clusters.ts";
 import { Rng, type RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RunHooks } from "../../../lab/run/extension.ts";
@@ -6,7 +7,7 @@ import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
 import { workloadsEnd } from "../../../lab/scenario/timeline.ts";
 import { countVoters, resolveBudget, type Budget } from "../../../plans/budget.ts";
 import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../plans/generate-plan.ts";
-import type { ClusterSurvey, SurveyWithCluster } from "../../../survey/survey.ts";
+import type { SurveyWithCluster } from "../../../survey/survey.ts";
 import { findFamily } from "../../../plans/fault-family.ts";
 import { AFTER_DOUBT } from "../sites/fault-lengths.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
@@ -103,7 +104,7 @@ export class ClusterSearch implements SearchStrategy {
     this.#cluster = cluster;
     this.#budget = budget;
     this.#timeouts = {
-      failover: cluster.failover ?? FAILOVER_UNKNOWN,
+      failover: cluster.takeover ?? FAILOVER_UNKNOWN,
       clientDelay: cluster.standing === "built-in" ? CLIENT_DELAY.builtIn : CLIENT_DELAY.usual,
       compaction: measureCompaction(survey),
       longestTimer: durations.findLast((duration) => duration <= TIMER_MAX) ?? 0,
@@ -112,7 +113,7 @@ export class ClusterSearch implements SearchStrategy {
     const { isUsable, hasCoordinator } = new Members(scenario, survey, cluster);
     const isSubject = cluster.standing === "subject";
     const hasBootstrap = withSettledDisks({ ...this.#template.input, explore: {} }, survey).explore?.writeBack === true;
-    const replacesLeader = cluster.evidence !== undefined && cluster.failover !== undefined;
+    const replacesLeader = cluster.evidence !== undefined && cluster.takeover !== undefined;
     const fits = (tactic: Tactic): boolean =>
       (isSubject || tactic.needsSubject !== true) &&
       (hasCoordinator || tactic.needsCoordinator !== true) &&
@@ -121,8 +122,8 @@ export class ClusterSearch implements SearchStrategy {
       (cluster.peers.length > 1 || !needsFollower(tactic)) &&
       (mayMix(scenario) || isOneFault(tactic)) &&
       canPlay(tactic, isUsable);
-    const isLeaderless = isSubject && cluster.peers.length > 1 && !replacesLeader;
-    const rank = ([first]: readonly Tactic[]): number => Number(isLeaderless && first?.suitsLeaderless !== true);
+    const lacksTakeover = isSubject && cluster.peers.length > 1 && !replacesLeader;
+    const rank = ([first]: readonly Tactic[]): number => Number(lacksTakeover && first?.suitsLeaderless !== true);
     this.rows = filterRows(TACTIC_ROWS, fits).sort((a, b) => rank(a) - rank(b));
     this.tactics = this.rows.flat();
   }

@@ -9,6 +9,7 @@
 // `survey` finds the cluster, and `failover.ts` measures how fast it replaces a leader. `tactics.ts` is the table of
 // tactics, and `faults.ts` makes ordinary faults of a move. `cluster-search.ts` gives the nemesis a run for each of its seeds, and
 // `recovery.ts` decides whether a cluster that did not recover in time is stuck.
+import type { ClusterSurvey } from "../../../model/clusters.ts";
 import type { Phase } from "../../../sim/faults/trigger.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Step } from "../../../trace/calls/step.ts";
@@ -22,7 +23,7 @@ import { CHANCES_PPM } from "../shares.ts";
 import { findDefinition, nameNodes, shuffle, split } from "./faults.ts";
 import { countMinority, Outages, type Members } from "./members.ts";
 import { watchSetUp } from "../../../survey/set-up.ts";
-import type { ClusterSurvey, Survey } from "../../../survey/survey.ts";
+import type { Survey } from "../../../survey/survey.ts";
 import type { LoadEnd } from "../../../survey/load-end.ts";
 import { ClusterWatch, type SeenStep } from "../../../runner/faults/cluster-watch.ts";
 import { FaultWriter, type Moment, type NamedFault } from "../../../runner/steering/fault-writer.ts";

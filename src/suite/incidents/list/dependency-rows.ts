@@ -3,7 +3,7 @@ import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
 import type { Draft } from "../../../lab/pack/incident.ts";
 import { offBeat } from "./lengths.ts";
 import { DOUBLE_REBOOT, ROLLING_RESTART } from "./member-rows.ts";
-import { REPEATED, type Row } from "./row.ts";
+import { REPEATED, type Row, POWER_LOSS } from "./row.ts";
 import type { Dependency } from "./subjects.ts";
 
 /** The worker of a queue has about three connections, and each is to be hit. */
@@ -99,6 +99,7 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     fits: ({ mayBeKilled }) => mayBeKilled,
     remedies: LOST_CONNECTION,
   },
+  { ...POWER_LOSS, remedies: LOST_CONNECTION },
   {
     // The client of a cluster runs other code when it has lost every server.
     kind: "full-outage",

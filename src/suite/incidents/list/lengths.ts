@@ -1,6 +1,7 @@
 // The lengths of incidents, from the timers and locks that a survey has seen.
 import type { IncidentLength } from "../../../lab/pack/incident-kind.ts";
-import { hasSeenFailover, type Site, type Survey } from "../../../survey/survey.ts";
+import { findFailover } from "../../../model/failover.ts";
+import type { Site, Survey } from "../../../survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
@@ -99,20 +100,21 @@ export function findBriefPause({ survey }: SearchedScenario, nodes: readonly str
 }
 
 /**
- * A time in which the other members certainly react. If no failover was seen, their first reaction to a cut stands in for one. A session
+ * A time in which the other members certainly react. If no failover was measured, their reactions to a cut stand in for one. A session
  * may also end in silence, at any of their timeouts.
  */
-export function outlastFailover(survey: Survey): Micros {
+export function outlastFailover({ template, survey }: SearchedScenario): Micros {
   const { cluster, nodes, scale } = survey;
+  const { source, value = 0 } = findFailover(template.scenario, cluster);
   const timeouts = nodes.flatMap(({ id, timeouts = [] }) => (cluster?.peers.includes(id) === true ? timeouts : []));
-  const reactions = hasSeenFailover(survey)
-    ? []
-    : [
-        Math.min(LIMITS.timerMax, FAILOVERS * (scale?.quickest ?? 0)),
-        cluster?.isFailoverGuessed === true ? Math.min(LIMITS.timerMax, scale?.slowest ?? 0) : 0,
-        ...timeouts.filter((timeout) => timeout <= LIMITS.timerMax),
-      ];
-  return offBeat(outlast(Math.max(LIMITS.failoverMin, FAILOVERS * (cluster?.failover ?? 0), ...reactions)));
+  const guesses = [
+    FAILOVERS * (cluster?.takeover ?? 0),
+    Math.min(LIMITS.timerMax, FAILOVERS * (scale?.quickest ?? 0)),
+    cluster?.hasLeader === true ? Math.min(LIMITS.timerMax, scale?.slowest ?? 0) : 0,
+    ...timeouts.filter((timeout) => timeout <= LIMITS.timerMax),
+  ];
+  const waits = cluster?.failover === undefined ? guesses : [FAILOVERS * cluster.failover];
+  return offBeat(outlast(Math.max(LIMITS.failoverMin, source === "declared" ? value : 0, ...waits)));
 }
 
 function findLongestTimer({ durations }: Survey): Micros {

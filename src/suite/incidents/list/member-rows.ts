@@ -22,12 +22,18 @@ function listOthers({ victim }: IncidentParts, { nodes }: MemberGroup): string[]
   return [...nodes.slice(place + 1), ...nodes.slice(0, Math.max(0, place))];
 }
 
+function listLinks(parts: IncidentParts, group: MemberGroup): string[][] {
+  const partners = group.hubs.length > 0 ? group.listPartners(parts.victim) : listOthers(parts, group);
+  return partners.map((partner) => [parts.victim, partner]);
+}
+
 const isolate = ({ victim, length }: IncidentParts): Draft => ({
   kind: "partition",
   shape: "isolate",
   node: victim,
   for: length,
 });
+const outlastDetection = ({ pastFailover }: MemberGroup): Micros => Math.max(pastFailover, offBeat(PAST_DETECTION));
 const lacksPlainRows = ({ hasLeader, isService }: MemberGroup): boolean => !hasLeader && !isService;
 
 export const ROLLING_RESTART: Omit<Row<{ readonly nodes: readonly string[] }>, "length"> = {
@@ -71,7 +77,7 @@ const PLAIN_ROWS: readonly MemberRow[] = [
     awaitsReaction: true,
     families: ["partitions"],
     faults: (parts) => [isolate(parts)],
-    fits: ({ hasLeader }) => !hasLeader,
+    fits: ({ hasLeader, hubs }) => !hasLeader && hubs.length === 0,
   },
   {
     // Some cuts are shorter than a failure detector's timeout, and some are longer.
@@ -120,8 +126,9 @@ const DATA_ROWS: readonly MemberRow[] = [
     name: "a member of {target} is killed",
     awaitsReaction: true,
     families: ["kills"],
-    length: ({ pastFailover }) => Math.max(pastFailover, offBeat(PAST_DETECTION)),
+    length: outlastDetection,
     faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
+    fits: ({ hubs }) => hubs.length === 0,
   },
   { ...DOUBLE_REBOOT, name: "a member of {target} reboots twice", title: "a member of {target} reboots twice" },
   {
@@ -152,10 +159,45 @@ const DATA_ROWS: readonly MemberRow[] = [
     families: ["delays"],
     length: "none",
     faults: (parts, group) => {
-      const links = listOthers(parts, group).map((other) => [parts.victim, other]);
-      const hold = { kind: "hold", links, both: true, for: HOLD.length };
+      const hold = { kind: "hold", links: listLinks(parts, group), both: true, for: HOLD.length };
       return [hold, ...HOLD.starts.map((startsAfter) => ({ ...hold, startsAfter }))];
     },
+  },
+  {
+    // TCP keeps the order within one connection, but not between two.
+    kind: "member-reordered",
+    name: "messages of a member of {target} are reordered",
+    families: ["delays"],
+    faults: (parts, group) => [
+      { kind: "reorder", links: listLinks(parts, group), both: true, rate: "50%", by: "300ms", for: parts.length },
+    ],
+    fits: ({ hasLeader }) => !hasLeader,
+  },
+  {
+    // Only a heartbeat or a timeout tells the other end that nothing arrives any more.
+    kind: "member-dead-connection",
+    name: "connections of a member of {target} go dead",
+    title: "connections of a member of {target} go dead",
+    families: ["losses"],
+    length: "none",
+    faults: (parts, group, timing) => [
+      { kind: "half-open", links: listLinks(parts, group), both: true, end: timing % 2 === 1 ? "server" : "client" },
+    ],
+    fits: ({ hasLeader, hasConnections }) => !hasLeader && hasConnections,
+  },
+  {
+    // The lease of an owner on the wall clock then outlasts the handover of its keys.
+    kind: "member-isolated-clock-back",
+    name: "a member of {target} is isolated while its clock goes back",
+    title: "a member of {target} is isolated for {length} while its clock goes back",
+    families: ["partitions", "clocks"],
+    length: outlastDetection,
+    faults: (parts) => [
+      isolate(parts),
+      { kind: "skew", node: parts.victim, offset: `-${parts.length}`, for: parts.length },
+    ],
+    fits: ({ hasLeader, readsClock }) => !hasLeader && readsClock,
+    unless: "its clocks never go back that far",
   },
   {
     kind: "member-clock",
@@ -191,10 +233,11 @@ const CONTROL_ROWS: readonly MemberRow[] = [
     name: "the links within {target} are slow",
     title: "the links within {target} take 100 ms longer for {length}",
     families: ["delays"],
-    faults: ({ length }, { nodes }) => [
+    faults: ({ length }, { nodes, hubs, listPartners }) => [
       {
         kind: "delay",
-        links: nodes.flatMap((a) => nodes.flatMap((b) => (a === b ? [] : [[a, b]]))),
+        links: nodes.flatMap((node) => listPartners(node).map((partner) => [node, partner])),
+        ...(hubs.length > 0 && { both: true }),
         by: "100ms",
         for: length,
       },
@@ -220,8 +263,8 @@ export const MEMBER_NAMES: readonly string[] = [
   "a member of {target} is cut from {target}",
 ];
 
-export function listMemberRows({ controllers }: MemberGroup): Row<MemberGroup>[] {
-  const ofControllers = controllers.map(({ name, nodes }): MemberRow => ({
+export function listMemberRows({ controllers, hubs }: MemberGroup): Row<MemberGroup>[] {
+  const ofControllers = [...controllers, ...hubs].map(({ name, nodes }): MemberRow => ({
     // The member still reaches its peers, and acts on what the controller last told it.
     kind: `member-cut-from-${name}`,
     name: `a member of {target} is cut from ${name}`,

@@ -56,5 +56,17 @@ export interface Subject {
   readonly nodes: readonly string[];
 }
 
+/** A kill spares what a process has written without a sync, and a power loss does not. */
+export const POWER_LOSS: Row<{ readonly writesFiles: boolean }> = {
+  kind: "crash",
+  name: "{target} loses power",
+  title: "{victim} loses power for {length}",
+  families: ["power-loss"],
+  length: "restart",
+  faults: ({ victim, length }) => [{ kind: "crash", node: victim, for: length }],
+  fits: ({ writesFiles }) => writesFiles,
+  variesLength: false,
+};
+
 export const REPEATED =
   "Send an idempotency key that is the same in every attempt, such as the id of the job, so that the receiver can drop a repetition.";

@@ -1,7 +1,7 @@
 // What happens to a replica of a service: to its leader or the holder of its lock, if it has one.
 import { formatDuration } from "../../../text/units.ts";
 import { offBeat } from "./lengths.ts";
-import { REPEATED, type Row } from "./row.ts";
+import { REPEATED, type Row, POWER_LOSS } from "./row.ts";
 import type { Service } from "./subjects.ts";
 import { createDeploymentRow, DEPLOYMENT_NAME, listScalingRows, SCALING_NAME } from "./deployment.ts";
 
@@ -47,6 +47,7 @@ const PROCESS_ROWS: readonly Row<Service>[] = [
     isEarly: true,
     remedies: { repeated: REPEATED },
   },
+  POWER_LOSS,
   {
     kind: "pause",
     name: "{target} is paused",

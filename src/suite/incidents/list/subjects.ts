@@ -3,15 +3,11 @@ import { findDefinition, findWorkload } from "../../../lab/pack/lookups.ts";
 import type { ProgramDefinition } from "../../../lab/pack/program.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../../lab/scenario/nodes.ts";
+import { isProjectProgram } from "../../../lab/scenario/services.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
+import { findLoad } from "../../../model/failover.ts";
 import { isAudited } from "../audited-table.ts";
-import {
-  findLeaderEvidence,
-  type NodeSurvey,
-  type ServiceGroup,
-  type Site,
-  type Survey,
-} from "../../../survey/survey.ts";
+import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../survey/survey.ts";
 import { GRACE } from "../../../sim/faults/process/outage.ts";
 import { runSameProgram } from "../../../topology/clusters.ts";
 import type { LeaderEvidence } from "../../../topology/leadership.ts";
@@ -29,6 +25,8 @@ export interface SurveyedSubject extends Subject {
   /** Its recurring calls. */
   readonly sites: readonly Site[];
   readonly lengths: Lengths;
+  /** True if it is a program of the project that writes files. */
+  readonly writesFiles: boolean;
 }
 
 export interface Dependency extends SurveyedSubject {
@@ -76,7 +74,7 @@ export interface Cluster extends SurveyedSubject {
   readonly readsClock: boolean;
 }
 
-/** Nodes that talk to each other, with or without a leader. */
+/** Nodes that talk to each other, with or without a leader, or that share their data through a hub. */
 export interface MemberGroup extends SurveyedSubject, Pick<Cluster, "pastFailover" | "readsClock"> {
   readonly hasLeader: boolean;
   /** True if it also has the rows of a service. */
@@ -84,10 +82,16 @@ export interface MemberGroup extends SurveyedSubject, Pick<Cluster, "pastFailove
   /** True if an auditor judges its data. */
   readonly isAudited: boolean;
   readonly hasDisk: boolean;
+  /** False if its members only send datagrams, or the messages of programs on ports. */
+  readonly hasConnections: boolean;
   /** The sites at which its members sync a file. */
   readonly syncs: readonly Site[];
   /** The other nodes of the cluster with which its members talk. */
   readonly controllers: readonly Replicas[];
+  /** The programs of the project that its members call, and through which they may share their data. */
+  readonly hubs: readonly Replicas[];
+  /** The links over which a member shares its data: to each other member, or else to its hubs. */
+  readonly listPartners: (member: string) => readonly string[];
 }
 
 /** Nodes that call others. */
@@ -139,7 +143,11 @@ export class Subjects {
     this.dependencies = all.filter(({ users }) => users.length > 0);
     this.unconnected = callers.length === 0 ? [] : all.filter((dependency) => this.#isUnconnected(dependency));
 
-    this.groups = talking.map((nodes) => this.#describeGroup(nodes));
+    const behindHubs = isAskedFor ? this.#listBehindHubs(talking.flat()) : [];
+    this.groups = [
+      ...talking.map((nodes) => this.#describeGroup(nodes, [])),
+      ...behindHubs.map(({ nodes, hubs }) => this.#describeGroup(nodes, hubs)),
+    ];
     const isOnlyController = ({ target, users }: Dependency): boolean =>
       users.length === 0 && this.groups.some(({ controllers }) => controllers.some(({ name }) => name === target));
     this.controllers = all
@@ -156,8 +164,20 @@ export class Subjects {
       .filter((ids) => sites.some(({ from, to }) => from !== to && ids.includes(from) && ids.includes(to)));
   }
 
-  #describeGroup(nodes: readonly string[]): MemberGroup {
-    const { cluster, sites } = this.#survey;
+  /** Replicas whose data is judged, and that call another program of the project in place of each other. */
+  #listBehindHubs(talking: readonly string[]): Pick<MemberGroup, "nodes" | "hubs">[] {
+    if (!isAudited(this.#searched)) return [];
+    return this.services.flatMap(({ nodes, dependencies }) => {
+      const hubs = this.#replicas.filter(
+        ({ nodes: [first = ""] }) => dependencies.includes(first) && this.#isOwn(first),
+      );
+      const isAsked = findLoad(this.#survey.loads, nodes) !== undefined;
+      return isAsked && hubs.length > 0 && !nodes.some((node) => talking.includes(node)) ? { nodes, hubs } : [];
+    });
+  }
+
+  #describeGroup(nodes: readonly string[], hubs: readonly Replicas[]): MemberGroup {
+    const { cluster, sites, storage } = this.#survey;
     const isLinked = (others: readonly string[]): boolean =>
       sites.some(
         ({ from, to }) =>
@@ -169,28 +189,32 @@ export class Subjects {
     const isThis = ({ nodes: own }: Subject): boolean => own.every((node) => nodes.includes(node));
     return {
       ...this.#describe({ name: nameNodes(this.#scenario, nodes), nodes }, []),
-      pastFailover: outlastFailover(this.#survey),
+      pastFailover: outlastFailover(this.#searched),
       readsClock: this.#readsClock(nodes),
       hasLeader: this.clusters.some(isThis),
       isService: this.services.some(isThis),
       isAudited: isAudited(this.#searched),
-      hasDisk: onDisk.length > 0,
+      hasDisk: nodes.some((node) => storage?.[node] === "disk"),
       syncs: onDisk.filter(({ name, count }) => count > 1 && / disk sync\b/.test(name)),
-      controllers: this.#replicas.filter(isController),
+      controllers: hubs.length > 0 ? [] : this.#replicas.filter(isController),
+      hasConnections: sites.some(({ type, from }) => nodes.includes(from) && (type === "call" || type === "write")),
+      hubs,
+      listPartners: (member) =>
+        hubs.length > 0 ? hubs.flatMap((hub) => hub.nodes) : nodes.filter((node) => node !== member),
     };
   }
 
   #listClusters(talking: readonly string[][]): Cluster[] {
     const { cluster } = this.#survey;
     const withRoles = talking.filter((ids) => this.#listSurveys(ids).some((node) => node.hasLed || node.wasPrimary));
-    const evidence = withRoles.length > 0 ? "role" : findLeaderEvidence(this.#survey);
+    const evidence = withRoles.length > 0 ? "role" : cluster?.hasLeader === true ? cluster.evidence : undefined;
     if (evidence === undefined) return [];
     return (withRoles.length > 0 ? withRoles : talking).map((nodes) => {
       const target = nameNodes(this.#scenario, nodes);
       return {
         ...this.#describe({ name: target, nodes }, []),
         evidence,
-        pastFailover: outlastFailover(this.#survey),
+        pastFailover: outlastFailover(this.#searched),
         failover: cluster?.failover,
         readsClock: this.#readsClock(nodes),
       };
@@ -258,6 +282,8 @@ export class Subjects {
     const isSolo =
       areAllAtWork && sites.some(({ isOfOneNode, contested }) => isOfOneNode === true && contested === "write");
     const role = hasLock && !hasLed ? "the lock holder" : hasLed || isSolo ? "the leader" : undefined;
+    const hasOneWriter = findLoad(this.#survey.loads, nodes)?.writers.value === "one";
+    const hasPeerTraffic = own.some(({ to }) => nodes.includes(to));
     return {
       ...this.#describe(replicas, sites),
       victim: nodes.length > 1 ? `${role ?? "one replica"} of ${name}` : name,
@@ -265,8 +291,12 @@ export class Subjects {
       isAtHolder: hasLed || hasLock,
       dependencies,
       readsClock: this.#readsClock(nodes),
-      lockStores: this.#listLockStores({ dependencies, sites, hasRole: role !== undefined }),
-      hasPeerTraffic: own.some(({ to }) => nodes.includes(to)),
+      lockStores: this.#listLockStores({
+        dependencies,
+        sites,
+        hasRole: role !== undefined || hasOneWriter || hasPeerTraffic,
+      }),
+      hasPeerTraffic,
       pastTakeover: outlastTakeover(this.#searched),
       briefPause: findBriefPause(this.#searched, nodes),
       deployment: planDeployment(this.#searched, nodes),
@@ -306,7 +336,16 @@ export class Subjects {
   #describe({ name, nodes }: Replicas, sites: readonly Site[]): SurveyedSubject {
     const victim = nodes.length > 1 ? `one node of ${name}` : name;
     const label = labelNodes(this.#scenario, { name, nodes });
-    return { target: name, label, victim, nodes, sites, lengths: findLengths(this.#searched, nodes, sites) };
+    const writesFiles = nodes.some((node) => this.#isOwn(node) && this.#survey.storage?.[node] === "disk");
+    return {
+      target: name,
+      label,
+      victim,
+      nodes,
+      sites,
+      writesFiles,
+      lengths: findLengths(this.#searched, nodes, sites),
+    };
   }
 
   /**
@@ -340,6 +379,10 @@ export class Subjects {
   #haveSameArguments(one: string, other: string): boolean {
     const [first, second] = [one, other].map((node) => JSON.stringify(this.#findGroup(node)?.args));
     return first === second;
+  }
+
+  #isOwn(node: string): boolean {
+    return isProjectProgram(this.#scenario, this.#findGroup(node) as NodeGroup);
   }
 
   #isOutside(node: string): boolean {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { exploreReport } from "../../../../src/output/console/explore-report.ts";
-import { measureFailover } from "../../../../src/runner/faults/failover.ts";
+import { measureModel } from "../../../../src/runner/faults/failover.ts";
 import { ClusterSearch } from "../../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../../src/search/strategies/seed.ts";
 import type { SurveyWithCluster } from "../../../../src/survey/survey.ts";
@@ -48,7 +48,7 @@ ${rest}`;
 
 async function surveyCluster(yaml: string) {
   const loaded = await load(yaml);
-  const survey = await measureFailover(loaded, (await surveyScenario(loaded)).survey);
+  const survey = await measureModel(loaded, (await surveyScenario(loaded)).survey);
   return { loaded, survey, cluster: survey.cluster };
 }
 

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import type { ClusterSurvey } from "../../../../src/model/clusters.ts";
 import { findHarshness } from "../../../../src/plans/harshness.ts";
 import { runScenario } from "../../../../src/examine/examine.ts";
 import { surveyScenario } from "../../../../src/examine/discovery.ts";
 import { ClusterSearch } from "../../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../../src/search/strategies/seed.ts";
-import type { ClusterSurvey } from "../../../../src/survey/survey.ts";
 import { project } from "../../../lab/stack/project.ts";
 
 const { load, run } = project({

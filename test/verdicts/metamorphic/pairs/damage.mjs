@@ -51,12 +51,9 @@ function shop(bug, kind) {
   };
 }
 
-const LEARNS_LEADER = "the answers before the first fault of any node show which member leads";
 const OF_CLUSTERS = {
   weight: 1,
   except: {
-    earlierFault: LEARNS_LEADER,
-    unrelatedFault: LEARNS_LEADER,
     lateSuccess: "the members hand over only once",
   },
 };

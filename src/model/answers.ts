@@ -1,15 +1,13 @@
-// Keeps the answers to the requests of each workload whose clients have several nodes to ask.
-import { needsWritableSystem } from "../../lab/checkers/history/writes.ts";
-import type { LoadFacts } from "../../lab/checkers/facts.ts";
-import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
-import { topologyView } from "../../lab/checkers/views/topology-view.ts";
-import { defineView, type Views } from "../../lab/checkers/views/views.ts";
-import { LeaderWatch } from "../../topology/leadership.ts";
-import type { Topology } from "../../topology/topology.ts";
-import type { TraceListener } from "../../trace/listeners.ts";
-import { isProcessRecord } from "../../trace/process-ends.ts";
-import type { CompleteRecord, InvokeRecord, Micros, PointRecord, RecordId, TraceRecord } from "../../trace/record.ts";
-import { CutLog } from "./cuts.ts";
+// Keeps the answers to the requests of each workload whose clients have several nodes to ask, and decides which of them acknowledge a write.
+import { needsWritableSystem } from "../lab/checkers/history/writes.ts";
+import type { LoadFacts } from "../lab/checkers/facts.ts";
+import { readFacts } from "../lab/checkers/history/recorded-operations.ts";
+import { defineView } from "../lab/checkers/views/views.ts";
+import type { Steering } from "../lab/run/extension.ts";
+import { isLeadingRole, type Acknowledgement } from "../topology/leadership.ts";
+import type { TraceListener } from "../trace/listeners.ts";
+import { isProcessRecord } from "../trace/process-ends.ts";
+import type { CompleteRecord, InvokeRecord, Micros, PointRecord, RecordId, TraceRecord } from "../trace/record.ts";
 
 /** So many acknowledgements in a row, among so many answers, show a leader. */
 const SOLE_ACKNOWLEDGEMENTS = 5;
@@ -33,42 +31,21 @@ export interface Answer {
   readonly isAcknowledged: boolean;
   /** The error, or the status. */
   readonly text: string;
+  /** Of an acknowledged write: the other nodes of its workload to which its server has sent data meanwhile. */
+  readonly called: readonly string[];
+  /** Those of them from which the server has received data too. Without any, the server has decided alone. */
+  readonly consulted: readonly string[];
 }
 
 /** The requests of one workload. */
 export class ServedLoad {
   readonly facts: LoadFacts;
   readonly answers: Answer[] = [];
-  readonly leaders: LeaderWatch;
-  /**
-   * True if, before the first fault, clients sent writes to several nodes, and one node gave all acknowledgements. The baseline may
-   * disprove that the others are standbys. It is also assumed of several writers beside a standby: see {@link hasRivalWriters}.
-   */
-  hasSoleServer = false;
-  /** The statuses with which writes are acknowledged without faults. The baseline may add to them. */
-  readonly usualAcknowledgements = new Set<string>();
-  #hasSoleLeader = false;
+  /** True if one of its nodes has claimed the role of a leader. */
+  hasRoles = false;
 
   constructor(facts: LoadFacts) {
     this.facts = facts;
-    this.leaders = new LeaderWatch(facts.nodes);
-  }
-
-  /** True if it has a sole server, or if one node alone had the role of a leader or was the centre of the messages. */
-  get hasLeader(): boolean {
-    return this.hasSoleServer || this.#hasSoleLeader;
-  }
-
-  get isLeaderGuessed(): boolean {
-    return !this.hasSoleServer && !this.leaders.hasRoles;
-  }
-
-  /** A former leader may answer 202 for a write that it only queues. A status that no leader gives without faults shows no leader. */
-  withUsualAcknowledgements(writes: readonly Answer[]): readonly Answer[] {
-    const usual = this.usualAcknowledgements;
-    const isUnusual = ({ isAcknowledged, text }: Answer): boolean => isAcknowledged && !usual.has(text);
-    if (usual.size === 0) return writes;
-    return writes.map((write) => (isUnusual(write) ? { ...write, isServed: false, isAcknowledged: false } : write));
   }
 
   /** The node that has given all of the latest acknowledgements, while another one refused writes. */
@@ -81,34 +58,6 @@ export class ServedLoad {
     const isSole = acknowledged.every(({ server }) => server === first.server) && writes.some(isOfOther);
     return isSole ? first.server : undefined;
   }
-
-  onFirstFault(): void {
-    const writes = this.answers.filter(({ isWrite }) => isWrite);
-    const acknowledged = writes.filter(({ isAcknowledged }) => isAcknowledged);
-    for (const { text } of acknowledged) this.usualAcknowledgements.add(text);
-    // A node may refuse writes while it starts.
-    const later = writes.filter(({ begunAt }) => begunAt >= (acknowledged[0]?.begunAt ?? Infinity));
-    const servers = new Set(acknowledged.map(({ server }) => server));
-    const asked = [...Map.groupBy(later, (answer) => answer.asked)].filter(
-      ([node]) => node !== "" && !servers.has(node),
-    );
-    this.hasSoleServer = (servers.size === 1 && asked.length > 0) || hasRivalWriters(writes);
-    this.#hasSoleLeader = this.leaders.findSoleLeader() !== undefined;
-  }
-}
-
-/**
- * True if several nodes have acknowledged writes, although another one has refused all, as a standby does. Two leaders without any fault
- * must not pass for a design. The owners of shards are no rivals, since each refuses the keys of the others between its own.
- */
-export function hasRivalWriters(writes: readonly Answer[]): boolean {
-  const answered = writes.filter(({ asked, record }) => asked !== "" && record >= 0);
-  const byNode = Map.groupBy(answered, ({ asked }) => asked);
-  const terms = [...byNode.values()].map((own) => {
-    const leads = own.map(({ isAcknowledged, asked, server }) => isAcknowledged && server === asked);
-    return leads.filter((isLeading, i) => isLeading && leads[i - 1] !== true).length;
-  });
-  return terms.includes(0) && terms.filter((count) => count === 1).length > 1 && terms.every((count) => count <= 1);
 }
 
 interface Client {
@@ -129,52 +78,64 @@ interface OpenRequest {
   asked: string | undefined;
 }
 
-const NOT_OPENED = "client.not-opened";
+interface Contact {
+  sentAt: Micros;
+  receivedAt: Micros;
+}
 
-export class ServingLog implements TraceListener {
+const NOT_OPENED = "client.not-opened";
+const NO_CONTACTS = { called: [], consulted: [] } as const;
+
+export class AnswerLog implements TraceListener {
   readonly triggers: readonly string[];
   /** In the order of the run's loads. */
   readonly loads: readonly ServedLoad[];
-  readonly cuts: CutLog;
-  firstFaultAt: Micros = Infinity;
-  readonly #topology: Topology | undefined;
+  /** Those of all loads, in the order of their answers. */
+  readonly acknowledgements: Acknowledgement[] = [];
   readonly #clients = new Map<string, Client>();
   readonly #open = new Map<RecordId, OpenRequest>();
   readonly #down = new Set<string>();
+  /** By a node that clients ask, and by its peer: the last time at which it sent data there, and received data from there. */
+  readonly #contacts = new Map<string, Map<string, Contact>>();
   /** By the name of an operation: its step, which only the end of such an operation tells. */
   readonly #steps = new Map<string, Pick<Answer, "step" | "isWrite">>();
 
-  constructor(views: Views) {
-    const { nodes, stack } = views.run;
-    this.loads = (stack?.loads ?? []).map((facts) => new ServedLoad(facts));
-    this.cuts = new CutLog(nodes.flatMap(({ id, role }) => (role === "node" ? id : [])));
+  constructor(loads: readonly LoadFacts[]) {
+    this.loads = loads.map((facts) => new ServedLoad(facts));
     for (const load of this.loads.filter(({ facts }) => facts.nodes.length > 1)) {
+      for (const node of load.facts.nodes) this.#contacts.set(node, new Map());
       for (const id of load.facts.clients)
         this.#clients.set(id, { load, probed: undefined, isLoading: true, servers: new Map() });
       for (const [id, probed] of load.facts.probers)
         this.#clients.set(id, { load, probed, isLoading: true, servers: new Map() });
     }
     const isNeeded = this.#clients.size > 0;
-    this.#topology = isNeeded ? views.of(topologyView) : undefined;
     const messages = ["sent:tcp.connect", "sent:tcp.data", "sent:udp.datagram", "delivered:tcp.data"];
-    const states = ["state:workload", "state:role", ...CutLog.triggers];
+    const states = ["state:workload", "state:role", "state:process"];
     const ofClients = ["invoke", "complete", `point:${NOT_OPENED}`, "delivered:udp.datagram"];
-    this.triggers = isNeeded ? ["fault", ...messages, ...states, ...ofClients] : [];
+    this.triggers = isNeeded ? [...messages, ...states, ...ofClients] : [];
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "fault") return this.#onFault(record.time);
-    if (record.kind === "state") this.cuts.on(record);
     if (isProcessRecord(record)) this.#down[record.value === "down" ? "add" : "delete"](record.node);
     const client = this.#clients.get(record.node);
     if (client !== undefined) this.#onClientRecord(client, record);
-    else if (this.firstFaultAt === Infinity) this.#onCalmRecord(record);
+    else this.#onServerRecord(record);
   }
 
-  /** True if the nodes of a workload differ in what they serve, or work together. Other replicas are measured as one server. */
-  isCluster({ facts, hasSoleServer }: ServedLoad): boolean {
-    const hasPeers = facts.nodes.some((node) => this.#topology?.listPeers(node).some((id) => facts.nodes.includes(id)));
-    return facts.nodes.length > 1 && (facts.isProbed || hasSoleServer || hasPeers);
+  /** True if this node is one of several that the clients of a workload ask. */
+  follows(node: string): boolean {
+    return this.#contacts.has(node);
+  }
+
+  /** @returns `undefined` if clients ask none of these nodes by name. */
+  findAcknowledgements(nodes: readonly string[]): readonly Acknowledgement[] | undefined {
+    return nodes.some((node) => this.follows(node)) ? this.acknowledgements : undefined;
+  }
+
+  /** True if the nodes of a workload have talked to each other. */
+  hasPeerTraffic({ facts: { nodes } }: ServedLoad): boolean {
+    return nodes.some((node) => nodes.some((peer) => this.#contacts.get(node)?.has(peer)));
   }
 
   /** A request that is still open counts as one that has got no answer by now. */
@@ -188,17 +149,28 @@ export class ServingLog implements TraceListener {
     return [...load.answers, ...unanswered];
   }
 
-  #onFault(time: Micros): void {
-    if (this.firstFaultAt < Infinity) return;
-    this.firstFaultAt = time;
-    for (const load of this.loads) load.onFirstFault();
+  #onServerRecord(record: TraceRecord): void {
+    if (record.kind === "sent" && record.type !== "tcp.connect") {
+      const contact = this.#findContact(record.node, record.to);
+      if (contact !== undefined) contact.sentAt = record.time;
+    } else if (record.kind === "delivered") {
+      const contact = this.#findContact(record.node, record.from);
+      if (contact !== undefined) contact.receivedAt = record.time;
+    } else if (record.kind === "state" && record.key === "role" && isLeadingRole(record.value))
+      for (const load of this.loads) load.hasRoles ||= load.facts.nodes.includes(record.node);
   }
 
-  /** The first election involves all nodes alike, so messages count from the first acknowledged write. */
-  #onCalmRecord(record: TraceRecord): void {
-    for (const { leaders, answers } of this.loads)
-      if (record.kind === "state" || (record.kind === "sent" && answers.some(({ isServed }) => isServed)))
-        leaders.on(record);
+  #findContact(node: string, peer: string): Contact | undefined {
+    if (node === peer || !this.#contacts.has(peer)) return undefined;
+    return this.#contacts.get(node)?.getOrInsertComputed(peer, () => ({ sentAt: -1, receivedAt: -1 }));
+  }
+
+  #listContacts(server: string, since: Micros): Pick<Answer, "called" | "consulted"> {
+    const called = [...(this.#contacts.get(server) ?? [])].filter(([, { sentAt }]) => sentAt >= since);
+    return {
+      called: called.map(([peer]) => peer),
+      consulted: called.flatMap(([peer, { receivedAt }]) => (receivedAt >= since ? peer : [])),
+    };
   }
 
   #onClientRecord(client: Client, record: TraceRecord): void {
@@ -232,19 +204,23 @@ export class ServingLog implements TraceListener {
     this.#steps.getOrInsertComputed(invoke.name, () => ({ step, isWrite }));
     const { from = "", time: heardAt = -1 } = client.lastMessage ?? {};
     const { error = text } = Object(value) as { readonly error?: string };
+    const server = heardAt >= invoke.time && facts.nodes.includes(from) ? from : asked;
+    const isAcknowledged = isWrite && outcome === "ok" && grade === "served";
     const answer: Answer = {
       step,
       isWrite,
       isProbe: client.probed !== undefined,
       asked,
-      server: heardAt >= invoke.time && facts.nodes.includes(from) ? from : asked,
+      server,
       begunAt: invoke.time,
       time,
       record,
       isServed: grade === "served",
-      isAcknowledged: isWrite && outcome === "ok" && grade === "served",
+      isAcknowledged,
       text: error,
+      ...(isAcknowledged ? this.#listContacts(server, invoke.time) : NO_CONTACTS),
     };
+    if (isAcknowledged && server !== "") this.acknowledgements.push({ node: server, beganAt: invoke.time, time });
     // A client leaves a node that is down without a request there. If the next node fails it, its former server has stopped.
     const former = client.servers.get(step) ?? asked;
     if (!answer.isServed && former !== asked && this.#down.has(former))
@@ -280,7 +256,15 @@ function createFailure(
     isServed: false,
     isAcknowledged: false,
     text,
+    ...NO_CONTACTS,
   };
 }
 
-export const servingLog = defineView((views) => new ServingLog(views));
+export const answerLog = defineView(({ run }) => new AnswerLog(run.stack?.loads ?? []));
+
+/** A log that gets each record at once, for whoever steers a run. A view gets its records in batches. The run must have {@link answerLog}. */
+export function followAnswers({ cluster, readView }: Steering): AnswerLog {
+  const log = new AnswerLog(readView(answerLog).loads.map(({ facts }) => facts));
+  cluster.trace.listen(log);
+  return log;
+}

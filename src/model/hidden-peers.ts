@@ -1,10 +1,19 @@
 // A program may have the names of its peers in its code. The scenario then takes it for a service, and only its traffic shows the cluster.
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import type { Survey } from "./survey.ts";
+import type { ClusterSurvey } from "./clusters.ts";
+
+/** What the run without faults has shown. */
+interface Traffic {
+  readonly cluster?: ClusterSurvey;
+  readonly sites: readonly { readonly from: string; readonly to: string }[];
+  readonly service?: {
+    readonly groups: readonly { readonly node: string; readonly dependencies: readonly { readonly node: string }[] }[];
+  };
+}
 
 /** The scenario in which a command is no service if it calls its peers, and nothing else. */
-export function withoutPeerServices(loaded: LoadedScenario, { cluster, service, sites }: Survey): LoadedScenario {
+export function withoutPeerServices(loaded: LoadedScenario, { cluster, service, sites }: Traffic): LoadedScenario {
   if (cluster?.standing !== "subject") return loaded;
   const { input, scenario } = loaded;
   const peers = [...scenario.nodeList.clusters.values()].flatMap((alike) => {

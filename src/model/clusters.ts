@@ -1,19 +1,54 @@
-// Decides from a run without faults whether a scenario needs the search for clusters, and at which nodes that search aims.
+// Which nodes form a cluster? The traffic of a run without faults shows it. The rows of members, storms and the search aim by that answer.
 import type { Step } from "../trace/calls/step.ts";
 import type { Micros, TraceRecord } from "../trace/record.ts";
-import type { LoadFacts } from "../lab/checkers/facts.ts";
 import { readFacts } from "../lab/checkers/history/recorded-operations.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import { listClusterNodes, type NodeGroup } from "../lab/scenario/nodes.ts";
-import { findHub, isWrite, RECENT } from "../topology/leadership.ts";
 import { Topology } from "../topology/topology.ts";
-import { isProjectProgram } from "./fault-permissions.ts";
-import { Successes } from "./set-up.ts";
-import type { ClusterSurvey, Standing } from "./survey.ts";
-import { isService } from "../lab/scenario/services.ts";
+import { isService, isProjectProgram } from "../lab/scenario/services.ts";
+import type { Leadership } from "./failover.ts";
 
-/** The messages that an operation causes between the members have arrived after this time. */
-const AFTERMATH: Micros = 500_000;
+/**
+ * `subject`: the cluster is what the scenario tests. `part`: it stands beside a service, as a replica set does. `built-in`: it runs
+ * Faultline's own programs, which have random plans too.
+ */
+export type Standing = "subject" | "part" | "built-in";
+
+/** Facts about a cluster. Plain data. */
+export interface ClusterSurvey extends Leadership {
+  readonly standing: Standing;
+  /** The members among which one may lead. */
+  readonly peers: readonly string[];
+  /** Other members, through which clients reach the peers. */
+  readonly gateways: readonly string[];
+  /** Members that changed a file. The others can keep data only in each other's memory. */
+  readonly durable: readonly string[];
+  /** True if members send each other datagrams, which unlike bytes on a connection can arrive twice. */
+  readonly hasDatagrams: boolean;
+  /** `history` if clients record reads and writes, `requests` for other operations, and `none` for scripts or no clients. */
+  readonly operations: "history" | "requests" | "none";
+  /** True if operations succeeded at every peer, and not only at a leader. */
+  readonly doAllServe?: boolean;
+  /** From the first success of a client to the end of the load that the nemesis gets by default. */
+  readonly window: readonly [Micros, Micros];
+}
+
+/** Notes where the operations of clients have succeeded. */
+export class Successes {
+  readonly triggers = ["invoke", "complete:ok"];
+  readonly nodes = new Set<string>();
+  firstAt: Micros | undefined;
+  /** The node of each client's latest operation. */
+  readonly #asked = new Map<string, string | undefined>();
+
+  on(record: TraceRecord): void {
+    if (record.kind === "invoke") this.#asked.set(record.node, readFacts(record).node);
+    if (record.kind !== "complete") return;
+    this.firstAt ??= record.time;
+    const node = this.#asked.get(record.node) ?? readFacts(record).node;
+    if (node !== undefined) this.nodes.add(node);
+  }
+}
 
 /** Two members that exchanged data. */
 interface Link {
@@ -21,13 +56,6 @@ interface Link {
   readonly callers: Set<string>;
   /** False while all its traffic is calls in a known protocol, as between services. */
   hasOwnProtocol: boolean;
-}
-
-/** The latest operation of a client. */
-interface ClientRequest {
-  /** The member of its latest step, which follows any redirect. */
-  to?: string;
-  isWrite: boolean;
 }
 
 export class ClusterSurveyor {
@@ -40,56 +68,38 @@ export class ClusterSurveyor {
   readonly #asked = new Set<string>();
   /** The members that were connected to, or got a datagram. */
   readonly #serving = new Set<string>();
-  readonly #durable = new Set<string>();
+  readonly #writing: ReadonlySet<string>;
   readonly #successes = new Successes();
-  readonly #requests = new Map<string, ClientRequest>();
-  /** By client: how its workload reads an answer. */
-  readonly #readers: ReadonlyMap<string, LoadFacts["readReply"]>;
-  readonly #writers = new Set<string>();
-  /** For each link: its steps since the last operation of a client had settled. */
-  readonly #idleSteps = new Map<Link, number>();
-  #busyUntil: Micros = 0;
   #hasDatagrams = false;
   #operations: ClusterSurvey["operations"] = "none";
   #lastOperation: Micros | undefined;
 
-  constructor(scenario: Scenario, loads: readonly LoadFacts[]) {
-    this.#readers = new Map(loads.flatMap(({ clients, readReply }) => clients.map((id) => [id, readReply])));
+  /** @param writing  The nodes that have changed a file. It grows with the run. */
+  constructor(scenario: Scenario, writing: ReadonlySet<string>) {
+    this.#writing = writing;
     this.#scenario = scenario;
     this.#groups = new Map(scenario.nodeList.members.map(({ id, group }) => [id, group]));
     this.#topology = new Topology(listClusterNodes(scenario.nodeList));
     this.#clients = new Set(scenario.nodeList.clientIds);
   }
 
-  onStep({ type, from, to, connection }: Step, time: Micros): void {
-    if (type === "disk") this.#durable.add(from);
+  onStep({ type, from, to, connection }: Step): void {
     if (from !== to) this.#serving.add(connection?.isFromClient === false ? from : to);
     if (from === to || !this.#groups.has(to)) return;
     if (this.#clients.has(from)) this.#asked.add(to);
-    const request = this.#requests.get(from);
-    if (request !== undefined) request.to = to;
     if (!this.#groups.has(from)) return;
     const ends = from < to ? ([from, to] as const) : ([to, from] as const);
     const link = this.#links.get(ends.join()) ?? { ends, callers: new Set(), hasOwnProtocol: false };
     link.callers.add(from);
     link.hasOwnProtocol ||= type !== "call";
     this.#links.set(ends.join(), link);
-    if (time > this.#busyUntil) this.#idleSteps.set(link, (this.#idleSteps.get(link) ?? 0) + 1);
     this.#hasDatagrams ||= type === "message";
   }
 
   on(record: TraceRecord): void {
     if (!this.#clients.has(record.node)) return;
     this.#successes.on(record);
-    const request = this.#requests.getOrInsertComputed(record.node, (): ClientRequest => ({ isWrite: false }));
-    if (record.kind === "complete") {
-      const { isRead = !request.isWrite } = this.#readers.get(record.node)?.(record.outcome, record.value) ?? {};
-      if (!isRead && request.to !== undefined) this.#writers.add(request.to);
-    }
     if (record.kind !== "invoke") return;
-    request.isWrite = isWrite(record);
-    this.#busyUntil = record.time + AFTERMATH;
-    this.#idleSteps.clear();
     const { model, round } = readFacts(record);
     if (round === undefined) this.#lastOperation = record.time;
     if (model !== undefined || record.name === "read" || record.name === "write") this.#operations = "history";
@@ -100,7 +110,7 @@ export class ClusterSurveyor {
    * @param apart  Nodes that are part of no cluster: those that exited by themselves, and long-lived clients.
    * @returns `undefined` if the scenario has no cluster.
    */
-  finish(window: readonly [Micros, Micros], apart: ReadonlySet<string>, endTime: Micros): ClusterSurvey | undefined {
+  finish(window: readonly [Micros, Micros], apart: ReadonlySet<string>): ClusterSurvey | undefined {
     const outsiders = new Set([...apart, ...this.#listUsers()]);
     const members = [...this.#groups.keys()].filter((id) => !outsiders.has(id));
     const links = [...this.#links.values()].filter(
@@ -119,28 +129,12 @@ export class ClusterSurveyor {
       standing,
       peers,
       doAllServe: peers.every((id) => this.#successes.nodes.has(id)),
-      doAllWrite: this.#doAllWrite([...new Set(replicas)]),
-      isEvenWhenIdle: endTime >= this.#busyUntil + RECENT && !this.#hasIdleHub(),
       gateways,
-      durable: members.filter((id) => this.#durable.has(id) || !this.#isOwn(id)),
+      durable: members.filter((id) => this.#writing.has(id) || !this.#isOwn(id)),
       hasDatagrams: this.#hasDatagrams,
       operations: this.#operations,
       window: [from, Math.max(to, from + 1)],
     };
-  }
-
-  /** A few clients reach only some members of a large cluster. */
-  #doAllWrite(replicas: readonly string[]): boolean {
-    if (this.#writers.size === 0 || replicas.length === 0) return true;
-    const asked = replicas.filter((id) => this.#asked.has(id));
-    return asked.length > 1 && asked.every((id) => this.#writers.has(id));
-  }
-
-  #hasIdleHub(): boolean {
-    const counts = new Map<string, number>();
-    for (const [link, count] of this.#idleSteps)
-      if (this.#joinsEquals(link)) for (const end of link.ends) counts.set(end, (counts.get(end) ?? 0) + count);
-    return findHub(counts) !== undefined;
   }
 
   /** The services that only connect to a cluster. With a history, its clients are under `workload`. */
@@ -176,7 +170,7 @@ export class ClusterSurveyor {
   /** True if one service only calls another, and at most one of them has files. The search at sites is made for that. */
   #isServiceCall({ ends, callers, hasOwnProtocol }: Link): boolean {
     const isOneWay = callers.size === 1 && !hasOwnProtocol;
-    return isOneWay && this.#isOwn(ends[0]) && !ends.every((node) => this.#durable.has(node));
+    return isOneWay && this.#isOwn(ends[0]) && !ends.every((node) => this.#writing.has(node));
   }
 
   #isOwn(node: string): boolean {

@@ -1,10 +1,17 @@
 // Finds the servers with long-lived clients. Such a client opens a connection on which messages go unasked, and nobody connects to it.
 import type { Scenario } from "../lab/scenario/model.ts";
 import { listClusterNodes } from "../lab/scenario/nodes.ts";
+import { isProjectProgram } from "../lab/scenario/services.ts";
 import { Topology } from "../topology/topology.ts";
 import type { Step } from "../trace/calls/step.ts";
-import { isProjectProgram } from "./fault-permissions.ts";
-import type { SessionSurvey } from "./survey.ts";
+
+/** Servers with clients that keep a connection open for messages, such as a WebSocket. They are no cluster. Plain data. */
+export interface SessionSurvey {
+  readonly servers: readonly string[];
+  readonly clients: readonly string[];
+  /** The servers that wrote no file and called nobody, so that their memory has the only copy of their data. None with `allow: [data-loss]`. */
+  readonly onlyCopies: readonly string[];
+}
 
 interface Stream {
   readonly client: string;

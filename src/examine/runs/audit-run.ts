@@ -1,0 +1,60 @@
+// The second run of a scenario whose own checks could see the auditor's writes. It has the same seed and faults, and judges only the
+// promises. If it breaks one, it is the run that is shown. Otherwise its verdicts join those of the first run.
+import { exitCodeOf } from "../../lab/run/outcome.ts";
+import type { RunExtension, Steering } from "../../lab/run/extension.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { chooseAuditedLoads } from "../../lab/run/audited-load.ts";
+import { asChecked, withWarnings } from "../../lab/run/warnings.ts";
+import { hasAuditor } from "../../lab/scenario/auditor.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { createAuditInput } from "../../plans/assumed-promises.ts";
+import { recheck } from "../../plans/generate-plan.ts";
+import { isPromiseRule } from "../../results/promises.ts";
+import type { RunResult } from "../../results/result.ts";
+import { listWarnings } from "../../results/warnings.ts";
+import type { RunOptions } from "../run-spec.ts";
+
+type Simulate = (loaded: LoadedScenario, options: RunOptions) => Promise<FinishedRun>;
+
+/** False for a run that has the auditor itself, that gets no further runs, or that matters only for another rule. */
+export function needsAuditRun({ scenario }: LoadedScenario, options: RunOptions): boolean {
+  const { soughtRule } = options;
+  if (scenario.promises === undefined || hasAuditor(scenario) || "createOtherRuns" in options) return false;
+  return (soughtRule === undefined || isPromiseRule(soughtRule)) && chooseAuditedLoads(scenario).type === "audited";
+}
+
+export async function runAndAudit(
+  loaded: LoadedScenario,
+  options: RunOptions,
+  simulate: Simulate,
+): Promise<FinishedRun> {
+  let steering: Steering | undefined;
+  const watchFaults: RunExtension = () => ({ connect: (own) => (steering = own) });
+  const first = await simulate(loaded, { ...options, extensions: [...(options.extensions ?? []), watchFaults] });
+  const { outcome, error, scenario } = first.result;
+  if (outcome === "violated" || outcome === "interrupted" || error !== undefined) return first;
+
+  // A script has written its faults into the scenario already.
+  const input = scenario as ScenarioInput;
+  const { faults: listed = [] } = input;
+  const added = steering?.writtenFaults.filter(({ id }) => !listed.some((fault) => fault.id === id)) ?? [];
+  const whole = added.length === 0 ? input : { ...input, faults: [...listed, ...added] };
+  const { seed, signal, strict, keepTrace, keptMax, isForPage, notesOrigins, timeoutFactor } = options;
+  const detail = Object.entries({ signal, strict, keepTrace, keptMax, isForPage, notesOrigins, timeoutFactor });
+  const audit = await simulate(recheck(loaded, createAuditInput(recheck(loaded, whole))), {
+    ...Object.fromEntries(detail.filter(([, value]) => value !== undefined)),
+    seed,
+    purpose: "audit",
+  });
+  if (audit.result.outcome === "violated" || audit.result.outcome === "interrupted") return audit;
+  return { ...first, result: addVerdicts(first.result, audit.result) };
+}
+
+function addVerdicts(own: RunResult, audit: RunResult): RunResult {
+  const isChecked = audit.verdicts.some(({ verdict }) => verdict === "holds");
+  const judged = { ...own, verdicts: [...own.verdicts, ...audit.verdicts] };
+  const warnings = listWarnings(audit).filter(({ kind }) => kind === "rule");
+  const result = withWarnings(isChecked ? asChecked(judged) : judged, warnings);
+  const isOpen = result.outcome === "holds" && audit.verdicts.some(({ verdict }) => verdict === "inconclusive");
+  return isOpen ? { ...result, outcome: "inconclusive", exitCode: exitCodeOf("inconclusive") } : result;
+}
