@@ -60,11 +60,11 @@ describe("the writers of a group", () => {
     expect(infer(["++++++++", "        "], { claimant: "n1" })).toBe("one");
   });
 
-  it("stay one if a second bug gives further nodes a term without faults", () => {
+  it("stay one if a second bug gives further nodes a term without faults", async () => {
     const term = fc
       .tuple(fc.nat(9), fc.integer({ min: 1, max: 10 }))
       .map(([from, length]) => ("-".repeat(from) + "+".repeat(length)).padEnd(10, "-").slice(0, 10));
-    fc.assert(
+    await fc.assert(
       fc.property(term, fc.array(term, { minLength: 1, maxLength: 3 }), (first, rivals) => {
         expect(infer([first, ...rivals, "-".repeat(10)])).toBe("one");
       }),

@@ -1,7 +1,8 @@
 // Lines enter at the head, and are read at the tail. Any member forwards. The mistake: the head acknowledges a line that the tail has not.
 import { hasMistake, ID, MEMBERS, openLog, post, serve } from "./parts.mjs";
 
-const [head, tail] = [MEMBERS[0], MEMBERS.at(-1)];
+const [head] = MEMBERS;
+const tail = MEMBERS.at(-1);
 const log = ID === tail ? openLog() : undefined;
 
 async function append(line) {

@@ -59,7 +59,9 @@ class ControlWatch {
   #files: Buffer[] = [];
 
   readonly connect = ({ cluster, faults, readView }: Steering): void => {
-    faults.observe(({ type, from }) => void (type === "disk" && this.writing.add(from)));
+    faults.observe(({ type, from }) => {
+      if (type === "disk") this.writing.add(from);
+    });
     this.#log = readView(auditLog);
     cluster.trace.listen({ triggers: ["point:disk.sync"], on: ({ time }) => void this.#syncs.push(time) });
     cluster.trace.listen({ triggers: [`point:${AUDIT_END_POINT}`], on: () => void (this.#files = readFiles(cluster)) });
