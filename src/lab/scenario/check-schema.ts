@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ISOLATION_LEVELS, type IsolationLevel } from "../../history/anomaly.ts";
+import { ISOLATION_LEVELS, type IsolationLevel } from "../../history/isolation-levels.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { OnceRule } from "../../trace/calls/once-rule.ts";

@@ -4,11 +4,21 @@ import type { Timer } from "../../ports/timers.ts";
 import { KeepAlive } from "./keep-alive.ts";
 import type { Neighbours } from "./neighbours.ts";
 import { ReceiveBuffer } from "./receive-buffer.ts";
-import { SendBuffer } from "./send-buffer.ts";
-import { hasData, type DataSegment, type Segment } from "./segment.ts";
+import { SendBuffer, type OutgoingSegment } from "./send-buffer.ts";
+import {
+  ACK_DELAY_MS,
+  createReset,
+  hasData,
+  HEADER,
+  type ControlSegment,
+  type DataSegment,
+  type Header,
+  type Isn,
+  type Segment,
+  type Timestamp,
+  type WireSegment,
+} from "./segment.ts";
 
-/** Delayed ACK timeout, so that an ACK can be piggybacked on data, ms (Linux: `TCP_DELACK_MIN`). */
-const ACK_DELAY_MS = 40;
 /** Linux's defaults of `tcp_syn_retries`, `tcp_synack_retries`, `tcp_retries2` and `tcp_orphan_retries`. */
 const RETRIES = { SYN_SENT: 6, SYN_RECEIVED: 5, ESTABLISHED: 15, orphan: 8 } as const;
 /** Initial timeout of a SYN or a SYN-ACK, which doubles. */
@@ -66,6 +76,9 @@ export class Connection implements Endpoint {
   wantsWritable = false;
   /** True for the end that opened the connection. */
   readonly isClient: boolean;
+  readonly isn: Isn = Symbol("isn");
+  /** Absent until the peer's SYN has arrived. */
+  peerIsn: Isn | undefined;
   bytesWritten = 0;
   /** For a connection within one machine: the address that its client named, if any. */
   address: string | undefined;
@@ -76,6 +89,8 @@ export class Connection implements Endpoint {
   /** The error of the last retransmission. ARP changes it until the peer is heard again, as Linux's `sk_err_soft` does. */
   #timeoutFailure: Failure = "ETIMEDOUT";
   #keepAlive: KeepAlive | undefined;
+  /** TS.Recent: the latest timestamp of the peer. */
+  #echo: Timestamp | undefined;
   #lastSentAt = 0;
   #wantsData = false;
   readonly #host: ConnectionHost;
@@ -96,12 +111,14 @@ export class Connection implements Endpoint {
   #isWakeScheduled = false;
   #isFlushScheduled = false;
 
-  constructor(host: ConnectionHost, { peer, port, peerPort }: Endpoint, state: "SYN_SENT" | "SYN_RECEIVED") {
+  /** @param peerIsn  That of the SYN which a listener has received; absent for an active open. */
+  constructor(host: ConnectionHost, { peer, port, peerPort }: Endpoint, peerIsn?: Isn) {
     this.peer = peer;
     this.port = port;
     this.peerPort = peerPort;
-    this.state = state;
-    this.isClient = state === "SYN_SENT";
+    this.peerIsn = peerIsn;
+    this.isClient = peerIsn === undefined;
+    this.state = this.isClient ? "SYN_SENT" : "SYN_RECEIVED";
     this.#host = host;
     const { timers, clock } = host.env;
     this.#linearTimeouts = this.isClient ? SYN_LINEAR_TIMEOUTS : 0;
@@ -113,9 +130,7 @@ export class Connection implements Endpoint {
     });
     this.#sendBuffer = new SendBuffer({
       now: () => clock.monotonic(),
-      send: ({ seq, data, isFin: isEnd }) => {
-        this.#sendData(isEnd ? "tcp.end" : "tcp.data", seq, data);
-      },
+      send: (segment) => this.#sendData(segment),
       schedule: (delayMs) => {
         if (delayMs === undefined) this.#retransmitTimer.cancel();
         else this.#retransmitTimer.arm(delayMs);
@@ -131,7 +146,7 @@ export class Connection implements Endpoint {
     return (this.#keepAlive ??= new KeepAlive(this.#host.env, {
       isIdle: () => this.state === "ESTABLISHED" && this.#sendBuffer.isEmpty,
       userTimeoutMs: () => this.#sendBuffer.userTimeoutMs,
-      sendProbe: () => this.#sendData("tcp.data", this.#sendBuffer.sndUna, ""),
+      sendProbe: () => this.#sendData({ seq: this.#sendBuffer.sndUna, data: "", isFin: false }),
       // Linux ignores an ICMP error for a probe, whose sequence number lies outside the window.
       onTimeout: () => this.abort("ETIMEDOUT"),
     }));
@@ -314,11 +329,13 @@ export class Connection implements Endpoint {
     else this.#sendBuffer.end();
   }
 
-  receive(segment: Segment): void {
+  /** Follows RFC 9293, §3.10.7, with the challenge ACKs of RFC 5961. */
+  receive(segment: WireSegment): void {
+    if (this.state === "SYN_SENT") return this.#receiveInSynSent(segment);
+    if (!this.#accepts(segment)) return this.#answerStray(segment);
     this.#keepAlive?.onSegment();
     this.#timeoutFailure = "ETIMEDOUT";
-    if (segment.type === "tcp.reset") this.#fail(this.#resetErrno());
-    else if (this.state === "SYN_SENT") this.#onSynAck(segment);
+    if (segment.type === "tcp.reset") this.#fail(this.#receiveBuffer.hasFin ? "EPIPE" : "ECONNRESET");
     else if (segment.type === "tcp.connect")
       this.#sendControl(this.state === "SYN_RECEIVED" ? "tcp.accept" : "tcp.ack");
     else if (this.state === "SYN_RECEIVED" && !this.#establish()) return;
@@ -326,17 +343,38 @@ export class Connection implements Endpoint {
     else this.#onSegment(segment);
   }
 
-  /** Handles a segment in SYN_SENT. Anything but a SYN-ACK belongs to an earlier connection, and gets an RST. */
-  #onSynAck({ type, ack, win }: Segment): void {
-    if (type !== "tcp.accept") {
-      this.#sendControl("tcp.reset");
-      return;
-    }
+  /** False for a segment of another connection with the same ports, and for an RST that later data has outdated. */
+  #accepts({ [HEADER]: { isn, peerIsn = this.isn, resetSeq } }: WireSegment): boolean {
+    if (isn !== this.peerIsn) return false;
+    if (resetSeq === undefined) return peerIsn === this.isn;
+    // Linux also accepts the number of the FIN.
+    return resetSeq >= this.rcvNxt - (this.hasFin ? 1 : 0);
+  }
+
+  /** If the sender has no such connection as this one, it answers the challenge ACK with an RST that is valid. */
+  #answerStray(segment: WireSegment): void {
+    const { type } = segment;
+    if (type === "tcp.reset") return;
+    if (this.state === "SYN_RECEIVED" && type !== "tcp.connect") this.#send(createReset(segment));
+    // Two ends must not answer each other's ACKs for ever.
+    else if (type !== "tcp.ack") this.#sendControl("tcp.ack");
+  }
+
+  #receiveInSynSent(segment: WireSegment): void {
+    const { type, [HEADER]: header } = segment;
+    if (header.peerIsn !== this.isn) {
+      if (type !== "tcp.reset") this.#send(createReset(segment));
+    } else if (type === "tcp.reset") this.#fail("ECONNREFUSED");
+    else if (type === "tcp.accept") this.#onSynAck(segment);
+  }
+
+  #onSynAck(segment: WireSegment): void {
+    this.peerIsn = segment[HEADER].isn;
     this.#enterEstablished();
     this.wake();
     // The final ACK of the handshake is piggybacked on data that the process writes at once.
     this.#ackTimer.arm(0);
-    this.#sendBuffer.acknowledge(ack, win, false);
+    this.#sendBuffer.acknowledge(segment);
   }
 
   #establish(): boolean {
@@ -351,15 +389,18 @@ export class Connection implements Endpoint {
     if (this.#synRetries === 0) this.#sendBuffer.addRttSample(this.#host.env.clock.monotonic() - this.#synSentAt);
   }
 
-  #onSegment(segment: Segment): void {
-    const isData = hasData(segment);
-    this.#sendBuffer.acknowledge(segment.ack, segment.win, !isData);
-    if (isData) this.#onData(segment);
+  #onSegment(segment: WireSegment): void {
+    const { timestamp } = segment[HEADER];
+    if (timestamp !== undefined && timestamp.serial > (this.#echo?.serial ?? 0)) this.#echo = timestamp;
+    this.#sendBuffer.acknowledge(segment);
+    if (hasData(segment)) this.#onData(segment);
     if (this.wantsWritable && this.isWritable) this.wake();
     this.#closeIfDone();
   }
 
-  #onData(segment: DataSegment): void {
+  #onData(segment: DataSegment & WireSegment): void {
+    // RFC 5681, §4.2: the repair of a gap is acknowledged at once. A segment that was only overtaken has an older timestamp.
+    const isRepair = this.#receiveBuffer.sack.length > 0 && segment[HEADER].timestamp === this.#echo;
     if (!this.#receiveBuffer.put(segment)) {
       // A duplicate or out-of-order segment gets an immediate ACK.
       this.#sendControl("tcp.ack");
@@ -369,7 +410,8 @@ export class Connection implements Endpoint {
       this.#reset();
       return;
     }
-    if (!this.#ackTimer.isArmed) this.#ackTimer.arm(ACK_DELAY_MS);
+    if (isRepair) this.#ackTimer.arm(0);
+    else if (!this.#ackTimer.isArmed) this.#ackTimer.arm(ACK_DELAY_MS);
     if (this.#wantsData) this.wake();
     if (this.#isMute && this.hasFin) for (const close of this.#deferredCloses?.splice(0) ?? []) close();
     if (this.#isMute) this.flush();
@@ -380,10 +422,11 @@ export class Connection implements Endpoint {
     if (state === "CLOSED") return;
     if (state === "ESTABLISHED") {
       this.#host.neighbours.use(this.neighbour);
-      const { timeouts, userTimeoutMs, userTimeoutLeftMs } = this.#sendBuffer;
+      const { timeouts, userTimeoutMs, userTimeoutLeftMs, isAwaitingTimeout } = this.#sendBuffer;
       const retries = this.#isOrphan ? RETRIES.orphan : RETRIES.ESTABLISHED;
-      if (userTimeoutMs === 0 ? timeouts >= retries : userTimeoutLeftMs === 0) this.#fail(this.#timeoutFailure);
-      else this.#sendBuffer.onTimeout();
+      const isExhausted = userTimeoutMs === 0 ? timeouts >= retries : userTimeoutLeftMs === 0;
+      if (isAwaitingTimeout && isExhausted) this.#fail(this.#timeoutFailure);
+      else this.#sendBuffer.onTimer();
     } else if (++this.#synRetries > RETRIES[state] + this.#linearTimeouts) this.#fail("ETIMEDOUT");
     else this.#sendSyn();
   }
@@ -393,11 +436,6 @@ export class Connection implements Endpoint {
     this.#host.neighbours.use(this.neighbour);
     this.#sendControl(this.state === "SYN_SENT" ? "tcp.connect" : "tcp.accept");
     this.#retransmitTimer.arm(SYN_TIMEOUT_MS << Math.max(0, this.#synRetries - this.#linearTimeouts));
-  }
-
-  #resetErrno(): Failure {
-    if (this.state === "SYN_SENT") return "ECONNREFUSED";
-    return this.#receiveBuffer.hasFin ? "EPIPE" : "ECONNRESET";
   }
 
   #fail(failure: Failure): void {
@@ -464,21 +502,28 @@ export class Connection implements Endpoint {
     });
   }
 
-  #sendControl(type: "tcp.connect" | "tcp.accept" | "tcp.ack" | "tcp.reset"): void {
+  #sendControl(type: ControlSegment["type"]): void {
     this.#ackTimer.cancel();
-    const { port: sport, peerPort: dport } = this;
+    const { port: sport, peerPort: dport, rcvNxt: ack } = this;
     const win = this.#receiveBuffer.advertiseWindow();
-    this.#send({ type, sport, dport, ack: this.#receiveBuffer.rcvNxt, win });
+    const header = this.#createHeader(undefined, type === "tcp.reset" ? this.#sendBuffer.sndNxt : undefined);
+    this.#send({ type, sport, dport, ack, win, [HEADER]: header });
   }
 
-  #sendData(type: "tcp.data" | "tcp.end", seq: number, data: string): void {
+  #sendData({ seq, data, isFin, timestamp }: OutgoingSegment): void {
     this.#ackTimer.cancel();
-    const { port: sport, peerPort: dport } = this;
+    const { port: sport, peerPort: dport, rcvNxt: ack } = this;
+    const type = isFin ? "tcp.end" : "tcp.data";
     const win = this.#receiveBuffer.advertiseWindow();
-    this.#send({ type, sport, dport, seq, ack: this.#receiveBuffer.rcvNxt, win, data });
+    this.#send({ type, sport, dport, seq, ack, win, data, [HEADER]: this.#createHeader(timestamp, undefined) });
   }
 
-  #send(segment: Segment): void {
+  #createHeader(timestamp: Timestamp | undefined, resetSeq: number | undefined): Header {
+    const { isn, peerIsn } = this;
+    return { isn, peerIsn, resetSeq, timestamp, echo: this.#echo, sack: this.#receiveBuffer.sack };
+  }
+
+  #send(segment: WireSegment): void {
     const { env } = this.#host;
     this.#lastSentAt = env.clock.monotonic();
     if (this.divert === undefined) env.send(this.peer, segment);

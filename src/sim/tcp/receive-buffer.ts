@@ -1,4 +1,4 @@
-import { nextSeq, SEGMENT_MAX, type DataSegment } from "./segment.ts";
+import { nextSeq, SEGMENT_MAX, type DataSegment, type SackBlock } from "./segment.ts";
 
 /** Initial window: half of Linux's default `tcp_rmem`. Linux uses the other half for bookkeeping. */
 const WINDOW = 65_536;
@@ -11,6 +11,8 @@ export class ReceiveBuffer {
   rcvNxt = 0;
   /** True once the FIN and all data before it have arrived. */
   hasFin = false;
+  /** The ranges of the out-of-order segments. Segments in transit share this list, so it is replaced and never changed. */
+  sack: readonly SackBlock[] = [];
   /** Out-of-order segments by sequence number. */
   readonly #outOfOrder = new Map<number, DataSegment>();
   #chunks: string[] = [];
@@ -43,11 +45,12 @@ export class ReceiveBuffer {
     return this.#advertisedEdge - this.rcvNxt;
   }
 
-  /** @returns true if RCV.NXT advanced; false for a duplicate or out-of-order segment. */
+  /** @returns true if RCV.NXT advanced; false for a probe, a duplicate or an out-of-order segment. */
   put(segment: DataSegment): boolean {
-    if (nextSeq(segment) <= this.rcvNxt) return false;
+    if (nextSeq(segment) <= Math.max(this.rcvNxt, segment.seq)) return false;
     if (segment.seq !== this.rcvNxt) {
       this.#outOfOrder.set(segment.seq, segment);
+      this.sack = addBlock(this.sack, [segment.seq, nextSeq(segment)]);
       return false;
     }
     this.#append(segment);
@@ -55,6 +58,7 @@ export class ReceiveBuffer {
       this.#outOfOrder.delete(next.seq);
       this.#append(next);
     }
+    if (this.sack.length > 0) this.sack = this.sack.filter(([, to]) => to > this.rcvNxt);
     return true;
   }
 
@@ -83,4 +87,11 @@ export class ReceiveBuffer {
     this.#chunks.push(segment.data);
     this.#unread += segment.data.length;
   }
+}
+
+/** Adds a block, and merges it with those that it touches. */
+function addBlock(blocks: readonly SackBlock[], [from, to]: SackBlock): SackBlock[] {
+  const touches = (block: SackBlock): boolean => block[0] <= to && block[1] >= from;
+  const edges = [from, to, ...blocks.filter(touches).flat()];
+  return [...blocks.filter((block) => !touches(block)), [Math.min(...edges), Math.max(...edges)]];
 }

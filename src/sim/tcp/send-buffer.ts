@@ -1,41 +1,44 @@
-import { SEGMENT_MAX } from "./segment.ts";
+import { RoundTripTime } from "./round-trip-time.ts";
+import { Scoreboard, type SentSegment } from "./scoreboard.ts";
+import { HEADER, SEGMENT_MAX, type Timestamp, type WireSegment } from "./segment.ts";
 
 /** Initial size of the send buffer (Linux's default, rounded). */
 const BUFFER = 131_072;
 /** Maximum size (`tcp_wmem`). */
 const BUFFER_MAX = 4_194_304;
-/** Duplicate ACKs that trigger a fast retransmit (RFC 5681, §3.2). */
-const DUPLICATE_ACK_THRESHOLD = 3;
 
 /** Content of an outgoing data segment. */
 export interface OutgoingSegment {
   readonly seq: number;
   readonly data: string;
   readonly isFin: boolean;
+  readonly timestamp?: Timestamp;
 }
 
-interface InFlightSegment extends OutgoingSegment {
-  /** The sequence number after it. */
-  readonly end: number;
-  /** Send time, ms; −1 after a retransmission, because an ACK may belong to either copy (Karn's algorithm). */
-  sentAt: number;
-}
+/**
+ * As in Linux, one timer has three purposes:
+ *
+ * - `probe` repeats the last segment, so that its ACK shows what is missing (RFC 8985, §7). It precedes the first timeout.
+ * - `reordering` ends the wait for a segment that another has overtaken.
+ * - `timeout` repeats the first segment, or probes a closed window. It doubles each time.
+ */
+type TimerPurpose = "probe" | "reordering" | "timeout";
 
 export interface SendBufferHost {
   readonly now: () => number;
   /** Sends a segment. One without data and FIN is a zero-window probe. */
   readonly send: (segment: OutgoingSegment) => void;
-  /** Sets the timer that calls {@link SendBuffer.onTimeout}; `undefined` cancels it. */
+  /** Sets the timer that calls {@link SendBuffer.onTimer}; `undefined` cancels it. */
   readonly schedule: (delayMs: number | undefined) => void;
 }
 
 /** Send side of a connection: segments the data, keeps it until it is acknowledged, and retransmits it. */
 export class SendBuffer {
   readonly #host: SendBufferHost;
-  readonly #rto = new RetransmissionTimeout();
+  readonly #roundTrip = new RoundTripTime();
   #unsent: string[] = [];
   #unsentBytes = 0;
-  readonly #inFlight: InFlightSegment[] = [];
+  readonly #inFlight = new Scoreboard();
   /** SND.UNA, SND.NXT, and the right edge of the peer's window. */
   #sndUna = 0;
   #sndNxt = 0;
@@ -44,14 +47,9 @@ export class SendBuffer {
   #windowMax = 0;
   #isFinQueued = false;
   #isFinSent = false;
-  #duplicateAcks = 0;
-  /**
-   * Loss recovery as in NewReno (RFC 6582): the recovery point, the end of the retransmitted data, and the segments to
-   * retransmit at the next partial ACK.
-   */
+  /** SND.NXT when a loss was last noticed. Loss recovery lasts until all data before it is acknowledged. */
   #recoveryPoint = 0;
-  #retransmittedTo = 0;
-  #retransmitBudget = 0;
+  #transmissions = 0;
   /** Number of consecutive timeouts. */
   timeouts = 0;
   /** `TCP_USER_TIMEOUT`: the longest time without progress after a timeout, ms; 0 for none. */
@@ -59,7 +57,7 @@ export class SendBuffer {
   /** Time of the first timeout since the peer last took data or opened its window, ms. */
   #stalledSince: number | undefined;
   #backoff = 0;
-  #isTimerArmed = false;
+  #timer: TimerPurpose | undefined;
 
   constructor(host: SendBufferHost) {
     this.#host = host;
@@ -67,7 +65,15 @@ export class SendBuffer {
 
   /** True if all data and the FIN are acknowledged. */
   get isDone(): boolean {
-    return this.#isFinSent && this.#inFlight.length === 0;
+    return this.#isFinSent && this.#inFlight.count === 0;
+  }
+  /** True if the timer runs for a retransmission timeout, which counts towards the limits of the connection. */
+  get isAwaitingTimeout(): boolean {
+    return this.#timer === "timeout";
+  }
+  /** SND.NXT. */
+  get sndNxt(): number {
+    return this.#sndNxt;
   }
   /** SND.UNA. */
   get sndUna(): number {
@@ -91,7 +97,7 @@ export class SendBuffer {
   }
   /** True if nothing waits to be sent or acknowledged. */
   get isEmpty(): boolean {
-    return this.#unsentBytes === 0 && this.#inFlight.length === 0;
+    return this.#unsentBytes === 0 && this.#inFlight.count === 0;
   }
   /** The capacity, which grows with the peer's window. */
   get size(): number {
@@ -112,7 +118,7 @@ export class SendBuffer {
 
   /** Adds an RTT sample from the handshake. */
   addRttSample(roundTripMs: number): void {
-    this.#rto.addRttSample(roundTripMs);
+    this.#roundTrip.addSample(roundTripMs);
   }
 
   write(data: string): void {
@@ -125,13 +131,13 @@ export class SendBuffer {
     this.#isFinQueued = true;
   }
 
-  /** Sends as much as the peer's window allows. */
-  transmit(): void {
+  /** Sends as much as the peer's window allows. @param isAtAck  True if a segment of the peer has just arrived. */
+  transmit(isAtAck = false): void {
     // RFC 5681, §3.1: after a timeout the congestion window is one segment, which the retransmission fills. A new write would otherwise
-    // find a healed link before the timer does.
-    const isBackingOff = this.timeouts > 0 && this.#inFlight.length > 0;
+    // find a healed link before the timer does. In the rest of a recovery, only an ACK makes room (RFC 6937).
+    const isHeld = this.#sndUna < this.#recoveryPoint && (this.timeouts > 0 || !isAtAck);
     // Linux holds a FIN back too. We send it, because rules and explanations learn only from its record that a process has closed.
-    if (isBackingOff && !this.#isFinQueued) return;
+    if (isHeld && !this.#isFinQueued) return;
     while (this.#unsentBytes > 0) {
       const length = Math.min(this.#unsentBytes, SEGMENT_MAX, this.#windowEdge - this.#sndNxt);
       if (length <= 0) break;
@@ -140,98 +146,115 @@ export class SendBuffer {
     }
     if (this.#isFinQueued && !this.#isFinSent && this.#unsentBytes === 0) this.#send("", true);
     // The window is closed. Start the persist timer, in case the window update is lost.
-    if (this.#unsentBytes > 0 && !this.#isTimerArmed) this.#startTimer();
+    if (this.#unsentBytes > 0 && this.#timer === undefined) this.#startTimeout();
   }
 
-  /**
-   * Processes the ACK and window of a segment.
-   *
-   * @param isPureAck  True for a segment without data; only those count as duplicate ACKs.
-   */
-  acknowledge(ack: number, window: number, isPureAck: boolean): void {
+  /** Processes the ACK, the window and the options of a segment. */
+  acknowledge({ ack, win, [HEADER]: { sack = [], echo } }: WireSegment): void {
     if (ack < this.#sndUna || ack > this.#sndNxt) return;
-    const limit = ack + window;
+    const limit = ack + win;
     const isWider = limit > this.#windowEdge;
     if (isWider) this.#windowEdge = limit;
-    this.#windowMax = Math.max(window, this.#windowMax);
-    if (ack > this.#sndUna || (isWider && this.#inFlight.length === 0)) this.#stalledSince = undefined;
-    if (ack > this.#sndUna) this.#onNewAck(ack);
-    else if (this.#inFlight.length === 0) {
+    this.#windowMax = Math.max(win, this.#windowMax);
+    if (ack > this.#sndUna || (isWider && this.#inFlight.count === 0)) this.#stalledSince = undefined;
+    this.#inFlight.acknowledge(ack, sack, echo);
+    if (ack > this.#sndUna) this.#onNewAck(ack, echo);
+    else if (this.#inFlight.count === 0) {
       this.timeouts = 0;
       if (isWider) this.#backoff = 0;
-    } else if (isPureAck && !isWider && ++this.#duplicateAcks === DUPLICATE_ACK_THRESHOLD) this.#recover(1);
-    this.transmit();
+    }
+    if (this.#inFlight.count > 0) this.#repair();
+    this.transmit(true);
   }
 
-  /** Handles a retransmission timeout: resends the first segment, or sends a zero-window probe. */
-  onTimeout(): void {
-    this.#stalledSince ??= this.#host.now();
-    this.timeouts++;
-    this.#backoff++;
-    if (this.#inFlight.length > 0) this.#recover(2);
-    else this.#host.send({ seq: this.#sndNxt, data: "", isFin: false });
-    this.#startTimer();
+  onTimer(): void {
+    const purpose = this.#timer;
+    const { first, last } = this.#inFlight;
+    if (purpose === "timeout") {
+      this.#stalledSince ??= this.#host.now();
+      this.timeouts++;
+      this.#backoff++;
+      this.#recoveryPoint = this.#sndNxt;
+    }
+    if (first === undefined || last === undefined) this.#host.send({ seq: this.#sndNxt, data: "", isFin: false });
+    else if (purpose !== "reordering") this.#retransmit(purpose === "probe" ? last : first);
+    if (purpose === "probe" && first !== last) this.#startTimer("timeout", this.#roundTrip.timeoutAfterProbeMs);
+    else this.#startTimeout();
+    if (purpose === "reordering") this.#repair();
   }
 
-  #onNewAck(ack: number): void {
+  #onNewAck(ack: number, echo: Timestamp | undefined): void {
     this.#sndUna = ack;
     this.timeouts = 0;
-    this.#duplicateAcks = 0;
-    let last: InFlightSegment | undefined;
-    while (this.#inFlight[0] !== undefined && this.#inFlight[0].end <= ack) last = this.#inFlight.shift();
-    // Only an unambiguous RTT sample resets the backoff (Karn's algorithm), because the link may have become slow.
-    if (last !== undefined && last.sentAt >= 0) {
-      this.#rto.addRttSample(this.#host.now() - last.sentAt);
-      this.#backoff = 0;
-    }
-    if (ack < this.#recoveryPoint) this.#retransmit();
-    if (this.#inFlight.length > 0) this.#startTimer();
+    // RFC 7323, §4.1: the echo says which copy has arrived. So the ACK of a retransmission is a valid sample too, and ends the backoff.
+    if (echo !== undefined) this.#roundTrip.addSample(this.#host.now() - echo.atMs);
+    this.#backoff = 0;
+    if (this.#inFlight.count > 0) this.#awaitAck();
     else this.#stopTimer();
   }
 
-  /**
-   * Starts loss recovery, which lasts until all data now in flight is acknowledged.
-   *
-   * @param growth  1 for a fast retransmit: one segment for each partial ACK. 2 after a timeout: the number doubles, as
-   * in slow start.
-   */
-  #recover(growth: 1 | 2): void {
-    if (growth === 1 && this.#sndUna < this.#recoveryPoint) return;
-    this.#recoveryPoint = this.#sndNxt;
-    this.#retransmittedTo = this.#sndUna;
-    this.#retransmitBudget = growth === 1 ? 0 : 1;
-    this.#retransmit();
+  /** Sends again what the ACKs have shown to be lost. */
+  #repair(): void {
+    const lostBeforeMs = this.#host.now() - this.#roundTrip.overdueMs;
+    const { lost, suspectSentAtMs } = this.#inFlight.findRepair(lostBeforeMs);
+    for (const segment of lost) this.#retransmit(segment);
+    if (lost.length > 0) this.#recoveryPoint = this.#sndNxt;
+    if (suspectSentAtMs !== undefined) this.#startTimer("reordering", suspectSentAtMs - lostBeforeMs);
+    else if (lost.length > 0 && (lost[0] === this.#inFlight.first || this.#timer !== "timeout")) this.#startTimeout();
   }
 
-  #retransmit(): void {
-    let left = Math.max(1, this.#retransmitBudget);
-    this.#retransmitBudget *= 2;
-    for (const segment of this.#inFlight) {
-      if (left === 0 || segment.end > this.#recoveryPoint) return;
-      if (segment.seq < this.#retransmittedTo) continue;
-      segment.sentAt = -1;
-      this.#retransmittedTo = segment.end;
-      this.#host.send(segment);
-      left--;
-    }
+  #retransmit(segment: SentSegment): void {
+    segment.timestamp = this.#stamp();
+    segment.isRetransmitted = true;
+    this.#host.send(segment);
   }
 
   #send(data: string, isFin: boolean): void {
     const seq = this.#sndNxt;
-    const segment = { seq, data, isFin, end: seq + data.length + (isFin ? 1 : 0), sentAt: this.#host.now() };
-    this.#sndNxt = segment.end;
+    const end = seq + data.length + (isFin ? 1 : 0);
+    const segment = { seq, data, isFin, end, timestamp: this.#stamp(), isRetransmitted: false, isSacked: false };
+    this.#sndNxt = end;
     if (isFin) this.#isFinSent = true;
-    if (this.#inFlight.push(segment) === 1) this.#startTimer();
+    this.#inFlight.add(segment);
+    const { count } = this.#inFlight;
+    if (count === 1 || (count === 2 && this.#timer === "probe")) this.#awaitAck();
+    else if (this.#timer === "timeout" && this.timeouts === 0) this.#advanceTimeout();
     this.#host.send(segment);
   }
 
-  #startTimer(): void {
-    this.#isTimerArmed = true;
-    this.#host.schedule(Math.min(this.#rto.withBackoff(this.#backoff), this.userTimeoutLeftMs));
+  #stamp(): Timestamp {
+    return { atMs: this.#host.now(), serial: ++this.#transmissions };
+  }
+
+  /** Starts the timer for the segments in flight. */
+  #awaitAck(): void {
+    const isRecovering = this.#sndUna < this.#recoveryPoint || this.#inFlight.hasGap;
+    if (isRecovering) return this.#startTimeout();
+    const roundTrip = this.#roundTrip;
+    this.#startTimer("probe", this.#inFlight.count === 1 ? roundTrip.findTimeoutMs(0) : roundTrip.overdueMs);
+  }
+
+  /** A probe postpones the timeout. New data takes that back, so it counts from the first segment again (tcp_rearm_rto). */
+  #advanceTimeout(): void {
+    const first = this.#inFlight.first as SentSegment;
+    if (first.isRetransmitted || this.#inFlight.hasGap) return;
+    this.#startTimer(
+      "timeout",
+      Math.max(0, first.timestamp.atMs + this.#roundTrip.findTimeoutMs(0) - this.#host.now()),
+    );
+  }
+
+  #startTimeout(): void {
+    this.#startTimer("timeout", Math.min(this.#roundTrip.findTimeoutMs(this.#backoff), this.userTimeoutLeftMs));
+  }
+
+  #startTimer(purpose: TimerPurpose, delayMs: number): void {
+    this.#timer = purpose;
+    this.#host.schedule(delayMs);
   }
 
   #stopTimer(): void {
-    this.#isTimerArmed = false;
+    this.#timer = undefined;
     this.#host.schedule(undefined);
   }
 
@@ -246,37 +269,5 @@ export class SendBuffer {
     const all = this.#unsent.length === 1 ? first : this.#unsent.join("");
     this.#unsent = all.length === length ? [] : [all.slice(length)];
     return all.slice(0, length);
-  }
-}
-
-/** Linux's `TCP_RTO_MIN` and `TCP_RTO_MAX`, ms. */
-const RTO_MIN_MS = 200;
-const RTO_MAX_MS = 120_000;
-
-/** RTO estimator of RFC 6298, in whole milliseconds. */
-class RetransmissionTimeout {
-  /** §2.1: one second before the first RTT sample. */
-  #ms = 1_000;
-  /** SRTT, in eighths of a millisecond; −1 before the first sample. */
-  #srtt = -1;
-  /** RTTVAR, in quarters of a millisecond. */
-  #rttvar = 0;
-
-  /** @param backoff  Number of timeouts; each doubles the time (§5.5). */
-  withBackoff(backoff: number): number {
-    return Math.min(RTO_MAX_MS, this.#ms * (1 << Math.min(backoff, 10)));
-  }
-
-  /** Adds the RTT of a segment that was not retransmitted (§3). */
-  addRttSample(roundTripMs: number): void {
-    if (this.#srtt < 0) {
-      this.#srtt = roundTripMs * 8;
-      this.#rttvar = roundTripMs * 2;
-    } else {
-      const error = roundTripMs - (this.#srtt >> 3);
-      this.#srtt += error;
-      this.#rttvar += Math.abs(error) - (this.#rttvar >> 2);
-    }
-    this.#ms = Math.min(RTO_MAX_MS, (this.#srtt >> 3) + Math.max(RTO_MIN_MS, this.#rttvar));
   }
 }

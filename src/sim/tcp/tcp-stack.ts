@@ -1,10 +1,10 @@
 // TCP of a simulated machine, with the defaults of Linux. Segments are datagrams of the simulated network.
 //
-// Models: the three-way handshake, accept queues, ephemeral ports, reassembly, delayed ACKs and flow control with
-// zero-window probes. It also models retransmission (RFC 6298), fast retransmit, half-close, RST, orphans,
-// keepalive probes, TCP_USER_TIMEOUT, TIME_WAIT, and the errors of ARP.
-// Omits: a congestion window except after a timeout, Nagle's algorithm, SACK, urgent data, simultaneous open and random
-// initial sequence numbers. The states from ESTABLISHED to LAST_ACK are one state, with a FIN flag in each buffer.
+// Models: the three-way handshake, accept queues, ephemeral ports, reassembly, delayed ACKs and flow control with zero-window probes.
+// It also models retransmission with timestamps, SACK and loss probes, initial sequence numbers, half-close, RST, orphans, keepalive
+// probes, TCP_USER_TIMEOUT, TIME_WAIT, and the errors of ARP.
+// Omits: a congestion window except for retransmissions, Nagle's algorithm, urgent data and simultaneous open. The states from
+// ESTABLISHED to LAST_ACK are one state, with a FIN flag in each buffer.
 
 import type { MachineEnv, MachineService, ServiceDefinition } from "../../ports/machine.ts";
 import type { NodeId } from "../../ports/node-id.ts";
@@ -14,7 +14,7 @@ import { Connection, type ConnectionHost, type Endpoint } from "./connection.ts"
 import { EphemeralPorts } from "./ephemeral-ports.ts";
 import { Listener } from "./listener.ts";
 import { Neighbours } from "./neighbours.ts";
-import { nextSeq, hasData, type Segment } from "./segment.ts";
+import { createReset, hasData, HEADER, nextSeq, type Isn, type WireSegment } from "./segment.ts";
 import type { WriteBarrier } from "./write-barrier.ts";
 
 /** Duration of TIME_WAIT (`TCP_TIMEWAIT_LEN`, `tcp_fin_timeout`), ms. */
@@ -22,6 +22,8 @@ const TIME_WAIT_MS = 60_000;
 
 /** A closed connection whose peer may still retransmit its FIN. */
 interface TimeWait {
+  readonly isn: Isn;
+  readonly peerIsn: Isn | undefined;
   rcvNxt: number;
   readonly until: number;
 }
@@ -120,21 +122,22 @@ export class TcpStack implements MachineService, ConnectionHost {
     const port = from === 0 ? this.#freePort(isFree) : from;
     if (port === undefined) return "EADDRNOTAVAIL";
     if (!isFree(port) || this.#listeners.has(port)) return "EADDRINUSE";
-    const connection = new Connection(this, { peer, port, peerPort }, "SYN_SENT");
+    const connection = new Connection(this, { peer, port, peerPort });
     this.#connections.set(connection, connection);
     return connection;
   }
 
   /** {@link MachineService} */
   receive(from: NodeId, message: Message): void {
-    const segment = message as Segment;
+    const segment = message as WireSegment;
     this.neighbours.confirm(from);
     const endpoint = { peer: from, port: segment.dport, peerPort: segment.sport };
     const connection = this.#connections.get(endpoint);
     if (connection !== undefined) connection.receive(segment);
-    else if (segment.type === "tcp.connect") this.#onSyn(endpoint);
+    else if (segment.type === "tcp.connect") this.#onSyn(endpoint, segment);
     else if (this.#ignored.size > 0 && this.#ignored.has(formatEndpoint(endpoint))) return;
-    else if (segment.type !== "tcp.reset" && !this.#handleInTimeWait(endpoint, segment)) this.#sendReset(endpoint);
+    else if (segment.type !== "tcp.reset" && !this.#handleInTimeWait(endpoint, segment))
+      this.env.send(from, createReset(segment));
   }
 
   /** {@link MachineService}: the machine closes what its process had open. */
@@ -171,20 +174,24 @@ export class TcpStack implements MachineService, ConnectionHost {
       if (until > now) break;
       this.#timeWait.delete(key);
     }
-    this.#timeWait.set(formatEndpoint(connection), { rcvNxt: connection.rcvNxt, until: now + TIME_WAIT_MS });
+    const { isn, peerIsn, rcvNxt } = connection;
+    this.#timeWait.set(formatEndpoint(connection), { isn, peerIsn, rcvNxt, until: now + TIME_WAIT_MS });
   }
 
-  #onSyn(endpoint: Endpoint): void {
+  #onSyn(endpoint: Endpoint, syn: WireSegment): void {
+    if (this.#handleInTimeWait(endpoint, syn)) return;
+    // RFC 9293, §3.6.1: a new SYN ends TIME_WAIT.
+    if (this.#timeWait.size > 0) this.#timeWait.delete(formatEndpoint(endpoint));
     const { peer, port, peerPort } = endpoint;
-    if (!this.filters.every((admits) => admits(peer))) return this.#sendReset(endpoint);
+    if (!this.filters.every((admits) => admits(peer))) return this.env.send(peer, createReset(syn));
     // Segments carry no address, but a client on this machine is at hand.
     const address = peer === this.env.id ? this.find({ peer, port: peerPort, peerPort: port })?.address : undefined;
     const listener = this.#findListener(endpoint, address);
     if (listener === undefined) {
-      this.#sendReset(endpoint);
+      this.env.send(peer, createReset(syn));
       this.onRefusal?.(port);
     } else if (!listener.isFull) {
-      const connection = new Connection(this, endpoint, "SYN_RECEIVED");
+      const connection = new Connection(this, endpoint, syn[HEADER].isn);
       connection.address = address;
       this.#connections.set(endpoint, connection);
     }
@@ -198,30 +205,24 @@ export class TcpStack implements MachineService, ConnectionHost {
     return fitting[0]?.isShared === true ? fitting[peerPort % fitting.length] : fitting[0];
   }
 
-  /**
-   * Handles a segment for a connection in TIME_WAIT, and acknowledges a repeated FIN. @returns false if it needs an
-   * RST.
-   */
-  #handleInTimeWait(endpoint: Endpoint, segment: Segment): boolean {
-    const known = this.#timeWait.get(formatEndpoint(endpoint));
-    if (known === undefined || known.until <= this.env.clock.monotonic()) return false;
+  /** Acknowledges a repeated segment of a connection in TIME_WAIT. @returns false for any other segment. */
+  #handleInTimeWait(endpoint: Endpoint, segment: WireSegment): boolean {
+    const key = formatEndpoint(endpoint);
+    const known = this.#timeWait.get(key);
+    if (known === undefined || known.peerIsn !== segment[HEADER].isn || known.until <= this.env.clock.monotonic())
+      return false;
     if (segment.type === "tcp.ack") return true;
-    if (!hasData(segment)) return false;
     // The peer may send its FIN later, but further data has no reader.
     if (segment.type === "tcp.end" && segment.seq === known.rcvNxt && segment.data === "") known.rcvNxt++;
-    if (nextSeq(segment) > known.rcvNxt) return false;
-    this.#sendControl("tcp.ack", endpoint, known.rcvNxt);
+    if (hasData(segment) && nextSeq(segment) > known.rcvNxt) {
+      this.#timeWait.delete(key);
+      return false;
+    }
+    const { isn, peerIsn, rcvNxt: ack } = known;
+    const { peer, port: sport, peerPort: dport } = endpoint;
+    const answer: WireSegment = { type: "tcp.ack", sport, dport, ack, win: 0, [HEADER]: { isn, peerIsn } };
+    this.env.send(peer, answer);
     return true;
-  }
-
-  /** Answers a segment for an unknown connection with an RST. */
-  #sendReset(endpoint: Endpoint): void {
-    this.#timeWait.delete(formatEndpoint(endpoint));
-    this.#sendControl("tcp.reset", endpoint, 0);
-  }
-
-  #sendControl(type: "tcp.ack" | "tcp.reset", { peer, port, peerPort }: Endpoint, ack: number): void {
-    this.env.send(peer, { type, sport: port, dport: peerPort, ack, win: 0 });
   }
 
   #freePort(isFree: (port: number) => boolean): number | undefined {

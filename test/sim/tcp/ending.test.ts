@@ -65,8 +65,8 @@ describe("a TCP connection ends", () => {
       client.peer.connection.write("hello?");
     });
     await world.run(2_000_000);
-    // 202 ms twice as long each time, then six times 120 s. Linux's own reckoning (ip-sysctl, tcp_retries2): "924.6 seconds".
-    expect(client.peer.log).toEqual(["12 open", `${String(5_000 + 202 * 1_023 + 720_000)} EHOSTUNREACH`]);
+    // A loss probe after 212 ms, then twice as long each time, then six times 120 s. Linux's own reckoning (ip-sysctl, tcp_retries2): "924.6 seconds".
+    expect(client.peer.log).toEqual(["12 open", `${String(5_000 + 212 * 1_024 + 720_000)} EHOSTUNREACH`]);
   });
 
   it("with a reset by a machine that has booted since, and knows nothing of it", async () => {

@@ -8,10 +8,10 @@ import { programFiles } from "../node/loader/hosted-world.ts";
 const found = { seed: "1", fingerprint: "any", version: "0.9.0" };
 
 it.each<[string, number, (input: ScenarioInput) => ScenarioInput]>([
-  ["a scenario", 15, (input) => input],
-  ["a new finding", 15, (input) => asFound(input, "finding", found)],
-  ["a finding of an earlier release", 15, (input) => ({ ...input, found })],
-  ["a scenario that states an earlier kernel", 15, (input) => ({ ...input, kernelRevision: 2 })],
+  ["a scenario", 16, (input) => input],
+  ["a new finding", 16, (input) => asFound(input, "finding", found)],
+  ["a finding of an earlier release", 16, (input) => ({ ...input, found })],
+  ["a scenario that states an earlier kernel", 16, (input) => ({ ...input, kernelRevision: 2 })],
 ])("in %s, a client that keeps writing through a cut is back at %i s", async (_name, seconds, change) => {
   const folder = programFiles({
     "server.js": `require("net").createServer((socket) => socket.resume()).listen(80);`,

@@ -21,8 +21,8 @@ describe("a TCP connection carries", () => {
         client.peer.connection.write(word);
       });
     await world.run(60_000);
-    // Tried 0.2, 0.6, 1.4, 3 and 6.2 s after the first word. The rest follows its acknowledgement, which waits 40 ms for company.
-    expect(world.served[0]?.log).toEqual(["13 open", "6463 one ", "6505 two three "]);
+    // Tried 0.2, 0.4, 0.8, 1.7, 3.4 and 6.8 s after the first word. The rest follows its acknowledgement, which waits 40 ms for company.
+    expect(world.served[0]?.log).toEqual(["13 open", "6985 one ", "7027 two three "]);
     expect(client.peer.log).toEqual(["12 open"]);
   });
 
@@ -37,8 +37,34 @@ describe("a TCP connection carries", () => {
     world.as(CLIENT, 200, () => client.peer.connection.write("x"));
     for (let ms = 10_200; ms < 12_000; ms += 100) world.as(CLIENT, ms, () => act(client.peer.connection));
     await world.run(60_000);
-    expect(world.records("delivered").find(({ time }) => time > 100_000)?.time).toBe(12_927_000);
+    expect(world.records("delivered").find(({ time }) => time > 100_000)?.time).toBe(13_769_000);
     expect(world.served[0]?.text).toHaveLength(client.peer.connection.bytesWritten);
+  });
+
+  it("a write after a short cut soon, although a long one has doubled the timeout many times", async () => {
+    const cut = { kind: "partition", shape: "isolate", node: SERVER } as const;
+    const world = new TcpWorld({
+      faults: [
+        { ...cut, at: "100ms", for: "15s" },
+        { ...cut, at: "40s", for: "500ms" },
+      ],
+    });
+    const client = world.connectAt(10);
+    for (const ms of [200, 40_100]) world.as(CLIENT, ms, () => client.peer.connection.write("x"));
+    await world.run(41_000);
+    expect(world.served[0]?.text).toBe("xx");
+  });
+
+  it("all pieces that a cut has lost within one round trip after the first", async () => {
+    const cut: FaultText = { kind: "partition", shape: "isolate", node: SERVER, at: "100ms", for: "1s" };
+    const world = new TcpWorld({ faults: [cut] });
+    const client = world.connectAt(10);
+    for (let ms = 200; ms < 220; ms++) world.as(CLIENT, ms, () => client.peer.connection.write("x"));
+    await world.run(60_000);
+    const times = world.served[0]!.log.slice(1).map((line) => Number.parseInt(line, 10));
+    expect(world.served[0]?.text).toHaveLength(20);
+    // The ACK of the first is delayed by 40 ms.
+    expect(times.at(-1)! - times[0]!).toBe(42);
   });
 
   it("a lost piece again as soon as three others have arrived", async () => {
