@@ -5,7 +5,7 @@ nodes:
   - { program: ha-node, count: 5, config: { electionTimeout: 300ms, heartbeat: 50ms } }
 workload:
   - { clients: 5, kind: kv, rate: 100/s, target: any }
-disk: { loseUnsynced: true }
+disk: { model: posix }
 faults:
   - { id: torn, kind: disk-torn-write, nodes: [all], at: 1s, for: 24s, optional: true }
   - { id: power, kind: crash, nodes: [all], at: [5s, 12s], for: 1s }

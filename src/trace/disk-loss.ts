@@ -5,7 +5,7 @@ const VERBS: Readonly<Record<string, string>> = { create: "created", rename: "re
 /**
  * The step that a program left out, from the fields of a record `disk.lost`: "state.json was renamed, but its folder was not synced".
  *
- * @returns `undefined` for a wipe. The records of a disk without a model have no words of their own, so those are derived.
+ * @returns `undefined` for a wipe. The records of SQLite files and of earlier releases may have no words of their own, so those are derived.
  */
 export function describeMissingStep({ path, what, torn, missing, needs }: Fields): string | undefined {
   const caveat = needs === "posix" ? " (POSIX permits this loss, but ext4 with its defaults does not)" : "";

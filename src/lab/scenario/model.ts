@@ -53,10 +53,8 @@ const diskSchema = z.strictObject({
   loseUnsynced: z.boolean().default(true).describe("Lose unsynced data at a power loss."),
   model: z
     .enum(["ext4", "posix"])
-    .optional()
-    .describe(
-      "States that a power loss can leave: those of ext4 with its defaults, or all that POSIX permits. `command` nodes and real servers default to ext4. By default, a simulated process keeps a prefix of each file and folder.",
-    ),
+    .default("ext4")
+    .describe("States that a power loss can leave: those of ext4 with its defaults, or all that POSIX permits."),
   capacity: z.int().min(1).optional().describe("Size of a disk in bytes; default unlimited."),
 });
 

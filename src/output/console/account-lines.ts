@@ -19,10 +19,17 @@ export function listAccountParts(account: ReadAccount): Part[] {
     remedy === undefined ? [] : [`${stripMarks(remedy)} ${pc.dim("(a common fix, not tested on your code)")}`];
   return [
     ...(requests === undefined ? listStepParts(account) : listExplanationParts(requests)),
-    ...(requests === undefined ? [] : [listBeliefs(account)]),
+    ...(requests === undefined ? [] : [listContext(account), listBeliefs(account)]),
     { paragraph: "evidence", rank: "advice", lines: labelLines("remedy", advice) },
     ...(comparison === undefined ? [] : listComparisonParts(comparison, requests)),
   ];
+}
+
+/** The table of requests has its own sentence on faults. This is what other sources have added. */
+function listContext({ context }: ReadAccount): Part {
+  const lines = context.map(({ time, text }) => `  ${pc.dim(formatSeconds(time))}  ${text}`);
+  const heading = lines.length === 0 ? [] : [pc.dim(`  ${CONTEXT_HEADING}:`)];
+  return { paragraph: "evidence", lines: [...heading, ...lines] };
 }
 
 function listStepParts(account: ReadAccount): Part[] {

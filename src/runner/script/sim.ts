@@ -196,7 +196,7 @@ export interface Sim<Node extends string = string> {
   partition(side: Targets<Node>, ...others: Targets<Node>[]): FaultHandle;
   /** Cuts nodes off again and again. */
   flap(nodes: Targets<Node>, options?: FlapOptions): FaultHandle;
-  /** Cuts the power of nodes, which may lose unsynced data: the seed decides how much. With `disk.model`, seed 1 loses all. They start again when the fault is healed. */
+  /** Cuts the power of nodes, which may lose unsynced data: the seed decides how much. Seed 1 loses all. They start again when the fault is healed. */
   crash(nodes: Targets<Node>): FaultHandle;
   /** Stops processes as SIGSTOP does. */
   pause(nodes: Targets<Node>): FaultHandle;

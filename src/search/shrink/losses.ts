@@ -7,7 +7,7 @@ import { ddmin } from "./ddmin.ts";
 const ALL_CHANGES = 1_000_000;
 const COUNTS_TRIED = [1, 2, 4, 16, 256];
 
-/** The paths that lost something on a disk with a model, in the order of their first loss. */
+/** The paths that lost something at a simulated power loss, in the order of their first loss. */
 export function listLostPaths(records: Iterable<TraceRecord>): string[] {
   const paths = new Set<string>();
   for (const record of records)

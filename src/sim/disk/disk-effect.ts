@@ -11,7 +11,7 @@ export interface DiskConfig {
   readonly syncLatency: LatencySpec;
   /** Lose unsynced data at a power loss. */
   readonly loseUnsynced: boolean;
-  /** By default real files have `ext4`, and simulated ones keep a prefix of each file and folder. */
+  /** The states that a power loss can leave; default `ext4`. */
   readonly model?: DiskModel | undefined;
   /** Total capacity of all files; default unlimited. */
   readonly capacityBytes?: number;

@@ -4,11 +4,10 @@ import type { RngStream } from "../kernel/rng.ts";
 import type { Attributes } from "./attributes.ts";
 import { NameTable } from "./name-table.ts";
 import { isFilePath, parentDirectory } from "./paths.ts";
-import type { DiskModel, PowerLossRules } from "./power-loss/changes.ts";
 import type { Loss } from "./power-loss/losses.ts";
-import { losePrefixes } from "./power-loss/prefixes.ts";
 import type { ChangeCounter } from "./power-loss/change-counter.ts";
-import { loseByModel } from "./power-loss/simulated.ts";
+import { loseUnsynced } from "./power-loss/simulated.ts";
+import type { Survival } from "./power-loss/survivors.ts";
 import { SimFile } from "./sim-file.ts";
 
 /** The files of a disk, each with all its names. */
@@ -28,8 +27,7 @@ export interface DiskCopy {
  */
 export class DiskImage {
   readonly names: NameTable;
-  /** Only a disk with a model has one. */
-  readonly counter: ChangeCounter | undefined;
+  readonly counter: ChangeCounter;
   /** The files that the latest process has read. */
   readFiles = new WeakSet<SimFile>();
   /** Total capacity of all files; lower while the disk is full. */
@@ -41,7 +39,7 @@ export class DiskImage {
   #used = 0;
 
   /** @param capacityBytes Total capacity of all files. */
-  constructor(capacityBytes: number, counter?: ChangeCounter) {
+  constructor(capacityBytes: number, counter: ChangeCounter) {
     this.counter = counter;
     this.names = new NameTable(counter);
     this.capacity = capacityBytes;
@@ -175,13 +173,8 @@ export class DiskImage {
   }
 
   /** Applies a power loss. Afterwards the visible state equals the durable state. */
-  powerLoss(rules: PowerLossRules & { readonly model?: DiskModel | undefined }, random: RngStream): Loss[] {
-    const { names, counter } = this;
-    const { model } = rules;
-    const losses =
-      counter === undefined || model === undefined
-        ? losePrefixes(names, rules, random)
-        : loseByModel({ names, counter }, { ...rules, model }, random);
+  powerLoss(rules: Survival, random: RngStream): Loss[] {
+    const losses = loseUnsynced(this, rules, random);
     this.recount();
     return losses;
   }

@@ -5,12 +5,14 @@ import type { ChangeCounter, Stamp } from "./power-loss/change-counter.ts";
 import type { SimFile } from "./sim-file.ts";
 
 /** A change of names that is visible and not yet durable. A rename is one operation: it is undone whole or not at all. */
-export type NameOperation = { stamp?: Stamp; readonly replaced?: SimFile | undefined } & (
+export type NameOperation = { readonly replaced?: SimFile | undefined } & (
   | { readonly kind: "create"; readonly path: string; readonly file: SimFile }
   | { readonly kind: "rename"; readonly from: string; readonly path: string; readonly file: SimFile }
   | { readonly kind: "move"; readonly from: string; readonly path: string; readonly file: SimFile }
   | { readonly kind: "remove"; readonly path: string; readonly file: SimFile }
 );
+
+export type UnsyncedOperation = NameOperation & { readonly stamp: Stamp };
 
 /**
  * Maps names to files, both as processes see them and as they will be after a power loss.
@@ -21,7 +23,7 @@ export type NameOperation = { stamp?: Stamp; readonly replaced?: SimFile | undef
 export class NameTable {
   #visible = new Map<string, SimFile>();
   readonly #durable = new Map<string, SimFile>();
-  #unsynced: NameOperation[] = [];
+  #unsynced: UnsyncedOperation[] = [];
   #index = new DirectoryIndex();
   readonly #durableIndex = new DirectoryIndex();
   /** The last move, which may be unsynced; at most one is. */
@@ -29,14 +31,14 @@ export class NameTable {
   /** Directories in which names were removed since the last commit. */
   readonly #emptied = new Set<string>();
 
-  readonly #counter: ChangeCounter | undefined;
+  readonly #counter: ChangeCounter;
 
-  /** @param counter  Stamps each change, on a disk with a model. */
-  constructor(counter?: ChangeCounter) {
+  /** @param counter  Stamps each change. */
+  constructor(counter: ChangeCounter) {
     this.#counter = counter;
   }
 
-  get unsynced(): readonly NameOperation[] {
+  get unsynced(): readonly UnsyncedOperation[] {
     return this.#unsynced;
   }
 
@@ -125,8 +127,7 @@ export class NameTable {
 
   #log(operation: NameOperation): void {
     if (this.#move !== undefined) this.#commitMove(listPaths(operation));
-    if (this.#counter !== undefined) operation.stamp = this.#counter.stamp();
-    this.#unsynced.push(operation);
+    this.#unsynced.push(Object.assign(operation, { stamp: this.#counter.stamp() }));
   }
 
   /** Makes the last move durable if one of these paths depends on it. */
@@ -162,7 +163,7 @@ export class NameTable {
 
   makeDurable(operations: ReadonlySet<NameOperation>): void {
     if (operations.size === 0) return;
-    const rest: NameOperation[] = [];
+    const rest: UnsyncedOperation[] = [];
     for (const operation of this.#unsynced) {
       if (operations.has(operation)) this.#apply(operation);
       else rest.push(operation);
@@ -172,12 +173,11 @@ export class NameTable {
 
   /**
    * Applies a power loss, which undoes some operations. Afterwards visible and durable names are the same.
-   *
-   * @param options.dropsOrphans  Lets a directory whose creation is undone take the names below it along.
+   * A directory whose creation is undone takes the names below it along.
    */
-  powerLoss(lost: ReadonlySet<NameOperation>, { dropsOrphans = false } = {}): void {
+  powerLoss(lost: ReadonlySet<NameOperation>): void {
     for (const operation of this.#unsynced) if (!lost.has(operation)) this.#apply(operation);
-    for (const { kind, path, file } of dropsOrphans ? lost : [])
+    for (const { kind, path, file } of lost)
       if (kind === "create" && file.attributes?.kind === "directory" && !this.#durable.has(path))
         for (const below of [...this.#durableIndex.below(path)]) this.#forget(below);
     this.#unsynced = [];

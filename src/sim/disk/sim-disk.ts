@@ -19,17 +19,19 @@ import { DiskImage, type DiskCopy } from "./disk-image.ts";
 import { DiskOperations, type Issued, type SimDiskOptions } from "./disk-operations.ts";
 import { flipBits, type ExternalFiles, type NodeFiles } from "./node-files.ts";
 import { parentDirectory } from "./paths.ts";
-import type { DiskModel, PowerLossRules } from "./power-loss/changes.ts";
+import { PAGE_BYTES, type DiskModel, type PowerLossRules } from "./power-loss/changes.ts";
 import { ChangeCounter } from "./power-loss/change-counter.ts";
+import { findPage } from "./power-loss/failed-sync.ts";
+import type { Survival } from "./power-loss/survivors.ts";
 import { ProcessDisk, WORLD, type Caller } from "./process-disk.ts";
 import type { SimFile } from "./sim-file.ts";
 import { SimulatedFiles } from "./simulated-files.ts";
-import { Volume, type SyncRequest, type VolumeDisk } from "./volume.ts";
+import { Volume, type LongAppend, type SyncRequest, type VolumeDisk } from "./volume.ts";
 
 export type { DiskConfig, DiskEffect } from "./disk-effect.ts";
 export type { Completion } from "./disk-operations.ts";
 
-const KEEP_ALL: PowerLossRules = { loseUnsynced: false, tornWrites: false, orderFree: false };
+const KEEP_ALL: Survival = { model: "ext4", loseUnsynced: false, tornWrites: false, orderFree: false };
 
 /**
  * {@link Disk} of a virtual machine, which outlives its processes. Changes are visible at once and complete later. A
@@ -45,16 +47,16 @@ export class SimDisk implements Disk {
   readonly #effects = new ActiveEffects();
   #loseRealFiles: ((losesUnsynced: boolean) => readonly LostBytes[]) | undefined;
   readonly #operations: DiskOperations;
-  readonly #model: DiskModel | undefined;
-  readonly #counter: ChangeCounter | undefined;
+  readonly #model: DiskModel;
+  readonly #counter: ChangeCounter;
   #image: DiskImage;
   #attached: ExternalFiles | undefined;
   /** True once a fault has changed synced data or failed a sync, until a wipe. */
   #isDamaged = false;
 
   constructor(options: SimDiskOptions) {
-    this.#model = options.config.model;
-    this.#counter = this.#model === undefined ? undefined : new ChangeCounter(() => options.trace.time);
+    this.#model = options.config.model ?? "ext4";
+    this.#counter = new ChangeCounter(() => options.trace.time);
     this.#capacityBytes = options.config.capacityBytes ?? Number.MAX_SAFE_INTEGER;
     this.#operations = new DiskOperations(options, this.#effects);
     // A separate stream: the losses at a power loss must not depend on the number of earlier operations, and must not
@@ -75,12 +77,25 @@ export class SimDisk implements Disk {
     };
     this.#image.readFiles = new WeakSet();
     // The end of the last process has closed its files.
-    if (this.#counter !== undefined) for (const [, file] of this.#image.names.entries()) file.close();
+    for (const [, file] of this.#image.names.entries()) file.close();
     return Object.assign(new ProcessDisk(this, caller), {
       openVolume,
       attach,
       checkAttached: () => this.#checkAttached(),
+      onKill: () => this.#interrupt(volume?.longAppend),
     });
+  }
+
+  /** Linux copies a write page by page, and stops at a fatal signal (generic_perform_write). */
+  #interrupt(append: LongAppend | undefined): void {
+    if (append === undefined || this.#counter.now() >= append.endsAtUs) return;
+    const { file, path, offset, version } = append;
+    if (file.version !== version || file.listUnsynced().length === 0) return;
+    const size = this.#lossRandom.integer(findPage(offset) + 1, findPage(file.size - 1)) * PAGE_BYTES;
+    const missing = `a write to ${path} was cut short by SIGKILL`;
+    this.#operations.point("disk.lost", { path, bytes: file.size - size, torn: true, what: "bytes", missing });
+    this.#image.resize(file, size, path);
+    file.cutLastAppend(size);
   }
 
   /** The files that the node's program sees. */
@@ -151,7 +166,7 @@ export class SimDisk implements Disk {
     this.#operations.forget();
     for (const { path, bytes } of this.#loseRealFiles?.(options.loseUnsynced) ?? [])
       this.#operations.point("disk.lost", { path, bytes, torn: false, what: "bytes" });
-    const ofAttached = this.#attached?.losePower({ ...rules, model: rules.model ?? "ext4" }, this.#lossRandom) ?? [];
+    const ofAttached = this.#attached?.losePower(rules, this.#lossRandom) ?? [];
     for (const loss of hasRealFiles ? ofAttached : ofImage) {
       this.#operations.point("disk.lost", loss.fields);
       this.#effects.countLoss(loss);
@@ -305,13 +320,13 @@ export class SimDisk implements Disk {
   /** A sync of the port. After a failure, it fails for that caller until the whole file is written again. */
   #issueSync(file: SimFile, path: string, caller: Caller): Issued<undefined> {
     const { version, size } = file;
-    const covered = this.#counter?.count ?? 0;
+    const covered = this.#counter.count;
     const failing = this.#effects.failingSync();
     const onComplete = (tookUs: Micros): RecordId | DiskError => {
       if (failing !== undefined && !file.hasFailedFor(caller)) file.failSync(version, caller, failing);
       if (file.hasFailedFor(caller)) return new DiskError("DISK_IO", "sync", path);
       file.makeDurable(version);
-      this.#counter?.cover(covered);
+      this.#counter.cover(covered);
       return this.#operations.point("disk.sync", { path, bytes: size, tookUs });
     };
     return { value: undefined, lane: file, onComplete };
@@ -320,7 +335,7 @@ export class SimDisk implements Disk {
   /** fsync(2): a failure is reported once to each open file. The next sync succeeds, without the data. */
   #issueLinuxSync(file: SimFile, path: string, { open, isOfLastWrite }: SyncRequest): Issued<undefined> {
     const { version, size } = file;
-    const covered = this.#counter?.count ?? 0;
+    const covered = this.#counter.count;
     const failing = this.#effects.failingSync();
     const onComplete = (tookUs: Micros): RecordId | DiskError => {
       if (failing !== undefined) file.failSync(version, undefined, failing);
@@ -330,7 +345,7 @@ export class SimDisk implements Disk {
       const hasFailed = failing !== undefined || open.seenFailures < file.failureCount;
       open.seenFailures = file.failureCount;
       if (hasFailed) return new DiskError("DISK_IO", "sync", path);
-      this.#counter?.cover(covered);
+      this.#counter.cover(covered);
       return this.#operations.point("disk.sync", { path, bytes: size, tookUs });
     };
     return { value: undefined, lane: file, onComplete };
@@ -343,12 +358,12 @@ export class SimDisk implements Disk {
   #issueDirectorySync(directory: string): Issued<undefined> {
     const { names } = this.#image;
     const operations = names.unsyncedIn(directory);
-    const covered = this.#counter?.count ?? 0;
+    const covered = this.#counter.count;
     const isFailing = this.#effects.failingSync() !== undefined;
     const onComplete = (tookUs: Micros): RecordId | DiskError => {
       if (isFailing) return new DiskError("DISK_IO", "syncDirectory", directory);
       names.makeDurable(operations);
-      this.#counter?.cover(covered);
+      this.#counter.cover(covered);
       return this.#operations.point("disk.sync-dir", { path: directory, tookUs });
     };
     return { value: undefined, lane: this.#operations.lane(directory), onComplete };

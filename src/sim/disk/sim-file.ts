@@ -8,20 +8,21 @@ import { AbandonedPages, chooseFailedPages, crossesPage, findPage, splitAtPages 
 
 /** The facts about a change that a model needs. `power-loss/changes.ts` explains them. */
 interface ModelFacts {
-  readonly stamp?: Stamp;
-  readonly sizeBefore?: number;
+  readonly stamp: Stamp;
+  readonly sizeBefore: number;
   closedAt?: number;
   isSynced?: boolean;
+  flushIgnoredFor?: string;
 }
 
-/** A change of a file's bytes that is in the page cache and not yet durable. An append may also overwrite. */
-export type Mutation = ModelFacts &
-  (
-    | { readonly kind: "write"; readonly bytes: Uint8Array }
-    | { readonly kind: "append"; readonly offset: number; readonly bytes: Uint8Array }
-    | { readonly kind: "truncate"; readonly length: number }
-  );
+/** A change of a file's bytes. An append may also overwrite. */
+export type Mutation =
+  | { readonly kind: "append"; readonly offset: number; readonly bytes: Uint8Array }
+  | { readonly kind: "truncate"; readonly length: number };
 type Append = Extract<Mutation, { kind: "append" }>;
+
+/** A change that is in the page cache and not yet durable. */
+export type UnsyncedMutation = Mutation & ModelFacts;
 
 /**
  * Bytes of one file, independent of its names: the durable bytes, the page cache, and the ordered changes between
@@ -48,10 +49,10 @@ export class SimFile {
   /** Durable bytes, if they are not the first {@link SimFile.#durableLength} of the cached ones. */
   #device: GrowableBytes | undefined;
   #durableLength = 0;
-  /** End offsets of the unsynced appends, while there is no separate device copy. */
-  #ends: number[] = [];
+  /** The unsynced appends, while there is no separate device copy. Their bytes are in the cache. */
+  #appends: (ModelFacts & { readonly end: number })[] = [];
   /** All unsynced changes, while there is a separate device copy. */
-  #unsynced: Mutation[] = [];
+  #unsynced: UnsyncedMutation[] = [];
   /** Changes that only the page cache holds after a failed sync. */
   #abandoned: AbandonedPages<Append> | undefined;
   /** True if the cache may differ from the durable bytes plus all changes; reset by a power loss. */
@@ -66,16 +67,22 @@ export class SimFile {
   failureCount = 0;
   /** True if a write since the last sync {@link crossesPage}. */
   hasCrossedPage = false;
-  readonly #counter: ChangeCounter | undefined;
+  readonly #counter: ChangeCounter;
 
-  /** @param counter  Stamps each change, on a disk with a model. */
-  constructor(counter?: ChangeCounter) {
+  /** @param counter  Stamps each change. */
+  constructor(counter: ChangeCounter) {
     this.#counter = counter;
   }
 
-  /** On a disk with a model, all unsynced changes. */
-  get unsynced(): readonly Mutation[] {
+  /** All unsynced changes, in order. */
+  listUnsynced(): readonly UnsyncedMutation[] {
+    if (this.#appends.length > 0) this.#splitDevice();
     return this.#unsynced;
+  }
+
+  /** The unsynced changes, in whichever form they are kept. */
+  get #pending(): readonly ModelFacts[] {
+    return this.#device === undefined ? this.#appends : this.#unsynced;
   }
 
   get size(): number {
@@ -83,7 +90,7 @@ export class SimFile {
   }
   /** Number of the last change; hand it to {@link makeDurable} later. */
   get version(): number {
-    return this.#synced + (this.#device === undefined ? this.#ends : this.#unsynced).length;
+    return this.#synced + this.#pending.length;
   }
 
   /** False for directories, links and other names without bytes. */
@@ -98,10 +105,9 @@ export class SimFile {
     return this.#device === undefined ? this.#cache.copy(0, this.#durableLength) : this.#device.copy();
   }
 
+  /** Empties the file and writes it again. A power loss can take the two steps separately. */
   write(bytes: Uint8Array): void {
     this.#failedFor = undefined;
-    if (this.#counter === undefined) return this.#change({ kind: "write", bytes: new Uint8Array(bytes) });
-    // A model can lose the two steps separately.
     if (this.size > 0) this.truncate(0);
     if (bytes.length > 0) this.append(bytes);
   }
@@ -112,52 +118,65 @@ export class SimFile {
   writeAt(offset: number, bytes: Uint8Array): void {
     this.hasCrossedPage ||= crossesPage([offset, offset + bytes.length]);
     this.#isOverwritten ||= offset < this.#cache.length;
-    if (this.#device !== undefined || offset !== this.#cache.length || this.#counter !== undefined) {
-      this.#change({ kind: "append", offset, bytes: new Uint8Array(bytes) });
-      return;
-    }
+    this.#freeOldChanges();
+    if (this.#device !== undefined || offset !== this.#cache.length)
+      return this.#change({ kind: "append", offset, bytes: new Uint8Array(bytes) });
+    this.#appends.push({ stamp: this.#counter.stamp(), sizeBefore: offset, end: offset + bytes.length });
     this.#cache.writeAt(offset, bytes);
-    this.#ends.push(offset + bytes.length);
   }
   truncate(length: number): void {
+    this.#isOverwritten = true;
+    this.#freeOldChanges();
     this.#change({ kind: "truncate", length });
   }
 
   /** Notes that a descriptor for writing was closed. */
   close(): void {
-    if (this.#counter === undefined) return;
-    const first = this.#unsynced.findLastIndex(({ closedAt }) => closedAt !== undefined) + 1;
-    for (const mutation of this.#unsynced.slice(first)) mutation.closedAt = this.#counter.count;
+    const pending = this.#pending;
+    const first = pending.findLastIndex(({ closedAt }) => closedAt !== undefined) + 1;
+    for (const facts of pending.slice(first)) facts.closedAt = this.#counter.count;
+  }
+
+  /** Notes that the program asked for a sync of its last write, which Node.js does not make. */
+  noteIgnoredFlush(flushIgnoredFor: string): void {
+    const last = this.#pending.at(-1);
+    if (last !== undefined) last.flushIgnoredFor = flushIgnoredFor;
+  }
+
+  /** Ends the last change early, which must be an unsynced append. Its bytes from this offset on were never written. */
+  cutLastAppend(size: number): void {
+    this.#splitDevice();
+    const last = this.#unsynced.pop() as Append & ModelFacts;
+    this.#unsynced.push({ ...last, bytes: last.bytes.subarray(0, size - last.offset) });
+    this.#cache.truncate(size);
   }
 
   #change(mutation: Mutation): void {
-    // With a model every change is a mutation, so a merged copy would be split again at once.
-    this.#isOverwritten ||= this.#counter !== undefined;
-    // Old changes survive every power loss. They are written back in batches, only to free their memory.
-    this.#writeBackIfOlderThan(2 * WRITE_BACK_US);
     this.#splitDevice();
-    const stamp = this.#counter?.stamp();
-    this.#unsynced.push(stamp === undefined ? mutation : { ...mutation, stamp, sizeBefore: this.size });
+    this.#unsynced.push({ ...mutation, stamp: this.#counter.stamp(), sizeBefore: this.size });
     apply(this.#cache, mutation);
   }
 
+  /** Old changes survive every power loss. They are written back in batches, only to free their memory. */
+  #freeOldChanges(): void {
+    this.#writeBackIfOlderThan(2 * WRITE_BACK_US);
+  }
+
   #writeBackIfOlderThan(ageUs: Micros): void {
-    const oldest = this.#unsynced[0]?.stamp;
-    const now = this.#counter?.now() ?? 0;
-    if (oldest === undefined || now - oldest.atUs <= ageUs) return;
-    const last = this.#unsynced.findLastIndex(({ stamp }) => now - (stamp?.atUs ?? now) > WRITE_BACK_US);
+    const oldest = this.#pending[0];
+    const now = this.#counter.now();
+    if (oldest === undefined || now - oldest.stamp.atUs <= ageUs) return;
+    const last = this.#pending.findLastIndex(({ stamp }) => now - stamp.atUs > WRITE_BACK_US);
     this.makeDurable(this.#synced + last + 1);
   }
 
   /** Creates a separate device copy, and turns each unsynced append into a {@link Mutation}. */
   #splitDevice(): GrowableBytes {
     if (this.#device !== undefined) return this.#device;
-    let offset = this.#durableLength;
-    for (const end of this.#ends) {
-      this.#unsynced.push({ kind: "append", offset, bytes: this.#cache.copy(offset, end) });
-      offset = end;
+    for (const { end, ...facts } of this.#appends.splice(0)) {
+      const offset = facts.sizeBefore;
+      this.#unsynced.push({ kind: "append", offset, bytes: this.#cache.copy(offset, end), ...facts });
     }
-    this.#ends = [];
     return (this.#device = this.#cache.clone(this.#durableLength));
   }
 
@@ -175,21 +194,21 @@ export class SimFile {
     this.#synced += count;
     const device = this.#device;
     if (device === undefined) {
-      this.#durableLength = this.#ends[count - 1] as number;
+      this.#durableLength = (this.#appends[count - 1] as { end: number }).end;
       // The common case is one append before each sync.
-      if (this.#ends.length === 1) this.#ends.pop();
-      else this.#ends.splice(0, count);
+      if (this.#appends.length === 1) this.#appends.pop();
+      else this.#appends.splice(0, count);
       return;
     }
     for (const mutation of this.#unsynced.splice(0, count)) this.#persist(device, mutation);
     if (this.#unsynced.length === 0 && !this.#mayDiffer && !this.#isOverwritten) this.#mergeDevice();
   }
 
-  /** Completes the write with O_DSYNC that has this number. Without a model a file keeps a prefix, so all earlier changes become durable too. */
+  /** Completes the write with O_DSYNC that has this number. */
   makeWriteDurable(version: number): void {
     const index = version - this.#synced - 1;
-    if (this.#counter === undefined || index <= 0) this.makeDurable(version);
-    else (this.#unsynced[index] as Mutation).isSynced = true;
+    if (index <= 0) this.makeDurable(version);
+    else (this.#pending[index] as ModelFacts).isSynced = true;
   }
 
   /** True if a sync by `caller` failed and the whole file was not written since. All its later syncs fail, too. */
@@ -206,7 +225,7 @@ export class SimFile {
     if (count <= 0) return;
     this.#mayDiffer = true;
     const device = this.#splitDevice();
-    const covered = this.#unsynced.splice(0, count).flatMap(splitReplacement);
+    const covered = this.#unsynced.splice(0, count);
     const writes = covered.filter((mutation) => mutation.kind === "append");
     const failedPages = chooseFailedPages(writes.map(measureExtent), random);
     for (const mutation of covered) {
@@ -242,7 +261,7 @@ export class SimFile {
       const saved =
         mutation.kind === "append"
           ? this.#abandoned.takeWritten(measureExtent(mutation))
-          : this.#abandoned.takeTruncated(mutation.kind === "write" ? 0 : mutation.length);
+          : this.#abandoned.takeTruncated(mutation.length);
       for (const part of saved) apply(device, part);
       if (this.#abandoned.isEmpty) this.#abandoned = undefined;
     }
@@ -253,38 +272,30 @@ export class SimFile {
    * Applies a power loss: afterwards page cache and durable bytes are the same.
    *
    * @param choose  Returns the changes that survive. It is not called for a file that has nothing to lose.
-   * @returns the numbers of changes and of bytes that were lost, and how many of those bytes a failed sync had given up.
+   * @returns the number of lost bytes that a failed sync had given up.
    */
-  powerLoss(choose: (unsynced: readonly Mutation[]) => readonly Mutation[]): {
-    readonly mutations: number;
-    readonly bytes: number;
+  powerLoss(choose: (unsynced: readonly UnsyncedMutation[]) => readonly Mutation[]): {
     readonly abandonedBytes: number;
   } {
     this.busyUntil = 0;
     this.#failedFor = undefined;
     this.hasCrossedPage = false;
-    const hasNothingToLose = this.#ends.length + this.#unsynced.length === 0 && this.#abandoned === undefined;
-    if (hasNothingToLose) return { mutations: 0, bytes: 0, abandonedBytes: 0 };
+    const hasNothingToLose = this.#pending.length === 0 && this.#abandoned === undefined;
+    if (hasNothingToLose) return { abandonedBytes: 0 };
     const device = this.#splitDevice();
-    const survivors = choose(this.#unsynced);
-    for (const mutation of survivors) this.#persist(device, mutation);
-    const abandoned = this.#abandoned?.list() ?? [];
-    const abandonedBytes = countBytes(abandoned);
-    const mutations = this.#unsynced.length - survivors.length + abandoned.length;
-    const bytes = countBytes(this.#unsynced) - countBytes(survivors) + abandonedBytes;
+    for (const mutation of choose(this.#unsynced)) this.#persist(device, mutation);
+    const abandonedBytes = (this.#abandoned?.list() ?? []).reduce((sum, { bytes }) => sum + bytes.length, 0);
     this.#synced += this.#unsynced.length;
     this.#unsynced = [];
     this.#abandoned = undefined;
     this.#cache = device;
     this.#mergeDevice();
-    return { mutations, bytes, abandonedBytes };
+    return { abandonedBytes };
   }
 }
 
 function apply(bytes: GrowableBytes, mutation: Mutation): void {
   switch (mutation.kind) {
-    case "write":
-      return bytes.replace(mutation.bytes);
     case "append":
       return bytes.writeAt(mutation.offset, mutation.bytes);
     case "truncate":
@@ -294,19 +305,4 @@ function apply(bytes: GrowableBytes, mutation: Mutation): void {
 
 function measureExtent({ offset, bytes }: Append): Extent {
   return [offset, offset + bytes.length];
-}
-
-/** A write of the whole file is a truncation and an append. */
-function splitReplacement(mutation: Mutation): Mutation[] {
-  if (mutation.kind !== "write") return [mutation];
-  return [
-    { kind: "truncate", length: 0 },
-    { kind: "append", offset: 0, bytes: mutation.bytes },
-  ];
-}
-
-function countBytes(mutations: readonly Mutation[]): number {
-  let sum = 0;
-  for (const mutation of mutations) if (mutation.kind !== "truncate") sum += mutation.bytes.length;
-  return sum;
 }

@@ -17,6 +17,8 @@ export interface VolumeDisk extends Disk {
   attach(files: ExternalFiles): void;
   /** Records the calls on those files that a fault has refused. @returns true if there were any, or if a fault has damaged a file. */
   checkAttached(): boolean;
+  /** The process has got SIGKILL. */
+  onKill(): void;
 }
 
 /** An open file, as far as it remembers failed syncs. Linux reports each failure once to each file that was open at that moment. */
@@ -41,8 +43,18 @@ export interface Device {
 
 /** A blocking call ignores a shorter latency, µs, so that an ordinary write does not make its process busy. */
 const BLOCKING_US_MIN = 100;
-/** Changes of a file that stay unsynced when it is rewritten, on a disk without a model; older ones are written back. */
-const UNSYNCED_MAX = 256;
+/** The speed at which a write is copied into the page cache: 1 GB/s. */
+const COPIED_BYTES_PER_US = 1_000;
+
+/** An append that takes so long to copy that a kill can interrupt it. */
+export interface LongAppend {
+  readonly file: SimFile;
+  readonly path: string;
+  /** The size of the file before it, and the version after it. */
+  readonly offset: number;
+  readonly version: number;
+  readonly endsAtUs: Micros;
+}
 
 /**
  * A disk as the file system of one process. Each call takes effect at once, and throws {@link DiskError}. Its time
@@ -56,6 +68,10 @@ export class Volume {
   #isUsed = false;
   /** The sync of the current system call. */
   #sync: Issued<undefined> | undefined;
+  /** The time that the current system call needs to copy its bytes. */
+  #copyUs = 0;
+  /** The last change of this process, if it is such an append. */
+  longAppend: LongAppend | undefined;
 
   constructor(device: Device, caller: Caller, scheduler: Scheduler) {
     this.#device = device;
@@ -132,6 +148,7 @@ export class Volume {
   write(file: SimFile, at: { readonly path: string; readonly offset: number }, bytes: Uint8Array): number {
     const { path, offset } = at;
     const { operations, effects } = this.#device;
+    const isAppend = offset === file.size;
     const count = this.#change("append", path, (image) => {
       const room = file.size + Math.max(0, image.capacity - image.used) - offset;
       const fitting = room > 0 && room < bytes.length ? bytes.subarray(0, room) : bytes;
@@ -139,6 +156,12 @@ export class Volume {
       file.writeAt(offset, fitting);
       return fitting.length;
     });
+    const copyUs = Math.floor(count / COPIED_BYTES_PER_US);
+    if (copyUs >= BLOCKING_US_MIN) {
+      this.#copyUs = copyUs;
+      const endsAtUs = this.#scheduler.now() + copyUs;
+      if (isAppend) this.longAppend = { file, path, offset, version: file.version, endsAtUs };
+    }
     if (offset === 0) operations.point("disk.write", { path, bytes: count });
     if (count < bytes.length) {
       effects.countFullHit();
@@ -150,7 +173,6 @@ export class Volume {
   truncate(file: SimFile, path: string, length: number): void {
     this.#change("truncate", path, (image) => {
       image.resize(file, length, path);
-      if (image.counter === undefined) file.makeDurable(file.version - UNSYNCED_MAX);
       if (length > file.size) file.writeAt(length, new Uint8Array(0));
       else if (length === 0) file.write(new Uint8Array(0));
       else file.truncate(length);
@@ -174,11 +196,11 @@ export class Volume {
   block(): DiskError | undefined {
     if (!this.#isUsed) return undefined;
     const { operations, effects } = this.#device;
-    const sync = this.#take();
+    const { sync, copyUs } = this.#take();
     const at = this.#scheduler.now();
     const usual = operations.sampleLatency(sync !== undefined);
     const stuckUntil = effects.stuckUntil(at);
-    let us = (usual < BLOCKING_US_MIN ? 0 : usual) + effects.extraLatency(sync !== undefined, at);
+    let us = copyUs + (usual < BLOCKING_US_MIN ? 0 : usual) + effects.extraLatency(sync !== undefined, at);
     if (stuckUntil === Infinity) operations.afterRelease(this.#scheduler.block());
     else us += stuckUntil - at;
     if (us > 0) this.#scheduler.spend(us);
@@ -192,19 +214,20 @@ export class Volume {
   await(done: (error: DiskError | undefined) => void): void {
     if (!this.#isUsed) return done(undefined);
     const { operations, effects } = this.#device;
-    const sync = this.#take();
+    const { sync, copyUs } = this.#take();
     const latency =
-      (sync === undefined ? 0 : operations.sampleLatency(true)) + effects.extraLatency(sync !== undefined);
+      copyUs + (sync === undefined ? 0 : operations.sampleLatency(true)) + effects.extraLatency(sync !== undefined);
     if (sync === undefined && latency === 0 && !effects.isStuck) return done(undefined);
     const onDone = (error: DiskError | undefined, cause: RecordId): void => this.#caller.run(() => done(error), cause);
     operations.await(this.#caller, sync ?? { value: undefined, lane: { busyUntil: 0 } }, { latency, onDone });
   }
 
-  #take(): Issued<undefined> | undefined {
-    const sync = this.#sync;
+  #take(): { readonly sync: Issued<undefined> | undefined; readonly copyUs: Micros } {
+    const taken = { sync: this.#sync, copyUs: this.#copyUs };
+    this.#copyUs = 0;
     this.#sync = undefined;
     this.#isUsed = false;
-    return sync;
+    return taken;
   }
 
   #change<T>(name: DiskCall, path: string, apply: (image: DiskImage) => T): T {
@@ -212,6 +235,7 @@ export class Volume {
     // Code of an ended process may run to the end of its event, but must not reach the disk.
     if (!this.#caller.isCurrent()) throw new DiskError("DISK_IO", name, path);
     this.#isUsed = true;
+    this.longAppend = undefined;
     this.#scheduler.commit();
     const outcome = this.#device.operations.attempt(name, path, () => apply(this.#device.image()));
     if (outcome instanceof DiskError) throw outcome;

@@ -1,9 +1,9 @@
 import type { Caches } from "../../ports/caches.ts";
-import type { Disk } from "../../ports/disk.ts";
 import type { Machine } from "../../ports/machine.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import { SimClock } from "../clock/sim-clock.ts";
 import type { SimDisk } from "../disk/sim-disk.ts";
+import type { VolumeDisk } from "../disk/volume.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
 import type { RecordId } from "../../trace/record.ts";
@@ -45,6 +45,7 @@ export class Incarnation implements AuthorListener, Caller {
   readonly env: NodeEnv;
   readonly transport: SimTransport;
   readonly timers: SimTimers;
+  readonly disk: VolumeDisk;
   readonly busy: BusyTime;
   /** True after an exit or uncaught error that waits for the world to catch up. */
   isEnding = false;
@@ -62,7 +63,7 @@ export class Incarnation implements AuthorListener, Caller {
     this.#observer = new SimObserver({ trace: kernel.trace, node: id });
     this.#watchdog = new SimWatchdog({ kernel, workHandler: options.workHandler, onExpiry: options.onWatchdog });
     const busy = (this.busy = new BusyTime(host, options));
-    const disk: Disk = options.disk.forIncarnation(() => this.#isOpen && !this.isEnding, options.runCompletion);
+    this.disk = options.disk.forIncarnation(() => this.#isOpen && !this.isEnding, options.runCompletion);
     this.env = {
       id,
       incarnation: options.number,
@@ -71,7 +72,7 @@ export class Incarnation implements AuthorListener, Caller {
       timers: this.timers,
       random: rng.stream(`node/${id}/${options.number}`),
       transport: this.transport,
-      disk,
+      disk: this.disk,
       observer: this.#observer,
       watchdog: this.#watchdog,
       machine: options.machine,

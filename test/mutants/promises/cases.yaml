@@ -1502,5 +1502,6 @@ journal-read-durable:
   faults:
     - { id: crash-1, kind: crash, nodes: [all], at: 4182ms, until: 5356ms, optional: true }
 journal-name-synced:
+  disk: { model: posix }
   faults:
     - { id: crash-1, kind: crash, nodes: [all], at: 4182ms, until: 5356ms, optional: true }

@@ -27,14 +27,14 @@ describe("a power loss and the bytes of a file", () => {
     expect(Math.min(...seen.values())).toBeGreaterThan(10);
   });
 
-  it("keeps any subset in order-free mode, with zeros where a lost append was", async () => {
+  it("may keep the size of a file in order-free mode, with zeros where a lost append was", async () => {
     const seen = await overSeeds(100, async (seed) => {
       const bench = await benchWithLog(seed);
       for (const text of ["a", "b"]) void bench.disk.append("log", bytes(text));
       bench.disk.powerLoss(ANY);
       return bench.content();
     });
-    expect([...seen.keys()]).toEqual(["log=s", "log=s\0b", "log=sa", "log=sab"]);
+    expect([...seen.keys()]).toEqual(["log=s", "log=s\0\0", "log=sa", "log=sa\0", "log=sab"]);
   });
 
   it("keeps everything when the disk loses nothing", async () => {
@@ -77,8 +77,8 @@ describe("a power loss and the bytes of a file", () => {
     expect(completed).toBe(0);
   });
 
-  it("cuts the last surviving write at a sector or a byte", async () => {
-    const lengths = await overSeeds(600, async (seed) => {
+  it("cuts the last surviving write at a sector, if it spans several", async () => {
+    const lengths = await overSeeds(60, async (seed) => {
       const bench = await benchWithLog(seed, "s".repeat(100));
       void bench.disk.append("log", bytes("a".repeat(2_300)));
       bench.disk.powerLoss(TORN);
@@ -86,9 +86,7 @@ describe("a power loss and the bytes of a file", () => {
       expect(text).toBe("s".repeat(100) + "a".repeat(text.length - 100));
       return String(text.length).padStart(4, "0");
     });
-    const often = [...lengths].filter(([, count]) => count > 5).map(([length]) => Number(length));
-    expect(often).toEqual([100, 512, 1_024, 1_536, 2_048, 2_400]);
-    expect(lengths.size).toBeGreaterThan(100);
+    expect([...lengths.keys()].map(Number)).toEqual([512, 1_024, 1_536, 2_048]);
   });
 
   it("cuts only the last survivor, and never what was synced", async () => {
@@ -99,7 +97,7 @@ describe("a power loss and the bytes of a file", () => {
       bench.disk.powerLoss(TORN);
       return bench.content();
     });
-    expect([...seen.keys()]).toEqual(["log=sss", "log=sssa", "log=sssaa", "log=sssaab", "log=sssaabb"]);
+    expect([...seen.keys()]).toEqual(["log=sssa", "log=sssaab"]);
   });
 
   it("leaves a torn file when a whole write is cut: replacing is not atomic", async () => {
@@ -109,7 +107,7 @@ describe("a power loss and the bytes of a file", () => {
       bench.disk.powerLoss(TORN);
       return bench.content();
     });
-    expect([...seen.keys()]).toEqual(["log=", "log=n", "log=ne", "log=new"]);
+    expect([...seen.keys()]).toEqual(["log=n", "log=ne"]);
   });
 
   it("leaves one of the states since the last sync, whatever was done", async () => {
@@ -134,6 +132,7 @@ describe("a power loss and the bytes of a file", () => {
             now = now.slice(0, now.length >> 1);
             void bench.disk.truncate("log", now.length);
           } else {
+            if (does === "write") possible.add("");
             now = does === "append" ? now + text : text;
             void bench.disk[does]("log", bytes(text));
           }
@@ -148,15 +147,18 @@ describe("a power loss and the bytes of a file", () => {
 });
 
 describe("a power loss and names", () => {
-  it("may take a synced file whose name was never made durable", async () => {
+  it.each([
+    ["keeps, by default,", undefined, ["a=x"]],
+    ["may take, under posix,", "posix", ["", "a=x"]],
+  ] as const)("%s a synced file whose folder was never synced", async (_, model, states) => {
     const seen = await overSeeds(40, async (seed) => {
-      const bench = new DiskBench(seed);
+      const bench = new DiskBench(seed, { model });
       void bench.disk.write("a", bytes("x"));
       await bench.do(bench.disk.sync("a"));
       bench.disk.powerLoss(LOSE);
       return bench.content();
     });
-    expect([...seen.keys()]).toEqual(["", "a=x"]);
+    expect([...seen.keys()]).toEqual(states);
   });
 
   it("keeps a name after its directory was synced", async () => {
@@ -281,15 +283,14 @@ describe("records of a power loss", () => {
   it("tells which names went", async () => {
     const seen = await overSeeds(40, async (seed) => {
       const bench = new DiskBench(seed);
-      void bench.disk.write("a", bytes("four"));
-      await bench.do(bench.disk.sync("a"));
+      void bench.disk.write("a", bytes(""));
       bench.disk.powerLoss(LOSE);
       return bench
         .points("disk.lost")
         .map(({ path, bytes, what }) => [path, bytes, what].join(" "))
         .join();
     });
-    expect([...seen.keys()]).toEqual(["", "a 4 create"]);
+    expect([...seen.keys()]).toEqual(["", "a 0 create"]);
   });
 
   it("says what was torn, and how much went with it", async () => {
@@ -302,6 +303,6 @@ describe("records of a power loss", () => {
         .map(({ bytes, torn }) => `${String(bytes)} ${String(torn)}`)
         .join();
     });
-    expect([...seen.keys()]).toEqual(["", "1 true", "2 true"]);
+    expect([...seen.keys()]).toEqual(["1 true"]);
   });
 });

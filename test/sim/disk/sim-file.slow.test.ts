@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { ChangeCounter } from "../../../src/sim/disk/power-loss/change-counter.ts";
 import { chooseFailedPages } from "../../../src/sim/disk/power-loss/failed-sync.ts";
 import { SimFile, type Mutation } from "../../../src/sim/disk/sim-file.ts";
 import { Rng, type RngStream } from "../../../src/sim/kernel/rng.ts";
@@ -38,7 +39,7 @@ class Model {
       random,
     );
     for (const mutation of placed) {
-      if (mutation.kind !== "append") this.#reach({ length: 0, ...mutation, kind: "truncate" });
+      if (mutation.kind !== "append") this.#reach(mutation);
       for (const [index, byte] of mutation.bytes.entries()) {
         const offset = mutation.offset + index;
         if (!failed.has(pageOf(offset))) this.#reach({ kind: "append", offset, bytes: Uint8Array.of(byte) });
@@ -69,7 +70,7 @@ class Model {
     return covered;
   }
   #reach(mutation: Mutation): void {
-    const first = mutation.kind === "append" ? mutation.offset : mutation.kind === "write" ? 0 : mutation.length;
+    const first = mutation.kind === "append" ? mutation.offset : mutation.length;
     const last = mutation.kind === "append" ? first + mutation.bytes.length - 1 : Infinity;
     for (const [offset, byte] of this.#abandoned) {
       if (pageOf(offset) < pageOf(first) || pageOf(offset) > pageOf(last)) continue;
@@ -81,7 +82,6 @@ class Model {
 }
 
 function changed(bytes: readonly number[], mutation: Mutation): number[] {
-  if (mutation.kind === "write") return [...mutation.bytes];
   if (mutation.kind === "truncate") return bytes.slice(0, mutation.length);
   const zeros = new Array<number>(Math.max(0, mutation.offset - bytes.length)).fill(0);
   const before = [...bytes.slice(0, mutation.offset), ...zeros];
@@ -107,7 +107,7 @@ describe("a simulated file", () => {
     const ways = new Set<string>();
     await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
-        const file = new SimFile();
+        const file = new SimFile(new ChangeCounter(() => 0));
         const model = new Model();
         const random = new Rng("file").stream("a");
         const twin = new Rng("file").stream("a");
@@ -117,7 +117,8 @@ describe("a simulated file", () => {
             model.change({ kind: "append", offset: file.size / CELL, bytes: one.content });
             file.append(expand(one.content));
           } else if (one.does === "write") {
-            model.change({ kind: "write", bytes: one.content });
+            if (file.size > 0) model.change({ kind: "truncate", length: 0 });
+            model.change({ kind: "append", offset: 0, bytes: one.content });
             file.write(expand(one.content));
           } else if (one.does === "truncate") {
             const length = Math.floor((one.share * file.size) / CELL);
@@ -152,7 +153,7 @@ describe("a simulated file", () => {
   });
 
   it("owns its bytes: who appended them may use the memory again", () => {
-    const file = new SimFile();
+    const file = new SimFile(new ChangeCounter(() => 0));
     const mine = Uint8Array.of(1, 2);
     file.append(mine);
     file.write(mine);

@@ -25,8 +25,7 @@ const TORN_WRITES: FaultDefinition = {
   ...ON_DISKS,
   kind: "disk-torn-write",
   family: "power-loss",
-  fits: (node, scenario) =>
-    (scenario.disk.model ?? (findGroup(node, scenario)?.run === undefined ? "ext4" : "posix")) === "posix",
+  fits: (_node, scenario) => scenario.disk.model === "posix",
   draw: onVictims,
 };
 
@@ -165,7 +164,3 @@ export const STALE_OR_UNREADABLE_FILE: Tactic = {
     DEPOSE,
   ],
 };
-
-function findGroup(node: string, { nodeList }: Scenario): Scenario["nodes"][number] | undefined {
-  return nodeList.members.find(({ id }) => id === node)?.group;
-}

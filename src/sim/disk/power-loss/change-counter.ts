@@ -6,7 +6,7 @@ export interface Stamp {
   readonly atUs: Micros;
 }
 
-/** Numbers the changes of a disk. A disk without a model needs none. */
+/** Numbers the changes of a disk. */
 export class ChangeCounter {
   count = 0;
   /** The last change before any sync that has succeeded. */

@@ -19,7 +19,7 @@ export interface PowerLossRules {
   readonly tornWrites: boolean;
   /** Any subset of the unsynced changes survives, not only a prefix: the device reorders between two syncs. */
   readonly orderFree: boolean;
-  /** On a disk with a model, the loss takes as much as it can, and not a random part. */
+  /** The loss takes as much as it can, and not a random part. */
   readonly isWorstCase?: boolean | undefined;
   /** By path, the number of its last unsynced changes that can be lost. With this map, other paths lose nothing. */
   readonly loses?: ReadonlyMap<string, number> | undefined;
@@ -47,6 +47,8 @@ export interface Write extends OfContent {
   readonly sizeBefore: number;
   /** True for a completed write with O_DSYNC. It is listed because it may lie on top of unsynced changes. */
   readonly isSynced?: boolean | undefined;
+  /** Present if the program passed `flush: true`: the case in which Node.js ignores that, such as "a FileHandle". */
+  readonly flushIgnoredFor?: string | undefined;
 }
 
 export interface Resize extends OfContent {

@@ -20,7 +20,10 @@ export function chooseExt4Journal({ changes, isExempt, severity, random }: Decis
   const drawnCut = severity === "worst" ? findWorstCut(changes, open) : anyCut;
   // The cut moves on to the first change that may be lost. Exempt changes after that one are lost with it.
   const cut = open.find((index) => index >= drawnCut && isExempt[index] !== true) ?? changes.length;
-  return listExt4Promises(changes, cut).map((bound, index) => {
+  // `disk-torn-write` also interrupts the flush that closing a rewritten file has begun.
+  const unflushed = (change: Change, index: number): Change =>
+    change.kind === "write" && index >= committed ? { ...change, closedAt: undefined } : change;
+  return listExt4Promises(severity === "torn" ? changes.map(unflushed) : changes, cut).map((bound, index) => {
     if (index >= cut) return "lost";
     return isExempt[index] === true ? "kept" : bound;
   });

@@ -44,6 +44,7 @@ export function listLosses(changes: readonly Change[], fates: readonly Fate[]): 
     lastNamed.set(change.file, index);
   }
 
+  const ignoredFlushes = listIgnoredFlushes(changes);
   const losses = new Map<string, Loss>();
   for (const [file, indexes] of groupByFile(changes)) {
     const lost = indexes.filter((index) => fates[index] !== "kept");
@@ -62,20 +63,38 @@ export function listLosses(changes: readonly Change[], fates: readonly Fate[]): 
     else if (torn) missing = `a write to ${path} was torn before it was synced`;
     else if (bytes === 0) missing = `the size of ${path} was changed, but not synced`;
     const changeCount = lost.filter((index) => fates[index] === "lost").length;
-    losses.set(`bytes ${path}`, { fields: { path, bytes, torn, what: "bytes", missing, ...needs(lost) }, changeCount });
+    losses.set(`bytes ${path}`, {
+      fields: { path, bytes, torn, what: "bytes", ...explain(missing, ignoredFlushes.get(file)), ...needs(lost) },
+      changeCount,
+    });
   }
   for (const [index, change] of changes.entries()) {
     if (!isNameChange(change) || fates[index] !== "lost" || lastNamed.get(change.file) !== index) continue;
     const { kind: what, path, file } = change;
     // A temporary file came and went.
     if (what === "remove" && isNew.has(file)) continue;
+    const ignoredFlush = isNew.has(file) ? ignoredFlushes.get(file) : undefined;
     const missing = `${path} was ${VERBS[what]}, but its folder was not synced`;
     losses.set(`${what} ${path}`, {
-      fields: { path, bytes: 0, torn: false, what, missing, ...needs([index]) },
+      fields: { path, bytes: 0, torn: false, what, ...explain(missing, ignoredFlush), ...needs([index]) },
       changeCount: 1,
     });
   }
   return [...losses.values()];
+}
+
+/** By file, the case in which Node.js ignored the option `flush` of an unsynced write. */
+function listIgnoredFlushes(changes: readonly Change[]): Map<unknown, string> {
+  const cases = new Map<unknown, string>();
+  for (const change of changes)
+    if (change.kind === "write" && change.flushIgnoredFor !== undefined) cases.set(change.file, change.flushIgnoredFor);
+  return cases;
+}
+
+/** Code that passes `flush` looks right, so its loss needs a remark. */
+function explain(missing: string, flushIgnoredFor: string | undefined): Fields {
+  if (flushIgnoredFor === undefined) return { missing };
+  return { missing: `${missing} (Node.js ignores flush: true for ${flushIgnoredFor})`, ignoredFlush: true };
 }
 
 /** The loss of writes that a failed sync had given up. */

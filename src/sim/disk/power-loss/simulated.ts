@@ -1,6 +1,6 @@
-// A power loss of a simulated disk that has a model: it lists the unsynced changes of the image, and applies their fates.
+// A power loss of a simulated disk: it lists the unsynced changes of the image, and applies their fates.
 import type { RngStream } from "../../kernel/rng.ts";
-import type { NameOperation, NameTable } from "../name-table.ts";
+import type { NameTable, UnsyncedOperation } from "../name-table.ts";
 import type { Mutation, SimFile } from "../sim-file.ts";
 import type { ChangeCounter, Stamp } from "./change-counter.ts";
 import type { Change, Fate } from "./changes.ts";
@@ -10,10 +10,10 @@ import { chooseSurvivors, type Survival } from "./survivors.ts";
 interface Unsynced {
   readonly number: number;
   readonly change: Change;
-  readonly source: Mutation | NameOperation;
+  readonly source: Mutation | UnsyncedOperation;
 }
 
-export function loseByModel(
+export function loseUnsynced(
   { names, counter }: { readonly names: NameTable; readonly counter: ChangeCounter },
   rules: Survival,
   random: RngStream,
@@ -25,7 +25,7 @@ export function loseByModel(
   const fateOf = new Map(unsynced.map(({ source }, index) => [source, fates[index] as Fate]));
 
   const lostNames = new Set(names.unsynced.filter((operation) => fateOf.get(operation) === "lost"));
-  names.powerLoss(lostNames, { dropsOrphans: true });
+  names.powerLoss(lostNames);
   const losses = listLosses(changes, fates);
   for (const [file, path] of files) {
     const { abandonedBytes } = file.powerLoss((mutations) =>
@@ -37,7 +37,7 @@ export function loseByModel(
 }
 
 function listUnsynced(
-  operations: readonly NameOperation[],
+  operations: readonly UnsyncedOperation[],
   files: ReadonlyMap<SimFile, string>,
   counter: ChangeCounter,
 ): Unsynced[] {
@@ -48,7 +48,6 @@ function listUnsynced(
     const kind = source.kind === "move" ? "rename" : source.kind;
     const from = "from" in source ? source.from : undefined;
     const isFolder = file.attributes?.kind === "directory";
-    if (stamp === undefined) continue;
     all.push({
       number: stamp.number,
       source,
@@ -56,15 +55,14 @@ function listUnsynced(
     });
   }
   for (const [file, path] of files)
-    for (const source of file.unsynced) {
-      const { stamp, sizeBefore = 0, closedAt, isSynced } = source;
-      if (stamp === undefined || source.kind === "write") continue;
+    for (const source of file.listUnsynced()) {
+      const { stamp, sizeBefore, closedAt, isSynced, flushIgnoredFor } = source;
       const common = { file, path, sizeBefore, closedAt, ...date(stamp) };
       // A file grows without data by an empty write at its new end.
       const change: Change =
         source.kind === "truncate" || source.bytes.length === 0
           ? { kind: "resize", size: source.kind === "truncate" ? source.length : source.offset, ...common }
-          : { kind: "write", offset: source.offset, length: source.bytes.length, isSynced, ...common };
+          : { kind: "write", offset: source.offset, length: source.bytes.length, isSynced, flushIgnoredFor, ...common };
       all.push({ number: stamp.number, source, change });
     }
   return all.sort((a, b) => a.number - b.number);

@@ -16,7 +16,7 @@ export const diskLoseUnsynced = defineFault({
     orderFree: z
       .boolean()
       .default(false)
-      .describe("Let any part of the unsynced data survive, not only the beginning."),
+      .describe("Let any part of the unsynced data survive, as under the model `posix`."),
   },
   start: (context) => affectDisks(context, { loseUnsynced: true, orderFree: context.spec.orderFree }),
   disturbs: "nobody",

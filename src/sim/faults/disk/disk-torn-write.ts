@@ -5,7 +5,7 @@ export const diskTornWrite = defineFault({
   kind: "disk-torn-write",
   family: "disks",
   about:
-    "During this fault, a power loss cuts off the last unsynced write that survives in a file, at a random sector or byte. On a disk with a model, a write within one sector is cut only if it is an append. The damage stays after the fault.",
+    "During this fault, a power loss cuts off the last unsynced write that survives in a file, at a random sector or byte. A write within one sector is cut only if it is an append. The damage stays after the fault.",
   touches: "A file or name that lost data at a power loss.",
   examples: [
     "{ kind: disk-torn-write, node: n2, at: 10s, for: 1s }",

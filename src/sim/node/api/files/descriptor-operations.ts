@@ -1,4 +1,4 @@
-import { invalidType, invalidValue, outOfRange, parseBoolean, parseInteger, parseObject } from "../argument-errors.ts";
+import { invalidType, invalidValue, outOfRange, parseInteger, parseObject } from "../argument-errors.ts";
 import {
   parseData,
   parseDescriptor,
@@ -19,9 +19,8 @@ import { call, type Steps } from "./steps.ts";
 /** Results of `read` and `write` for their callbacks: number of bytes, and the buffer. */
 export type Moved = readonly [count: number, of: unknown];
 
-/** Default buffer of `read`, and the most that `promises.writeFile` writes at once. */
+/** Default buffer of `read`. */
 const READ_BYTES = 16_384;
-const WRITE_BYTES = 524_288;
 const INT64_MAX = 0x7fff_ffff_ffff_ffffn;
 
 /** Parses `(offset, length, position)` or `(options)`. */
@@ -120,41 +119,30 @@ export function descriptorOperations(files: OpenFiles) {
   };
 }
 
+export function isDescriptor(given: unknown): boolean {
+  return typeof given === "number" && given === (given | 0);
+}
+
+/** Opens a path, uses it and closes it. A descriptor in its place stays open. */
+export function* withFile<T>(
+  files: OpenFiles,
+  [target, flag, mode]: readonly [target: unknown, flag: unknown, mode?: unknown],
+  use: (fd: number) => Steps<T>,
+): Steps<T> {
+  if (isDescriptor(target)) return yield* use(parseDescriptor(target));
+  const single = descriptorOperations(files);
+  const fd = yield* single.open(target, flag, mode);
+  try {
+    return yield* use(fd);
+  } finally {
+    yield* single.close(fd);
+  }
+}
+
 /** The operations of `node:fs` that open a file, use it and close it, each in a system call of its own. */
 export function wholeFileOperations(files: OpenFiles) {
   const single = descriptorOperations(files);
-  /** @param given  A path, or a descriptor that stays open. */
-  function* withFile<T>(
-    given: unknown,
-    how: readonly [flag: unknown, mode?: unknown],
-    use: (fd: number) => Steps<T>,
-  ): Steps<T> {
-    if (typeof given === "number" && given === (given | 0)) return yield* use(parseDescriptor(given));
-    const fd = yield* single.open(given, ...how);
-    try {
-      return yield* use(fd);
-    } finally {
-      yield* single.close(fd);
-    }
-  }
-  function* writeFile(given: unknown, data: unknown, how: unknown, usual: string): Steps<void> {
-    const { encoding, flag, mode, flush, signal } = parseOptions(how);
-    const flushes = parseBoolean("options.flush", flush ?? false);
-    const bytes = parseData(data, encoding);
-    checkAborted(signal);
-    yield* withFile(given, [flag ?? usual, mode], function* (fd) {
-      for (let from = 0; from < bytes.length;) {
-        checkAborted(signal);
-        from += yield* call({ syscall: "write" }, () =>
-          files.write(fd, bytes.subarray(from, from + WRITE_BYTES), null),
-        );
-      }
-      if (flushes) yield* single.fsync(fd);
-    });
-  }
   return {
-    writeFile: (path: unknown, data: unknown, how?: unknown) => writeFile(path, data, how, "w"),
-    appendFile: (path: unknown, data: unknown, how?: unknown) => writeFile(path, data, how, "a"),
     *readFile(given: unknown, how?: unknown): Steps<Buffer | string> {
       const { encoding, flag, signal, buffer } = parseOptions(how);
       if (buffer !== undefined && typeof buffer !== "function" && !ArrayBuffer.isView(buffer))
@@ -164,7 +152,7 @@ export function wholeFileOperations(files: OpenFiles) {
           buffer,
         );
       checkAborted(signal);
-      const read = yield* withFile(given, [flag], (fd) =>
+      const read = yield* withFile(files, [given, flag], (fd) =>
         call({ syscall: "read" }, () => files.read(fd, Infinity, null)),
       );
       checkAborted(signal);
@@ -173,7 +161,7 @@ export function wholeFileOperations(files: OpenFiles) {
     },
     *truncate(given: unknown, length?: unknown): Steps<void> {
       parseLength(length);
-      yield* withFile(given, ["r+"], (fd) => single.ftruncate(fd, length));
+      yield* withFile(files, [given, "r+"], (fd) => single.ftruncate(fd, length));
     },
   };
 }

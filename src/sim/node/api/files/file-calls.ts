@@ -12,6 +12,7 @@ import {
 } from "./path-operations.ts";
 import { runLater, runNow, type Operation, type Outcome } from "./steps.ts";
 import { copyingOperations, removingOperations } from "./tree-operations.ts";
+import { writeFileOperations } from "./write-file.ts";
 
 /** The operations of `node:fs` for one process, by name, in their three styles. */
 export class FileCalls {
@@ -34,6 +35,7 @@ export class FileCalls {
       ...namingOperations(system, files),
       ...descriptorOperations(files),
       ...wholeFileOperations(files),
+      ...writeFileOperations(files),
       ...removingOperations(system),
       ...copyingOperations(system, files),
       ...attributeOperations(system, findTarget),

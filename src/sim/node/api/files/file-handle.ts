@@ -2,7 +2,7 @@ import { EventEmitter } from "node:events";
 import type { ReadStream, WriteStream } from "node:fs";
 import { createRequire } from "node:module";
 import { createInterface, type Interface } from "node:readline";
-import { parseData, parseOptions } from "./arguments.ts";
+import { parseOptions } from "./arguments.ts";
 import type { Moved } from "./descriptor-operations.ts";
 import { checkAborted } from "./errors.ts";
 import type { FileCalls } from "./file-calls.ts";
@@ -78,16 +78,14 @@ export class FileHandle extends EventEmitter {
 
   /** Also takes the chunks of an iterable or a stream. */
   async writeFile(data: unknown, how?: unknown): Promise<void> {
-    if (!isChunked(data)) return (await this.#run("writeFile", [data, how])) as undefined;
     const { encoding, signal, flush } = parseOptions(how);
+    const options = { encoding, signal, flush: flush === true };
+    if (!isChunked(data)) return (await this.#run("writeFileHandle", [data, options])) as undefined;
     for await (const chunk of data) {
-      checkAborted(signal);
-      await this.#run("writeFile", [
-        ArrayBuffer.isView(chunk) ? chunk : Buffer.from(chunk as string, encoding as BufferEncoding),
-      ]);
+      const bytes = ArrayBuffer.isView(chunk) ? chunk : Buffer.from(chunk as string, encoding as BufferEncoding);
+      await this.#run("writeFileHandle", [bytes, options]);
     }
     checkAborted(signal);
-    if (flush === true) await this.#run("fsync", []);
   }
   appendFile(data: unknown, how?: unknown): Promise<void> {
     return this.writeFile(data, how);
@@ -157,12 +155,14 @@ export async function writeWhole(
   [target, data, how]: readonly unknown[],
 ): Promise<void> {
   if (target instanceof FileHandle) return target.writeFile(data, how);
-  const { flag = name === "writeFile" ? "w" : "a", mode, signal, encoding } = parseOptions(how);
-  if (!isChunked(data)) return (await calls.promise(name, target, parseData(data, encoding), how)) as undefined;
+  const { flag, mode, signal, encoding, flush } = parseOptions(how);
+  if (!isChunked(data)) return (await calls.promise(`${name}Promise`, target, data, how)) as undefined;
   checkAborted(signal);
-  const handle = new FileHandle((await calls.promise("open", target, flag, mode)) as number, calls);
+  const fd = await calls.promise("open", target, flag || (name === "writeFile" ? "w" : "a"), mode);
+  const handle = new FileHandle(fd as number, calls);
   try {
-    await handle.writeFile(data, how);
+    await handle.writeFile(data, { encoding, signal });
+    if (flush === true) await calls.promise("fsync", fd);
   } finally {
     await handle.close();
   }

@@ -87,6 +87,7 @@ export function files(process: NodeProcess): Shims {
 /** The synchronous, callback and promise versions of an operation. */
 function createStyles(name: string, calls: () => FileCalls): readonly [Shim, Shim, Shim] {
   const isMove = MOVES.has(name);
+  const isWholeWrite = name === "writeFile" || name === "appendFile";
   const prepare = (args: readonly unknown[]): readonly unknown[] => {
     if (name !== "opendir") return args;
     const { bufferSize = 32, ...options } = parseOptions(args[1]);
@@ -96,14 +97,13 @@ function createStyles(name: string, calls: () => FileCalls): readonly [Shim, Shi
   const present = (value: unknown, [path]: readonly unknown[]): unknown =>
     name === "opendir" ? new Directory(path, value as Dirent[], calls().system.process.pool) : value;
   const sync: Shim = (args) => {
-    const value = calls().now(name, ...prepare(args));
+    const value = calls().now(isWholeWrite ? `${name}Sync` : name, ...prepare(args));
     return isMove ? (value as Moved)[0] : present(value, args);
   };
   const withCallback: Shim = (given) => {
     const place = given.findLastIndex((arg, index) => index > 0 && typeof arg === "function");
     const args = prepare(place < 0 ? given : given.slice(0, place));
-    if (place < 0)
-      calls().check(name, args.slice(0, name === "writeFile" || name === "appendFile" || isMove ? 2 : undefined));
+    if (place < 0) calls().check(name, args.slice(0, isWholeWrite || isMove ? 2 : undefined));
     const callback =
       place < 0 && name === "close" && given[1] === undefined
         ? rethrow
@@ -118,7 +118,7 @@ function createStyles(name: string, calls: () => FileCalls): readonly [Shim, Shi
   };
   const promised: Shim = async (args) => {
     const [first, ...rest] = prepare(args);
-    if (name === "writeFile" || name === "appendFile") return writeWhole(calls(), name, args);
+    if (isWholeWrite) return writeWhole(calls(), name, args);
     const value = await calls().promise(name, first instanceof FileHandle ? first.fd : first, ...rest);
     return name === "open" ? new FileHandle(value as number, calls()) : present(value, args);
   };

@@ -19,7 +19,7 @@ async function outcomes(
   const nodes = Array.from({ length: 20 }, (_, i) => `n${String(i + 1)}`);
   const world = worldOf(source, { nodes });
   for (const node of world.cluster.nodes) {
-    node.disk.addEffect({ fault: "f", touch: () => undefined, ...effect });
+    node.disk.addEffect({ fault: "f", touch: () => undefined, loseUnsynced: true, ...effect });
     world.at(atMs, () => (how === "crash" ? node.crash() : node.kill())).at(100, () => node.start("restart"));
   }
   await world.run(200);
@@ -34,7 +34,7 @@ describe("file calls on the thread pool", () => {
       const [seen, orders] = [new Set(), new Set()];
       for (let i = 0; i < 20; i++) {
         fs.writeFileSync("f", "old");
-        const writing = fsp.writeFile("f", "new");
+        const writing = fsp.writeFile("f", "new", { flush: true });
         if (fs.readFileSync("f", "utf8") !== "old") seen.add("early");
         seen.add(await fsp.readFile("f", "utf8"));
         await writing;
@@ -46,9 +46,12 @@ describe("file calls on the thread pool", () => {
     expect(texts(await world.run(1_000))).toEqual(["true false 2"]);
   });
 
-  it("can leave an empty file after a kill", async () => {
-    const before = `fs.writeFileSync("f", "old"); fsp.writeFile("f", "new")`;
-    expect(await outcomes(before, `fs.readFileSync("f")`, { how: "kill", atMs: 0.5 })).toContain("");
+  it.each([
+    ["between its jobs", "{ flush: true }", { atMs: 0.5 }],
+    ["within its one job, on a slow disk", "{}", { atMs: 15, effect: { slowOpBy: 10_000 } }],
+  ])("can leave an empty file after a kill %s", async (_name, options, kill) => {
+    const before = `fs.writeFileSync("f", "old"); fsp.writeFile("f", "new", ${options})`;
+    expect(await outcomes(before, `fs.readFileSync("f")`, { how: "kill", ...kill })).toContain("");
   });
 });
 
@@ -72,12 +75,9 @@ describe("a power loss", () => {
   });
 
   it("does not shorten a file by a torn overwrite", async () => {
-    const before = `const fd = fs.openSync("f", "w"); fs.writeSync(fd, "aaaa"); fs.fsyncSync(fd); syncDir("."); fs.writeSync(fd, "bb", 0)`;
-    expect(await outcomes(before, `fs.readFileSync("f")`, { effect: { tornWrites: true } })).toEqual([
-      "aaaa",
-      "baaa",
-      "bbaa",
-    ]);
+    const before = `const fd = fs.openSync("f", "w"); fs.writeSync(fd, "a".repeat(2000)); fs.fsyncSync(fd); fs.writeSync(fd, "b".repeat(1000), 0)`;
+    const after = `fs.readFileSync("f", "utf8").match(/a+|b+/g).map((run) => run.length + run[0])`;
+    expect(await outcomes(before, after, { effect: { tornWrites: true } })).toEqual(["512b,1488a"]);
   });
 
   it("keeps both names of a file, and its time", async () => {
