@@ -69,7 +69,7 @@ export function copyBuiltin(name: string, replace?: (module: Record<string, unkn
   const module = outside(() => {
     // The first load of a module may change classes of others, as `domain` does.
     const known = sandbox.cached(createLoadedNames);
-    const loaded = known.has(name) ? loadBuiltin(name) : sandbox.share(() => loadBuiltin(name));
+    const loaded = known.has(name) ? loadBuiltin(name) : sandbox.share(() => loadSilently(name));
     known.add(name);
     // A late module is patched only after its first load.
     sandbox.patchNewModules();
@@ -100,6 +100,17 @@ function refusal(api: string): unknown {
 /** Node's own module of a name without `node:`; an import may give what a test runner has put in its place. */
 function loadBuiltin(name: string): unknown {
   return mainProcess.getBuiltinModule(`node:${name}`);
+}
+
+/** A module such as `punycode` warns once in each real process, which would reach our console. See `api/warnings.ts`. */
+function loadSilently(name: string): unknown {
+  const { emitWarning } = mainProcess as { emitWarning: typeof mainProcess.emitWarning };
+  mainProcess.emitWarning = () => undefined;
+  try {
+    return loadBuiltin(name);
+  } finally {
+    mainProcess.emitWarning = emitWarning;
+  }
 }
 
 /** `Module` with those of its parts that its types leave out. */

@@ -19,6 +19,7 @@ import {
 import { PatchTable } from "./patch-table.ts";
 import type { Patch } from "./patch.ts";
 import type { AssertionError } from "node:assert";
+import { FormBoundaries } from "./form-boundaries.ts";
 import { patchAssertions, type AuthorListener } from "./assertion-patches.ts";
 import { OwnBuiltins } from "./own-builtins.ts";
 import { mainProcess } from "./main-realm.ts";
@@ -74,6 +75,7 @@ class Sandbox implements Interceptor {
   /** Undo functions of all changes since the installation, oldest first. */
   readonly #undos: (() => void)[] = [];
   readonly #applied = new Set<() => () => void>();
+  readonly #formBoundaries = new FormBoundaries();
   readonly #caches = new Map<() => unknown, unknown>();
 
   /** Installs the patches, including those of modules that were loaded since the last call. */
@@ -90,7 +92,7 @@ class Sandbox implements Interceptor {
       }),
     );
     this.#apply(this.#table.patches);
-    this.#undos.push(this.#captureRejections());
+    this.#undos.push(this.#captureRejections(), this.#formBoundaries.patch());
   }
 
   /** Ends one {@link install}. The last one restores the globals. */
