@@ -73,11 +73,13 @@ export const REVISIONS: readonly Revision[] = [
     ],
   },
   // The model sets the leader, the bound on a failover and the auditor of every row.
+  // TCP recovers as Linux does, and every disk is ext4. Redis takes snapshots by default, so it has a row for its restart.
   {
     metrics: ["overlap", "failover"],
     rows: ["*"],
     incidents: [
       "* loses power",
+      "* restarts",
       "all of *",
       "*a member of *",
       "two members of * fail in turn",

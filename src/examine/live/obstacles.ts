@@ -106,7 +106,7 @@ function findGroupObstacle(scenario: Scenario, { spec, label }: Group): string |
   if (spec.run !== undefined) return undefined;
   const live = findDefinition(scenario, spec.program)?.live;
   if (live === undefined) return refuse(`the program ${spec.program} runs only in the simulator; use command or run`);
-  const setting = live.refuses?.find((key) => spec.config[key] !== undefined);
+  const setting = live.refuses?.find((key) => (spec.config[key] ?? "") !== "");
   return setting && refuse(`its setting ${setting} works only in the simulator`);
 }
 

@@ -74,7 +74,7 @@ export class Primaries {
 
   /** It writes no file and records no event, since those of the node are the current primary's. */
   #revive(hasRestarted: boolean): Engine {
-    const { save: _save, appendonly: _appendonly, ...inMemory } = this.#config;
+    const inMemory = { ...this.#config, save: "", appendonly: "no" };
     const old = new Engine({ ...this.#env, observer: silentObserver }, () => undefined, inMemory);
     old.startedMs = hasRestarted ? this.#env.clock.monotonic() : this.current.startedMs;
     if (!hasRestarted) old.runId = this.#replaced?.runId ?? old.runId;

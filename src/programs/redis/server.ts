@@ -17,7 +17,7 @@ const SWEEP_MS_MAX = 1_000;
 
 /**
  * A Redis server for unmodified clients on port 6379, and for the messages of a `SimRedisClient`. It has commands,
- * scripts, and expiry on its wall clock. By default it has no persistence, as with `save ""` and `appendonly no`. Each
+ * scripts, and expiry on its wall clock. Its defaults are those of Redis: it takes snapshots, and has no append-only file. Each
  * incarnation has its own run id. It omits replication, Sentinel and Cluster.
  *
  * Admin commands: `redis.slow`, `redis.failover`, `redis.serve`, `redis.role`, `redis.loading`, `redis.flush`,
@@ -66,7 +66,9 @@ class Server implements RunningProgram, RedisData {
   readonly #mode: ServerMode = { isServing: true, slowMs: 0, slowSharePpm: ALL_PPM };
   readonly #sweep;
 
-  constructor(env: NodeEnv, config: RedisConfig, keys: Image = []) {
+  constructor(env: NodeEnv, given: RedisConfig, keys: Image = []) {
+    // In a real process the server cannot write files.
+    const config = env.disk.now === undefined ? { save: "", ...given } : given;
     this.#env = env;
     this.#sweep = env.timers.create("expiry", () => this.#expire());
     this.#engine = new Engine(env, () => this.#expire(), config);

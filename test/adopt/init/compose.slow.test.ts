@@ -9,8 +9,6 @@ import { createInit, outcomeOf } from "./run-init.ts";
 
 const init = createInit();
 
-const SAVE = "3600 1 300 100 60 10000";
-
 describe("init --from", () => {
   it.each(["visits", "linked", "variables", "mounted", "queue", "proxied", "extended", "mixed"] as const)(
     "makes a scenario of %s that holds, and a deployment that is valid",
@@ -24,7 +22,7 @@ describe("init --from", () => {
 
   it("takes over names, links, replicas, the start order and the supervisor", async () => {
     expect((await init(PROJECTS.linked)).nodes).toEqual({
-      store: { name: "store", program: "redis", aliases: ["redis-cache", "sessions"], config: { save: SAVE } },
+      store: { name: "store", program: "redis", aliases: ["redis-cache", "sessions"] },
       web_app: {
         name: "web_app",
         run: "../server.js",
@@ -123,9 +121,9 @@ describe("init --from", () => {
 `,
     });
     expect(["a", "b", "c", "d"].map((name) => (nodes[name] as { config?: object }).config)).toEqual([
-      { maxmemory: "64mb", user: ["app on >not-a-secret ~* +@all"] },
-      { save: SAVE, appendonly: "yes", requirepass: "not-a-secret" },
-      { appendonly: "yes", requirepass: "not-a-secret", timeout: "5" },
+      { save: "", maxmemory: "64mb", user: ["app on >not-a-secret ~* +@all"] },
+      { appendonly: "yes", requirepass: "not-a-secret" },
+      { appendonly: "yes", save: "", requirepass: "not-a-secret", timeout: "5" },
       { save: "9 1 1 9" },
     ]);
     expect(text).not.toContain("swordfish");

@@ -58,7 +58,8 @@ function talkToSimulated({ config = {}, lines }: Conversation): Promise<[Transcr
     const start = (): Engine => {
       const sweep = env.timers.create("expiry", () => expire());
       const expire = (): void => sweep.arm(Math.min(started.sweep(), 1_000));
-      const started: Engine = new Engine(env, expire, config);
+      // The real server of the tests has no save points either.
+      const started: Engine = new Engine(env, expire, { save: "", ...config });
       started.load(() => new Session(started, "loader"));
       return started;
     };

@@ -125,7 +125,7 @@ it("random plans of a service let its stub answer with errors, unless the stub i
 });
 
 it.each([
-  [{ save: "3600 1 300 100" }, undefined],
+  [{}, undefined],
   [{ save: "" }, expect.stringContaining("would lose data")],
 ])("restarts a Redis with %o if SIGTERM keeps its data", async (config, obstacle) => {
   const { incidents } = await listRows(createStack("loading", { program: "redis", config }));

@@ -13,8 +13,6 @@ import { PLACEHOLDER } from "./variables.ts";
 /** A line of redis.conf. */
 type Directive = readonly [name: string, ...values: string[]];
 
-/** The save points of redis-server without a `save`. */
-const DEFAULT_SAVE = "3600 1 300 100 60 10000";
 /** Directives that change nothing that a client sees in a simulation. */
 const IRRELEVANT = /^(bind|protected-mode|log(level|file)|dir|daemonize|pidfile|supervised|\w+filename|appenddirname)$/;
 const REPLICATION = /^(replicas|(replica|slave)(of|-announce-.*)|masterauth|REDIS_(REPLICATION_MODE|MASTER_\w+))$/;
@@ -100,5 +98,5 @@ function toConfig(directives: readonly Directive[], missing: string[]): Record<s
     if (findSettingProblem(name, value) === undefined) config.set(name, value);
     else if (!IRRELEVANT.test(name)) missing.push(name);
   }
-  return Object.fromEntries([...new Map([["save", DEFAULT_SAVE], ...config])].filter(([, value]) => value !== ""));
+  return Object.fromEntries([...config].filter(([name, value]) => value !== "" || name === "save"));
 }

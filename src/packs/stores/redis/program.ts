@@ -15,7 +15,7 @@ export const redis: ProgramDefinition = {
   atEnd: ({ appendfsync, appendonly, save }) => {
     if ([true, "yes"].includes(appendonly as string)) return appendfsync === "always" ? "recovers" : "saves-at-stop";
     // With any save point, SIGTERM writes a snapshot.
-    return /\d/.test(JSON.stringify(save ?? "")) ? "saves-at-stop" : "forgets";
+    return save === undefined || /\d/.test(JSON.stringify(save)) ? "saves-at-stop" : "forgets";
   },
   openStore: (running) => openRedisStore(running as RedisData),
   paths: { keys: ["init"], isPath: () => true },

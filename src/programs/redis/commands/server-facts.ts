@@ -21,6 +21,10 @@ export const SERVER_COMMANDS: readonly (Command | CommandGroup)[] = [
         const entry = db.find(key);
         return entry === undefined ? null : findEncoding(entry.value);
       }),
+      command("object|idletime 3 readonly", [2, 2, 1], ({ db, host }, [key]) => {
+        const entry = db.find(key);
+        return entry === undefined ? null : Math.floor((host.clock.monotonic() - entry.usedAtMs) / 1_000);
+      }),
       command("object|refcount 3 readonly", [2, 2, 1], ({ db }, [key]) => (db.find(key) === undefined ? null : 1)),
     ],
   },

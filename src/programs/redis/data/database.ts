@@ -18,6 +18,8 @@ export interface Entry<Mark> {
   readonly mark?: Mark | undefined;
   /** Sequence number of the key's creation in this database. */
   readonly sequence: number;
+  /** When its value was last read, written or loaded, in monotonic ms. */
+  usedAtMs: number;
 }
 
 /** Receives changes of keys as they happen. */
@@ -48,6 +50,7 @@ export type CollectionType<Kind extends Collection> = new (track: Track) => Kind
  */
 export class Database<Mark> {
   readonly #now: () => number;
+  readonly #monotonic: () => number;
   readonly #watcher: DatabaseWatcher<Mark>;
   readonly #journal: WriteJournal;
   readonly #expiry = new ExpiryQueue();
@@ -58,6 +61,7 @@ export class Database<Mark> {
   /** @param options `now`: wall ms; `monotonic`: ms, for the age of a write. */
   constructor(options: { now: () => number; monotonic: () => number; watcher: DatabaseWatcher<Mark> }) {
     this.#now = options.now;
+    this.#monotonic = options.monotonic;
     this.#watcher = options.watcher;
     this.#journal = new WriteJournal(options.monotonic);
   }
@@ -79,6 +83,13 @@ export class Database<Mark> {
     return undefined;
   }
 
+  /** Like {@link find}, and ends the key's idle time. */
+  #use(key: string): Entry<Mark> | undefined {
+    const entry = this.find(key);
+    if (entry !== undefined) entry.usedAtMs = this.#monotonic();
+    return entry;
+  }
+
   /** Also those that are due to expire. */
   get entries(): ReadonlyMap<string, Entry<Mark>> {
     return this.#entries;
@@ -98,14 +109,14 @@ export class Database<Mark> {
 
   /** @throws {ReplyError} `WRONGTYPE` */
   text(key: string): string | undefined {
-    const value = this.find(key)?.value;
+    const value = this.#use(key)?.value;
     if (value === undefined || typeof value === "string") return value;
     throw new ReplyError(WRONG_TYPE);
   }
 
   /** @throws {ReplyError} `WRONGTYPE` */
   read<Kind extends Collection>(key: string, type: CollectionType<Kind>): Kind | undefined {
-    const value = this.find(key)?.value;
+    const value = this.#use(key)?.value;
     if (value === undefined || value instanceof type) return value;
     throw new ReplyError(WRONG_TYPE);
   }
@@ -138,7 +149,8 @@ export class Database<Mark> {
     if (old !== undefined && old.value !== value) this.#onEnd(key, old, "overwrite");
     if (old === undefined) this.#watcher.ready(key, value);
     const kept = mark ?? (old?.value === value ? old.mark : undefined);
-    this.#set(key, old, { value, until, mark: kept, sequence: old?.sequence ?? ++this.#births });
+    const sequence = old?.sequence ?? ++this.#births;
+    this.#set(key, old, { value, until, mark: kept, sequence, usedAtMs: this.#monotonic() });
   }
 
   /** Lets the clients that are blocked on a key look at it. Its creation does that by itself, and so does the end of a stream. */
@@ -149,7 +161,7 @@ export class Database<Mark> {
 
   /** Replaces a string, and keeps the key's metadata. */
   amend(key: string, value: string): void {
-    const old = this.find(key);
+    const old = this.#use(key);
     if (old === undefined) this.put(key, value);
     else this.#set(key, old, { ...old, value });
   }

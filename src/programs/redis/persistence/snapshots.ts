@@ -1,9 +1,11 @@
 import type { NodeEnv } from "../../../ports/node.ts";
+import { DELAY_MS_MAX } from "../../../ports/timers.ts";
 import type { Keyspace } from "../data/keyspace.ts";
 import { describeDiskError, encodeFrame, readFrames, replaceFile } from "./frames.ts";
 import { createImage, type Image, loadImage } from "./image.ts";
 
 const PATH = "dump.rdb";
+/** Redis checks its save points ten times a second. */
 const CHECK_MS = 100;
 /** Delay before a failed snapshot is tried again. */
 const RETRY_MS = 5_000;
@@ -20,6 +22,8 @@ export class Snapshots {
   readonly #env: NodeEnv;
   readonly #host: Keyspace;
   readonly #timer;
+  /** Wall ms for which the timer is set. */
+  #dueAt = Infinity;
 
   constructor(env: NodeEnv, host: Keyspace) {
     this.#env = env;
@@ -40,9 +44,20 @@ export class Snapshots {
     if (disk?.size(PATH) !== undefined) loadImage(this.#host, readFrames(disk, PATH)?.frames[0] as Image);
   }
 
-  /** Schedules a check of the save points. */
+  /** Sets the timer for the first save point that the changes have reached. */
   schedule(): void {
-    if (this.changes > 0 && this.#host.settings.save.length > 0 && !this.#timer.isArmed) this.#timer.arm(CHECK_MS);
+    const dueAt = this.#findDueTime();
+    if (this.#timer.isArmed && dueAt === this.#dueAt) return;
+    this.#dueAt = dueAt;
+    if (dueAt === Infinity) this.#timer.cancel();
+    else this.#timer.arm(Math.min(DELAY_MS_MAX, Math.max(0, dueAt - this.#env.clock.wall()) + CHECK_MS));
+  }
+
+  #findDueTime(): number {
+    let seconds = Infinity;
+    for (const point of this.#host.settings.save)
+      if (this.changes >= point.changes) seconds = Math.min(seconds, point.seconds);
+    return this.savedAt + seconds * 1_000;
   }
 
   /** @returns false if the disk failed. */
@@ -61,10 +76,7 @@ export class Snapshots {
   }
 
   #saveIfDue(): void {
-    const ageMs = this.#env.clock.wall() - this.savedAt;
-    const isDue = this.#host.settings.save.some(
-      ({ seconds, changes }) => this.changes >= changes && ageMs > seconds * 1_000,
-    );
+    const isDue = this.#env.clock.wall() > this.#findDueTime();
     if (isDue && !this.save()) this.#timer.arm(RETRY_MS);
     else this.schedule();
   }

@@ -12,7 +12,7 @@ import {
 
 const INT_MAX = 2_147_483_647;
 
-/** The settings of redis.conf that the server has. The defaults are those of redis-server, except that `save` is empty. */
+/** The settings of redis.conf that the server has. The defaults are those of redis-server. */
 const SETTINGS = {
   appendfsync: oneOf(["everysec", "always", "no"], "everysec"),
   appendonly: yesOrNo(false),

@@ -68,7 +68,11 @@ export interface SavePoint {
 }
 
 export const savePoints: Setting<readonly SavePoint[]> = {
-  initial: [],
+  initial: [
+    { seconds: 3_600, changes: 1 },
+    { seconds: 300, changes: 100 },
+    { seconds: 60, changes: 10_000 },
+  ],
   parse(given) {
     const words = splitWords(given);
     if (words.length % 2 !== 0 || !words.every((word, i) => /^\d+$/.test(word) && (i % 2 === 1 || Number(word) > 0)))

@@ -103,7 +103,9 @@ describe("the data of a restarted Redis", () => {
   const script = { 100: "INCR n", 2_900: "INCR n", 4_900: "NEW", 5_000: "GET n" };
   const AOF = { appendonly: true };
   it.each([
-    [{}, "stop", "$-1"],
+    [{}, "stop", "$1 2"],
+    [{}, "kill", "$-1"],
+    [{ save: "" }, "stop", "$-1"],
     [{ save: "3600 1" }, "stop", "$1 2"],
     [{ save: "3600 1" }, "kill", "$-1"],
     [{ save: "1 1" }, "crash", "$1 1"],
