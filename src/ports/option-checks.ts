@@ -1,6 +1,8 @@
 // Checks of the options of components, whose callers may have no type checker. They come after `defaults/convert-options.ts`,
 // which converts numbers that arrive as text, and rounds delays.
 import { FaultlineError } from "./errors.ts";
+import { nearName } from "./near-name.ts";
+import type { NodeEnv } from "./node.ts";
 import { DELAY_MS_MAX } from "./timers.ts";
 
 const PORT_METHODS = {
@@ -12,6 +14,30 @@ const PORT_METHODS = {
 } as const;
 
 type PortName = keyof typeof PORT_METHODS;
+
+/** Callers pass one set of these to several components, each of which ignores those that it does not use. */
+const SHARED = ["clock", "timers", "random", "observer", "caches"] as const;
+
+/** What else `{ ...env }` adds in a program on ports. */
+const OF_NODE = {
+  id: true,
+  incarnation: true,
+  peers: true,
+  transport: true,
+  disk: true,
+  watchdog: true,
+  machine: true,
+  scheduler: true,
+  streams: true,
+  services: true,
+  log: true,
+  dataFolder: true,
+} satisfies Record<Exclude<keyof NodeEnv, (typeof SHARED)[number]>, true>;
+
+/** Makes it a type error to leave an option out of a list. */
+type Complete<Options, Listed> = [Exclude<keyof Options, Listed | (typeof SHARED)[number]>] extends [never]
+  ? unknown
+  : { readonly missing: Exclude<keyof Options, Listed | (typeof SHARED)[number]> };
 
 /**
  * The checks of one component. Each throws `OPTION_INVALID`, and accepts `undefined`, which asks for the default.
@@ -25,6 +51,32 @@ export class OptionChecks {
 
   constructor(component: string) {
     this.#component = component;
+  }
+
+  /**
+   * Refuses any other option than these, and names the nearest one. An instance of a class may have fields of its own.
+   *
+   * @param prefix  The path of nested options, such as `"window."`.
+   */
+  known<Options extends object, const Name extends keyof Options & string>(
+    options: Options,
+    names: readonly Name[] & Complete<Options, NoInfer<Name>>,
+    prefix = "",
+  ): void {
+    if (!isPlainObject(options)) return;
+    const isKnown = (name: string): boolean =>
+      (names as readonly string[]).includes(name) ||
+      (SHARED as readonly string[]).includes(name) ||
+      ("transport" in options && Object.hasOwn(OF_NODE, name));
+    const unknown = Object.keys(options).find((name) => !isKnown(name) && Reflect.get(options, name) !== undefined);
+    if (unknown === undefined) return;
+    const option = prefix + unknown;
+    const containing = names.filter((name) => name.toLowerCase().includes(unknown.toLowerCase()));
+    const shortest = containing.sort((a, b) => a.length - b.length)[0];
+    const nearest = nearName(unknown, names) ?? shortest ?? nearName(unknown, SHARED);
+    const guess = nearest === undefined ? "" : ` Did you mean ${prefix}${nearest}?`;
+    const message = `Unknown option ${option} of ${this.#component}.${guess} Its options are ${names.join(", ")}.`;
+    throw new FaultlineError("OPTION_INVALID", message, { option });
   }
 
   integer(option: string, got: unknown, { min = 1, max = Number.MAX_SAFE_INTEGER } = {}): void {
@@ -80,6 +132,13 @@ export class OptionChecks {
     const message = `Invalid option ${option} of ${this.#component}; expected ${expected}, but got ${describe(got)}.`;
     return new FaultlineError(code, message, { option, got });
   }
+}
+
+/** Also true for a literal of another realm, as under Jest. */
+function isPlainObject(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 export function describe(value: unknown): string {

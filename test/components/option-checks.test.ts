@@ -5,6 +5,8 @@ import {
   EpochFolder,
   FencingGuard,
   RaftLock,
+  RaftNode,
+  RedisLock,
   HlcClock,
   PingFailureDetector,
   SplitBrainDetector,
@@ -17,6 +19,9 @@ const election = { epoch: 1, isLeaderElected: () => false, isQuorumReached: () =
 const create: Readonly<Record<string, (options: object) => unknown>> = {
   breaker: (options) => new CircuitBreaker(options),
   hlc: (options) => HlcClock.open(options),
+  volatileHlc: (options) => new HlcClock(options),
+  redisLock: (options) => new RedisLock({ redis: {} as never, ...options }),
+  raft: (options) => new RaftNode({ id: "a", peers: [], send() {}, apply: vi.fn(), ...options }),
   ping: (options) => new PingFailureDetector({ id: "a", peers: ["b"], send() {}, ...options }),
   detector: (options) => new SplitBrainDetector({ election, ...options }),
   watch: (options) => new SplitBrainDetector({ election }).watch(new WriteFence(), options),
@@ -68,6 +73,40 @@ it.each([
     code: "OPTION_INVALID",
     facts: { option },
   });
+});
+
+it.each([
+  ["breaker", { timeout: 100 }, "Unknown option timeout of CircuitBreaker. Did you mean callTimeoutMs?"],
+  ["breaker", { window: { ...window, minCalls: 5 } }, "Unknown option window.minCalls of CircuitBreaker."],
+  ["hlc", { id: "n1" }, "Did you mean nodeId?"],
+  ["volatileHlc", { path: "bound" }, "only HlcClock.open() makes a clock with a disk"],
+  ["volatileHlc", { disk: {} }, "Unknown option disk of HlcClock."],
+  ["ping", { heartbeat: 10 }, "Did you mean heartbeatMs?"],
+  ["detector", { failuredetector: {} }, "Did you mean failureDetector?"],
+  ["watch", { poll: 10 }, "Did you mean pollMs?"],
+  ["fence", { dir: "markers" }, "Did you mean directory?"],
+  ["guard", { nmae: "a" }, "Did you mean name?"],
+  ["request", { ttl: 100 }, "Did you mean ttlMs?"],
+  ["book", { file: "epochs" }, "Its options are disk, path."],
+  ["redisLock", { assumeDurabel: true }, "Did you mean assumeDurable?"],
+  ["raft", { config: { electionTimeout: 100 } }, "Did you mean config.electionTimeoutMs?"],
+  ["raft", { onReady: true }, "Invalid option onReady of RaftNode; expected a function"],
+])("%s refuses %j", async (component, options, message) => {
+  await expect(async () => create[component]?.(options)).rejects.toMatchObject({
+    code: "OPTION_INVALID",
+    message: expect.stringContaining(message),
+  });
+});
+
+it("accepts ports that a component does not use, and all of a node's environment", () => {
+  expect(create["guard"]?.({ clock: {}, timers: {} })).toBeInstanceOf(FencingGuard);
+  expect(create["guard"]?.({ id: "n1", transport: {}, disk: {} })).toBeInstanceOf(FencingGuard);
+});
+
+it("demands a key of a guard that has a token for each key, such as the row of a query", () => {
+  const guard = new FencingGuard({ highest: { max: "1790000000000000" } });
+  expect(() => guard.admit(1)).toThrow(/for each key, such as "max".*row of a query/);
+  expect(guard.admit(1, "max")).toBe(false);
 });
 
 it("says what it expected and what it got", () => {

@@ -1,6 +1,9 @@
 // A lock on a real Redis that tells its true uptime, or none.
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Redis } from "ioredis";
 import { describe, it, type TestContext } from "vitest";
 import { EpochBook, LOCK_REDIS_OPTIONS, RedisLock, Redlock } from "../../src/components/lock/index.ts";
@@ -26,6 +29,13 @@ async function start({ onTestFinished }: TestContext, args: readonly string[] = 
   return { server, connect, create, warnings };
 }
 
+/** A folder that outlasts a restart. */
+function createFolder({ onTestFinished }: TestContext): string {
+  const folder = mkdtempDisposableSync(join(tmpdir(), "faultline-redis-"));
+  onTestFinished(() => folder.remove());
+  return folder.path;
+}
+
 function held(result: Acquisition): HeldLock {
   if (result.outcome !== "granted") throw new Error(`The lock is ${result.outcome}.`, { cause: result });
   return result.lock;
@@ -43,8 +53,19 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)(
       { name: "by default", options: {}, login: {} },
       { name: "with epochs", options: { epochOf: (id: string) => book.epochOf(id) }, login: {} },
       { name: "without INFO", options: { assumeNoEviction: true }, login: WITHOUT_INFO },
-    ])("has one holder across a restart without data, $name", async ({ options, login }, context) => {
-      const { server, create, warnings } = await start(context);
+      { name: "from a snapshot", options: {}, login: {}, isSaved: true },
+      {
+        name: "from a snapshot, without INFO",
+        options: { assumeNoEviction: true },
+        login: WITHOUT_INFO,
+        isSaved: true,
+      },
+    ])("has one holder across a restart that loses the grant, $name", async ({ options, login, isSaved }, context) => {
+      const { server, connect, create, warnings } = await start(context, ["--dir", createFolder(context)]);
+      if (isSaved === true) {
+        await held(await (await create(options, login)).acquire("job", { ...GRANT, waitMs: 30_000 })).release();
+        await (await connect()).save();
+      }
       const first = held(await (await create({ ...options, assumeFirstStart: true }, login)).acquire("job", GRANT));
       await server.restart();
       const lock = await create(options, login);
@@ -67,10 +88,13 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)(
       }
     });
 
-    it("grants a key at once whose fence a young server has", async (context) => {
+    it("grants a key at once whose fence a young server has, if that is said to be durable", async (context) => {
       const { create } = await start(context);
       await held(await (await create({ assumeFirstStart: true })).acquire("job")).release();
-      context.expect((await (await create()).acquire("job", { autoExtend: false })).outcome).toBe("granted");
+      const durable = await create({ assumeDurable: true });
+      context.expect(await (await create()).acquire("job")).toMatchObject(refusal("LOCK_SERVER_YOUNG"));
+      context.expect(await durable.acquire("other")).toMatchObject(refusal("LOCK_SERVER_YOUNG"));
+      context.expect((await durable.acquire("job", { autoExtend: false })).outcome).toBe("granted");
     });
 
     it("refuses a policy that it cannot read, and trusts no word against one that it can", async (context) => {

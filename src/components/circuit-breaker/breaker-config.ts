@@ -43,6 +43,7 @@ export function breakerConfig(given: Partial<BreakerConfig>): BreakerConfig {
   for (const [key, got] of Object.entries(counts)) check.integer(key, got);
   if (window === undefined) return config;
   check.type("window", window, "object");
+  check.known(window, ["kind", "size", "failurePercent", "callsMin"], "window.");
   check.required(window, ["kind", "size", "failurePercent", "callsMin"], "window.");
   check.oneOf("window.kind", window.kind, ["count", "time"]);
   check.integer("window.size", window.size);

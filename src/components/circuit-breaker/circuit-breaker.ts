@@ -22,6 +22,8 @@ export interface CircuitBreakerOptions extends Partial<BreakerConfig> {
   readonly name?: string;
   /** Errors that say nothing about the dependency's health (a business refusal, a lost lock). Default: none. */
   isIgnored?(error: unknown): boolean;
+  /** Results that count as failures. The caller still gets them. Default: a `Response` with a status of 500 or more. */
+  isFailedResult?(result: unknown): boolean;
 }
 
 /** The counters of a {@link CircuitBreaker} at one moment, for metrics. */
@@ -64,7 +66,7 @@ interface Call extends Linked<Call> {
  * of the monotonic clock. It is then half-open and lets probes through: `successThreshold` successes in a row close it, and any
  * failure opens it again. {@link BreakerConfig} has the defaults.
  *
- * It ignores the result of a call that began before its last change of state.
+ * A failure is an error, a timeout, or a `Response` with a 5xx status. It ignores the result of a call that began before its last change of state.
  *
  * @see Nygard 2007 (Release It!); resilience4j (permits, ignored errors). Checked by the rules in `packs/component-rules/circuit-breaker`.
  * @example
@@ -80,6 +82,7 @@ export class CircuitBreaker {
   /** Its name in events. */
   readonly #name: string;
   readonly #isIgnored: (error: unknown) => boolean;
+  readonly #isFailedResult: (result: unknown) => boolean;
   /** False with a clock of the caller's own, whose calls need not pay for `AsyncLocalStorage`. */
   readonly #keepsContext: boolean;
   /** Oldest first: their timeouts are in this order too. */
@@ -108,6 +111,7 @@ export class CircuitBreaker {
     this.#service = options.name ?? "";
     this.#name = nameInstance(this.#observer, "breaker", this.#service);
     this.#isIgnored = (error) => options.isIgnored?.(error) ?? false;
+    this.#isFailedResult = options.isFailedResult?.bind(options) ?? isServerError;
     this.#rule = failureRule(this.#config);
     this.#changedMs = this.#clock.monotonic();
     const { window, ...counts } = this.#config;
@@ -154,7 +158,7 @@ export class CircuitBreaker {
       if (caller.signal) this.#followSignal(call, caller.signal);
       void attempt(work, control?.signal as AbortSignal).then(
         (value) => {
-          this.#settle(call, "success");
+          this.#settle(call, this.#judgeResult(value));
           resolve(value);
         },
         (error: unknown) => {
@@ -259,6 +263,14 @@ export class CircuitBreaker {
     }
   }
 
+  #judgeResult(result: unknown): Result {
+    try {
+      return this.#isFailedResult(result) ? "failure" : "success";
+    } catch {
+      return "failure";
+    }
+  }
+
   #judge(error: unknown): Result {
     try {
       return this.#isIgnored(error) ? "ignored" : "failure";
@@ -313,6 +325,17 @@ export class CircuitBreaker {
 
 function readOptions(given: CircuitBreakerOptions): CircuitBreakerOptions {
   const check = new OptionChecks("CircuitBreaker");
+  check.known(given, [
+    "name",
+    "isIgnored",
+    "isFailedResult",
+    "failureThreshold",
+    "recoveryTimeoutMs",
+    "successThreshold",
+    "halfOpenCallsMax",
+    "callTimeoutMs",
+    "window",
+  ]);
   check.type("options", given, "object");
   const options = convertOptions("CircuitBreaker", given, {
     // The caller's own timers may have accepted a longer time than the port promises.
@@ -321,10 +344,16 @@ function readOptions(given: CircuitBreakerOptions): CircuitBreakerOptions {
   });
   check.ports(options, ["clock", "timers", "observer"]);
   check.type("name", options.name, "string");
-  check.functions(options, ["isIgnored"]);
+  check.functions(options, ["isIgnored", "isFailedResult"]);
   if (options.clock === undefined || options.timers !== undefined)
     check.delayMs("callTimeoutMs", options.callTimeoutMs);
   return options;
+}
+
+/** `fetch` resolves with any status. The tag also fits the `Response` of a package, and reading it does not load Node's own. */
+function isServerError(result: unknown): boolean {
+  const response = result as { readonly [Symbol.toStringTag]?: unknown; readonly status: number } | null | undefined;
+  return response?.[Symbol.toStringTag] === "Response" && response.status >= 500;
 }
 
 /** True for the reason of `AbortSignal.timeout`. */

@@ -1,4 +1,5 @@
 import type { LeaderElectionPort } from "../../ports/leader-election.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { FailoverPort } from "../../ports/split-brain.ts";
 import { isCertain } from "../../ports/port-answer.ts";
@@ -42,6 +43,11 @@ export class FailoverCoordinator implements FailoverPort {
   #epoch = 0;
 
   constructor(options: FailoverCoordinatorOptions) {
+    const check = new OptionChecks("FailoverCoordinator");
+    check.known(options, ["leaderElection", "epoch", "canBecomeLeader", "onEvent"]);
+    check.required(options, ["leaderElection", "observer"]);
+    check.type("leaderElection", options.leaderElection, "object");
+    check.functions(options, ["epoch", "canBecomeLeader", "onEvent"]);
     this.leaderElection = options.leaderElection;
     this.#options = options;
     options.observer.state("failover", "replica", { epoch: 0 });

@@ -278,6 +278,21 @@ function readOptions(given: PingFailureDetectorOptions): PingFailureDetectorOpti
     onClaim: toDefault,
   });
   const check = new OptionChecks("PingFailureDetector");
+  check.known(given, [
+    "id",
+    "peers",
+    "kind",
+    "heartbeatMs",
+    "electionTimeoutMs",
+    "heartbeatTimeoutFactor",
+    "turns",
+    "restMs",
+    "send",
+    "claim",
+    "tellsWall",
+    "onWall",
+    "onClaim",
+  ]);
   check.required(options, ["id", "peers", "send"]);
   check.ports(options, ["clock", "timers", "observer"]);
   // The names are only compared and passed to `send`, so numbers serve too, and so does a Set of them.

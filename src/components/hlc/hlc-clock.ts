@@ -35,6 +35,8 @@ const FORWARD_JUMP_MS_MAX = 5_000;
 /** Several polls of an NTP client, in which it corrects a wrong step. */
 const TRUST_JUMP_AFTER_MS = 300_000;
 
+const OPTIONS = ["nodeId", "maxOffsetMs", "maxForwardJumpMs", "trustJumpAfterMs"] as const;
+
 export interface HlcClockOptions {
   /** Ends every stamp, so no two clocks may share it: `[a-z][a-z0-9-]{0,31}`. Default: the host's name and a random number. */
   readonly nodeId?: NodeId;
@@ -121,6 +123,7 @@ export class HlcClock {
 
   /** @param restored What `open` read; a volatile clock has none. */
   constructor(given: HlcClockOptions = {}, restored?: Restored) {
+    if (restored === undefined) checkVolatileOptions(given);
     const options = completeOptions(given);
     this.#nodeId = options.nodeId;
     this.#stampObserver = options.observer ?? silentObserver;
@@ -154,9 +157,10 @@ export class HlcClock {
    * @throws {FailStopError} for a damaged bound. @throws {DiskError} for an error of the disk.
    */
   static async open(given: DurableHlcClockOptions = {}): Promise<HlcClock> {
+    const check = new OptionChecks("HlcClock");
+    check.known(given, [...OPTIONS, "disk", "path"]);
     const options = completeOptions(given);
     const path = given.path ?? "hlc/bound";
-    const check = new OptionChecks("HlcClock");
     check.ports(given, ["timers", "disk"]);
     check.type("path", path, "string");
     const { clock, timers } = addPorts(options, ["timers"]);
@@ -379,6 +383,14 @@ export class HlcClock {
     this.#boundMs = boundMs;
     this.#observer.point("hlc.bound", { boundMs, wallMs: this.#wallMsMax });
   }
+}
+
+function checkVolatileOptions(given: HlcClockOptions): void {
+  const check = new OptionChecks("HlcClock");
+  const { path } = Object(given) as DurableHlcClockOptions;
+  if (path !== undefined)
+    throw check.invalid("path", "none, since only HlcClock.open() makes a clock with a disk", path);
+  check.known(given, OPTIONS);
 }
 
 function readOptions<Given extends HlcClockOptions>(given: Given): Given {

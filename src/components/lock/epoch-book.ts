@@ -117,6 +117,7 @@ export class DiskEpochBook {
    */
   static async open(options: DiskEpochBookOptions = {}): Promise<DiskEpochBook> {
     const check = new OptionChecks("DiskEpochBook");
+    check.known(options, ["disk", "path"]);
     check.type("options", options, "object");
     check.type("path", options.path ?? undefined, "string");
     check.ports(options, ["disk"]);

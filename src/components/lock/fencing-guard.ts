@@ -41,12 +41,15 @@ export class FencingGuard {
   readonly #highest = new Map<string, bigint>();
   /** The highest token of a key that is not in the map. */
   #floor = 0n;
+  /** True if `highest` has a token for each key, and none for the empty one. */
+  readonly #needsKey: boolean;
 
   /** @throws {FaultlineError} `OPTION_INVALID` without `highest`, and `FENCING_TOKEN` for an invalid one. */
   constructor(given: FencingGuardOptions) {
     // JavaScript may pass no options at all.
     const options = Object(given) as Partial<FencingGuardOptions>;
     const check = new OptionChecks("FencingGuard");
+    check.known(options, ["name", "highest"]);
     // `rows[0]?.token` is undefined for an empty table, so only a missing key is a mistake.
     if (!("highest" in options)) throw check.invalid("highest", HIGHEST_EXPECTED, undefined);
     check.type("name", options.name, "string");
@@ -57,23 +60,26 @@ export class FencingGuard {
     this.#observer = observer;
     if (highest === null || typeof highest !== "object") this.#floor = parseToken(highest ?? 0);
     else for (const [key, token] of listStored(highest)) this.#highest.set(String(key), parseToken(token ?? 0));
+    this.#needsKey = highest !== null && typeof highest === "object" && !this.#highest.has("");
     observer.point("token.config", { name: this.#name });
   }
 
   /** The highest token that it has accepted or was given for this key; 0 for none. */
-  highest(key: string | number = ""): bigint {
-    return this.#highest.get(String(key)) ?? this.#floor;
+  highest(key?: string | number): bigint {
+    if (key === undefined && this.#needsKey) throw missingKeyError(this.#highest.keys().next().value);
+    return this.#highest.get(String(key ?? "")) ?? this.#floor;
   }
 
   /**
    * True if a write with this token may take effect.
    *
-   * @param key  For a resource whose parts have separate locks, such as one for each customer.
-   * @throws {FaultlineError} `FENCING_TOKEN` for anything but a whole number ≥ 0.
+   * @param key  For a resource whose parts have separate locks, such as one for each customer. Required if `highest` is an object or a `Map`.
+   * @throws {FaultlineError} `FENCING_TOKEN` for anything but a whole number ≥ 0, and `OPTION_INVALID` for a missing key.
    */
-  admit(token: FencingToken, key: string | number = ""): boolean {
+  admit(token: FencingToken, key?: string | number): boolean {
     const fencing = parseToken(token);
     const highest = this.highest(key);
+    key ??= "";
     const fields = { name: this.#name, key: String(key), fencing: String(fencing) };
     if (fencing < highest) {
       this.#observer.point("token.reject", { ...fields, highest: String(highest) });
@@ -83,6 +89,15 @@ export class FencingGuard {
     this.#observer.point("token.accept", fields);
     return true;
   }
+}
+
+/** The usual cause is the row of a query, such as `{ max: "7" }`, in place of its value. */
+function missingKeyError(firstKey: string | undefined): FaultlineError {
+  const example = firstKey === undefined ? "" : `, such as "${firstKey}"`;
+  const message =
+    `The option highest of this FencingGuard has a token for each key${example}, but the call names no key. ` +
+    "Pass the key, or give highest one token. If highest is the row of a query, pass its value.";
+  return new FaultlineError("OPTION_INVALID", message, { option: "highest" });
 }
 
 function listStored(highest: object): Iterable<readonly [unknown, StoredToken]> {

@@ -243,6 +243,7 @@ export class LockElection implements Election {
 function checkOptions(options: LockElectionOptions): void {
   const { lock, key, ttlMs = 10_000, retryMs = 1, id, onError } = options;
   const check = new OptionChecks("LockElection");
+  check.known(options, ["lock", "key", "ttlMs", "retryMs", "id", "onError"]);
   acquireOptions(key, { ttlMs });
   check.ports(options, ["timers", "observer"]);
   check.required(options, ["lock"]);

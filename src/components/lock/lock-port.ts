@@ -158,6 +158,7 @@ export function acquireOptions(key: string, options: AcquireOptions): Wanted {
       waitMs,
     });
   const check = new OptionChecks("a request for a lock");
+  check.known(options, ["ttlMs", "waitMs", "autoExtend", "above", "holder", "signal"]);
   check.type("autoExtend", autoExtend, "boolean");
   check.methods("signal", signal, ["addEventListener", "throwIfAborted"]);
   // JavaScript may pass a number or a text.

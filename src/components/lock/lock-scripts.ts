@@ -70,7 +70,8 @@ end
  * The time for which the server has at least been running, in ms; `nil` if that cannot be told without `since_key`.
  *
  * Redis gives its uptime as the difference of two whole seconds of its clock, so it may have started at the very end of the first one.
- * Where it gives none, `since_key` has the time of the first request that did not find that key.
+ * Where it gives none, the age of `since_key` stands in. That key may come from a snapshot, but its idle time begins anew when it is
+ * loaded. Only if that is hidden too, its value counts: the time of the first request that did not find it.
  */
 const FIND_AGE = `
 local function find_age(since_key)
@@ -81,6 +82,10 @@ local function find_age(since_key)
   end
   if since_key == nil then
     return nil
+  end
+  local idle = redis.pcall("OBJECT", "IDLETIME", since_key)
+  if type(idle) == "number" then
+    return (idle - 1) * 1000
   end
   local since = tonumber(redis.call("GET", since_key) or "")
   if since == nil or since > now then
@@ -110,8 +115,8 @@ const INFO_NEEDED =
  *   replication id of the primary that this one has replaced. The last word is `""` unless the life rests on statistics that were reset.
  * - `"late", "", POLICY`. This or `"server"` is the first answer to each client.
  * - `"evicts", "", POLICY` if the server may evict keys, and the request does not allow that.
- * - `"young", WAIT_MS` if the server has neither the lock nor its fence, and started less than the TTL ago. It may then have lost a grant
- *   whose holder still counts on it. `"ageless"` asks for `KEYS[3]`, without which the server cannot tell.
+ * - `"young", WAIT_MS` if the lock is free, and the server started less than the TTL ago. It may then have lost a grant whose holder
+ *   still counts on it, even if an older snapshot has the fence. `"ageless"` asks for `KEYS[3]`, without which the server cannot tell.
  * - `"behind", ID` if the fence is below the request's `proof`, and `"evicted", ID` if it is missing and may have been evicted.
  *   `epochOf(ID)` gives a new epoch for this life.
  *
@@ -157,7 +162,7 @@ local policy = find_eviction()
 if policy ~= "" and eviction ~= "allowed" and eviction ~= policy then
   return {now, "evicts", "", policy}
 end
-if last == "0" and holder == "" and start ~= "first" then
+if holder == "" and start ~= "first" and (start ~= "durable" or last == "0") then
   local age = find_age(meant_life == "" and KEYS[3] or nil)
   if age == nil then
     return meant_life == "" and {now, "ageless"} or redis.error_reply("ERR INFO shows no uptime. ${INFO_NEEDED}")
@@ -212,7 +217,7 @@ export function listGrantArguments(request: GrantRequest): string[] {
   const isFloorNew = request.isFloorNew === true ? "new" : "";
   const assumedPolicy = request.assumeNoEviction === true ? UNKNOWN_POLICY : "";
   const eviction = request.allowEviction === true ? "allowed" : assumedPolicy;
-  const start = request.assumeFirstStart === true ? "first" : "";
+  const start = request.assumeFirstStart === true ? "first" : request.assumeDurable === true ? "durable" : "";
   return [token, String(ttlMs), former, life, String(floor), String(proof), isFloorNew, oldFence, eviction, start];
 }
 

@@ -80,12 +80,12 @@ export class LockServer {
   #isUptimeHidden = false;
 
   constructor(options: LockServerOptions, redis: RedisPort) {
-    const { clock, timers, replicas = 0, allowEviction, assumeNoEviction, assumeFirstStart } = options;
+    const { clock, timers, replicas = 0, allowEviction, assumeNoEviction, assumeFirstStart, assumeDurable } = options;
     this.#clock = clock;
     this.#timers = timers;
     this.#redis = redis;
     this.#replicas = replicas;
-    this.#assumptions = { allowEviction, assumeNoEviction, assumeFirstStart };
+    this.#assumptions = { allowEviction, assumeNoEviction, assumeFirstStart, assumeDurable };
     this.#isCluster = redis.isCluster === true;
   }
 
@@ -267,7 +267,7 @@ export function lateError(key: string): FaultlineError {
 export function youngServerError(key: string, waitMs: number): FaultlineError {
   return new FaultlineError(
     "LOCK_SERVER_YOUNG",
-    `Redis may have restarted within the TTL of the lock "${key}", and has no record of it, so a former holder may still be at work. ` +
+    `Redis may have restarted within the TTL of the lock "${key}", and may have lost a grant whose holder is still at work. ` +
       `It grants the lock in ${Math.ceil(waitMs / 1_000)} s. For a server that a test has just started, set assumeFirstStart.`,
     { key, waitMs },
   );

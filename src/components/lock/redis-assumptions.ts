@@ -14,13 +14,19 @@ export interface RedisAssumptions {
   readonly assumeNoEviction?: boolean | undefined;
   /**
    * True if the server cannot have lost a grant, as in a test that has just started it. Leave it out in production. Default false: until
-   * the server has run for one TTL, a key that it has never seen is `unavailable` with `LOCK_SERVER_YOUNG`.
+   * the server has run for one TTL, a free key is `unavailable` with `LOCK_SERVER_YOUNG`.
    */
   readonly assumeFirstStart?: boolean | undefined;
+  /**
+   * True if you know that the server has `appendonly yes` and `appendfsync always`, and is never restored from a backup. After a restart
+   * it then grants a key that it has seen before without that wait. Default false.
+   */
+  readonly assumeDurable?: boolean | undefined;
 }
+
+export const ASSUMPTIONS = ["allowEviction", "assumeNoEviction", "assumeFirstStart", "assumeDurable"] as const;
 
 /** @throws {FaultlineError} `OPTION_INVALID` */
 export function checkAssumptions(check: OptionChecks, options: RedisAssumptions): void {
-  for (const name of ["allowEviction", "assumeNoEviction", "assumeFirstStart"] as const)
-    check.type(name, options[name], "boolean");
+  for (const name of ASSUMPTIONS) check.type(name, options[name], "boolean");
 }

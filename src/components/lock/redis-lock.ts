@@ -5,7 +5,7 @@ import { Listeners } from "../../ports/listeners.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 import { LockClient, readHolder, type LockClientPorts } from "./lock-client.ts";
 import { acquireOptions, type LockHolder, type TransferableLock } from "./lock-port.ts";
-import { checkAssumptions, type RedisAssumptions } from "./redis-assumptions.ts";
+import { ASSUMPTIONS, checkAssumptions, type RedisAssumptions } from "./redis-assumptions.ts";
 import { LockServer } from "./lock-server.ts";
 import { OvertakenGrants } from "./overtaken-grants.ts";
 import { RedisGranter } from "./redis-granter.ts";
@@ -50,7 +50,7 @@ export interface RedisLockOptions extends LockClientPorts, RedisAssumptions {
  * A token is at least the server's time in microseconds, so the tokens keep growing after a restart, a flush or a promotion of the server.
  * With {@link RedisLockOptions.epochOf} they need no clock, and a server is refused while another has answered this client in a later epoch.
  *
- * After a restart without its data, the server grants nothing for one TTL, so that a former holder has stopped.
+ * After a restart, the server grants no free key for one TTL, so that a former holder has stopped.
  *
  * @remarks A Redis that forgets a grant in a flush or a failover can still let two hold a lock at once, and so can an old primary whose client has never met the
  * successor. Then the fencing token alone protects the resource. The server's user needs the
@@ -70,6 +70,17 @@ export class RedisLock extends LockClient implements TransferableLock {
     const options = addPorts(given, ALL_PORTS);
     const { timers, observer, epochOf, epochTimeoutMs = 30_000, replicas = 0, onWarning = createWarner() } = options;
     const check = new OptionChecks("RedisLock");
+    check.known(given, [
+      "redis",
+      "timeoutMs",
+      "retryMs",
+      "epochOf",
+      "sharesEpochs",
+      "epochTimeoutMs",
+      "replicas",
+      "onWarning",
+      ...ASSUMPTIONS,
+    ]);
     check.type("epochOf", epochOf, "function");
     check.type("sharesEpochs", options.sharesEpochs, "boolean");
     check.delayMs("epochTimeoutMs", epochTimeoutMs);

@@ -6,7 +6,7 @@ import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { LockClient, type LockClientPorts } from "./lock-client.ts";
 import type { AcquireOptions, Acquisition, LockedResult, UsingWork, LockPort } from "./lock-port.ts";
-import { checkAssumptions, type RedisAssumptions } from "./redis-assumptions.ts";
+import { ASSUMPTIONS, checkAssumptions, type RedisAssumptions } from "./redis-assumptions.ts";
 import { evictionError, LockServer, youngServerError } from "./lock-server.ts";
 
 export interface RedlockOptions extends LockClientPorts, RedisAssumptions {
@@ -30,6 +30,7 @@ export class Redlock implements LockPort {
   constructor(given: RedlockOptions) {
     const options = addPorts(given, ALL_PORTS);
     const check = new OptionChecks("Redlock");
+    check.known(given, ["servers", "timeoutMs", "retryMs", ...ASSUMPTIONS]);
     checkAssumptions(check, options);
     if (!Array.isArray(options.servers) || options.servers.length === 0)
       throw check.invalid("servers", "a list of clients, usually five", options.servers);

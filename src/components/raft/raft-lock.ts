@@ -80,6 +80,7 @@ export class RaftLock extends LockClient implements TransferableLock {
   constructor(given: RaftLockOptions) {
     const options = addPorts(given, ALL_PORTS);
     const check = new OptionChecks("RaftLock");
+    check.known(given, ["propose", "retryMs"]);
     check.required(options, ["propose"]);
     check.functions(options, ["propose"]);
     super(options, new RaftGranter(options));

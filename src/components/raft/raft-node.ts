@@ -1,4 +1,5 @@
 import { FsDisk } from "../../ports/defaults/fs-disk.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import { addPorts, ALL_PORTS, type Ports, type WithOptional } from "../../ports/defaults/ports.ts";
 import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
@@ -566,7 +567,38 @@ export class RaftNode {
   }
 }
 
+function checkOptions(options: RaftNodeOptions): void {
+  const check = new OptionChecks("RaftNode");
+  const functions = [
+    "send",
+    "apply",
+    "snapshot",
+    "fullSnapshot",
+    "isLogHeld",
+    "restore",
+    "dataEpoch",
+    "mayCampaign",
+    "isTransferTarget",
+    "onRoleChange",
+    "onLeaseChange",
+    "onReady",
+  ] as const;
+  check.known(options, ["id", "peers", "config", "group", "disk", "incarnation", "hasLostDisk", ...functions]);
+  check.required(options, ["id", "peers", "send", "apply"]);
+  check.functions(options, functions);
+  check.ports(options);
+  check.type("id", options.id, "string");
+  check.type("hasLostDisk", options.hasLostDisk, "boolean");
+  for (const name of ["peers", "config", "group"] as const) check.type(name, options[name], "object");
+  check.known(
+    options.config ?? {},
+    ["electionTimeoutMs", "heartbeatMs", "leaseMs", "rhoPpm", "batchMax", "windowMax", "snapshotEntries", "partSize"],
+    "config.",
+  );
+}
+
 function completeOptions(given: RaftNodeOptions): RaftOptions {
+  checkOptions(given);
   const options = addPorts(given, ALL_PORTS);
   if (options.disk !== undefined && options.incarnation !== undefined) return options as RaftOptions;
   return { ...options, disk: options.disk ?? FsDisk.at("."), incarnation: options.incarnation ?? 1 };

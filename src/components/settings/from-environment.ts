@@ -1,6 +1,6 @@
 import { LiteFSConfigError } from "../../ports/errors.ts";
 import type { NodeIdResolverPort } from "../../ports/split-brain.ts";
-import { nearName } from "./near-name.ts";
+import { nearName } from "../../ports/near-name.ts";
 import { settingsSchema } from "./settings-schema.ts";
 
 export const ENVIRONMENT_PREFIX = "LITEFS_";

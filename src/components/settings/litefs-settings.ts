@@ -2,7 +2,7 @@ import type { z } from "zod";
 import { LiteFSConfigError } from "../../ports/errors.ts";
 import { asTyped } from "./as-typed.ts";
 import { parseDuration } from "./durations.ts";
-import { nearName } from "./near-name.ts";
+import { nearName } from "../../ports/near-name.ts";
 import type { MarkerSemantics } from "./primary-marker.ts";
 import { raftSettings, type RaftSettings } from "./raft-settings.ts";
 import { SETTINGS_DEFAULTS, settingsSchema, type CheckedSettings } from "./settings-schema.ts";

@@ -1,4 +1,5 @@
 import { addPorts } from "../../ports/defaults/ports.ts";
+import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { Listeners } from "../../ports/listeners.ts";
 import { observeAs, type Observer } from "../../ports/observer.ts";
@@ -102,6 +103,7 @@ export class SplitBrainCoordinator {
   #leftAtMs = -1;
 
   constructor(given: SplitBrainCoordinatorOptions) {
+    checkOptions(given);
     const options = addPorts(given, ["clock", "observer"]);
     const { name = "" } = options;
     this.#options = options;
@@ -269,4 +271,19 @@ export class SplitBrainCoordinator {
   #now(): number {
     return this.#options.clock.monotonic();
   }
+}
+
+function checkOptions(options: SplitBrainCoordinatorOptions): void {
+  const check = new OptionChecks("SplitBrainCoordinator");
+  const objects = ["detector", "resolver", "failover", "announces"] as const;
+  const strings = ["name", "nodeId", "strategy"] as const;
+  const times = ["electionTimeoutMs", "detectionToFenceMsMax"] as const;
+  const functions = ["findStaleness", "isReconciled", "onEvent", "onReintegrated"] as const;
+  check.known(options, [...objects, ...strings, ...times, "initialState", ...functions]);
+  check.required(options, ["detector", "resolver", "failover"]);
+  for (const name of objects) check.type(name, options[name], "object");
+  for (const name of strings) check.type(name, options[name], "string");
+  for (const name of times) check.positive(name, options[name], { mayBeInfinite: true });
+  check.oneOf("initialState", options.initialState, ["healthy", "resolved"]);
+  check.functions(options, functions);
 }

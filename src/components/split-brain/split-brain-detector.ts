@@ -42,6 +42,11 @@ export class SplitBrainDetector implements SplitBrainDetectorPort {
   /** @throws {FaultlineError} `ELECTION` for an election that lacks a method. */
   constructor(options: SplitBrainDetectorOptions) {
     const check = new OptionChecks("SplitBrainDetector");
+    check.known(options as Record<"election" | "raft" | "failureDetector", unknown>, [
+      "election",
+      "raft",
+      "failureDetector",
+    ]);
     check.required({ options }, ["options"]);
     check.type("options", options, "object");
     check.methods("failureDetector", options.failureDetector, ["lastHeartbeatFrom"]);

@@ -34,6 +34,7 @@ export type WatchSettings = WatchOptions &
 /** @throws {FaultlineError} `OPTION_INVALID` */
 export function toWatchSettings(given: WatchOptions): WatchSettings {
   const check = new OptionChecks("watch()");
+  check.known(given, ["pollMs", "electionTimeoutMs", "openTimeoutMs", "onEvent", "onError"]);
   check.type("options", given, "object");
   const options = convertOptions("watch()", given, {
     pollMs: toDelay({ zeroMs: 1 }),

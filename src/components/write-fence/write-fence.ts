@@ -81,6 +81,7 @@ export class WriteFence implements ConflictResolutionPort {
     const conversions = { id: toDefault, directory: toDefault };
     const options = addPorts(convertOptions("WriteFence", given, conversions), ["observer"]);
     const check = new OptionChecks("WriteFence");
+    check.known(given, ["name", "id", "disk", "directory", "mountPath", "mayWrite", "onChange"]);
     check.ports(options, ["observer", "disk"]);
     for (const name of ["name", "id", "directory", "mountPath"] as const) check.type(name, options[name], "string");
     check.functions(options, ["mayWrite", "onChange"]);

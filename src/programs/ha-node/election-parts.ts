@@ -1,3 +1,4 @@
+import { raftConfig } from "../../components/raft/raft-config.ts";
 import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import { votersOf } from "../../components/raft/raft-config.ts";
@@ -142,7 +143,7 @@ function raftOptions(
     disk,
     observer,
     caches: env.caches,
-    config,
+    config: raftConfig(config),
     group: config.group,
     send: (to, message) => {
       transport.send(to, message);

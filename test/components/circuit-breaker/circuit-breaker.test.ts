@@ -383,3 +383,15 @@ it("counts the failures of a window like a list of all calls, to a thousandth of
     { numRuns: 30 },
   );
 });
+
+it.each([
+  { status: 503, options: {}, state: "open" },
+  { status: 404, options: {}, state: "closed" },
+  { status: 503, options: { isFailedResult: () => false }, state: "closed" },
+  { status: 429, options: { isFailedResult: (result: unknown) => (result as Response).status === 429 }, state: "open" },
+])("is $state after five answers of $status, which the caller gets", async ({ status, options, state }) => {
+  const breaker = new CircuitBreaker({ clock: new ManualTime(), ...options });
+  const response = new Response(null, { status });
+  for (let call = 0; call < 5; call++) expect(await breaker.call(() => response)).toBe(response);
+  expect(breaker.state).toBe(state);
+});

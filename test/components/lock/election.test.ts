@@ -34,7 +34,8 @@ async function run(
 function createWorker(env: NodeEnv, book: EpochBook, say: (text: string) => void) {
   const { timers, observer, clock, disk } = env;
   const redis = redisOf(env, "redis");
-  const lock = new RedisLock({ ...env, redis, epochOf: (id) => book.epochOf(id) });
+  // Otherwise a restarted old primary would grant nothing while these tests reach it.
+  const lock = new RedisLock({ ...env, redis, assumeDurable: true, epochOf: (id) => book.epochOf(id) });
   const onError = (error: Error) => say(error.message.split(":")[0] ?? "");
   const elect = (own: LockPort = lock) =>
     new LockElection({ timers, observer, lock: own, key: "k", ttlMs: 1_000, id: env.id, onError });

@@ -43,6 +43,7 @@ export class PostgresLock extends LockClient implements TransferableLock {
   /** Sends nothing yet. @throws {FaultlineError} `OPTION_INVALID` */
   constructor(given: PostgresLockOptions) {
     const check = new OptionChecks(COMPONENT);
+    check.known(given, ["pool", "poolSize", "table", "timeoutMs", "retryMs"]);
     check.required(given, ["pool"]);
     check.delayMs("timeoutMs", given.timeoutMs, { max: TIMEOUT_MS_MAX });
     check.integer("poolSize", given.poolSize);

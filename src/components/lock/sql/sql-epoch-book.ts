@@ -1,4 +1,5 @@
 import { FaultlineError } from "../../../ports/errors.ts";
+import { OptionChecks } from "../../../ports/option-checks.ts";
 import { DIGITS, readOptionalRow, toQuery, type Query, type SqlClient } from "./sql-client.ts";
 import { SqlTable, type Placement } from "./sql-table.ts";
 
@@ -37,7 +38,9 @@ export class SqlEpochBook {
   readonly #table: SqlTable;
 
   /** Sends nothing yet. @throws {FaultlineError} `OPTION_INVALID` */
-  constructor({ client, table = "faultline_epochs" }: SqlEpochBookOptions) {
+  constructor(options: SqlEpochBookOptions) {
+    new OptionChecks(COMPONENT).known(options, ["client", "table"]);
+    const { client, table = "faultline_epochs" } = options;
     this.#query = toQuery(client, COMPONENT);
     this.#table = new SqlTable(table, { columns: COLUMNS, component: COMPONENT, marker: MARKER });
   }

@@ -82,6 +82,7 @@ export class SqlFencingGuard {
   /** Sends nothing yet. @throws {FaultlineError} `OPTION_INVALID` */
   constructor(options: SqlFencingGuardOptions) {
     const check = new OptionChecks(COMPONENT);
+    check.known(options, ["name", "table", "concurrent"]);
     check.required(options, ["name"]);
     check.type("name", options.name, "string");
     check.type("concurrent", options.concurrent, "boolean");

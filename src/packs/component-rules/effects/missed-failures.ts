@@ -1,4 +1,4 @@
-// Finds a breaker that counts answers of 5xx as successes. `fetch` does not throw for them, so such a breaker never opens.
+// Finds a breaker that counts answers of 5xx as successes. That happens if its function does not return the `Response`.
 import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import type { Action } from "./activity.ts";
 import { nameBreakerFamily, type BreakerSpan } from "./breaker-log.ts";
@@ -33,7 +33,7 @@ export function findMissedFailures(service: Service): string[] {
     const first = missed[0]?.[0];
     if (first === undefined || missed.length < ANSWERS_MIN) return [];
     const answer = first.call?.answered?.text ?? "";
-    return `${breaker} counted ${missed.length} failed calls as successes, so they cannot open it: ${first.to} answered ${answer} to ${formatPlace(service, first)}. Throw for such an answer inside the breaker's function`;
+    return `${breaker} counted ${missed.length} failed calls as successes, so they cannot open it: ${first.to} answered ${answer} to ${formatPlace(service, first)}. Return the Response or throw for such an answer inside the breaker's function`;
   });
 }
 
