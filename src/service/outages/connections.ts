@@ -49,6 +49,8 @@ export class ConnectionLog implements TraceListener {
   /** The cluster of each service's node. */
   readonly #services: ReadonlyMap<string, string>;
   readonly #links = new Map<string, Link>();
+  /** The connections that wait for their SYN-ACK. A late copy of one must not open a closed connection again. */
+  readonly #connecting = new Set<string>();
   /** By open connection: the time of its last answer. */
   readonly #usedAt = new Map<string, Micros>();
 
@@ -103,11 +105,12 @@ export class ConnectionLog implements TraceListener {
     }));
     const own = link.open.getOrInsertComputed(node, () => new Set<string>());
     link.servers.add(ends.to);
-    if (type === "tcp.accept") link.openMax = Math.max(link.openMax, own.add(nameConnection(ends)).size);
-    else {
+    const name = nameConnection(ends);
+    if (type === "tcp.connect") {
+      this.#connecting.add(name);
       link.attempts++;
       link.recentAttempts++;
-    }
+    } else if (this.#connecting.delete(name)) link.openMax = Math.max(link.openMax, own.add(name).size);
   }
 
   /** A call every 5 s needs a new connection each time, or never, depending on what else keeps one alive. */
@@ -115,6 +118,7 @@ export class ConnectionLog implements TraceListener {
     const name = nameConnection(ends);
     const idle = time - (this.#usedAt.get(name) ?? time);
     this.#usedAt.delete(name);
+    this.#connecting.delete(name);
     if (link?.open.get(ends.from)?.delete(name) !== true || idle < PROMPT) return;
     link.attempts--;
     link.recentAttempts--;
