@@ -337,8 +337,11 @@ describe("the manual", () => {
 });
 
 describe("an election", () => {
-  function campaign(pool: SqlClient, options: { id?: string; table?: string } = {}): LockElection {
-    const lock = new PostgresLock({ pool, table: "elections", timeoutMs: 300, ...options });
+  function campaign(
+    pool: SqlClient,
+    { table = "elections", ...options }: { id?: string; table?: string } = {},
+  ): LockElection {
+    const lock = new PostgresLock({ pool, table, timeoutMs: 300 });
     const election = new LockElection({ lock, key: "leader", ttlMs: 60_000, retryMs: 20, ...options });
     onTestFinished(() => election.close());
     return election;

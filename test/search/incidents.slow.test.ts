@@ -246,7 +246,11 @@ describe("the incidents of a service", () => {
   });
 
   it.each([
-    [leaders("{}"), "restart redis", "would lose data"],
+    [
+      leaders("{}").replace("program: redis", 'program: redis, config: { save: "" }'),
+      "restart redis",
+      "would lose data",
+    ],
     [api("explore: { without: [pauses] }"), "pause api", "does not permit"],
     [api().replace(LOAD, "workload: [{ run: ./once.mjs, after: api }]"), "kill api", "has its own end"],
   ])("say why one is not tried (%#)", async (yaml, id, reason) => {

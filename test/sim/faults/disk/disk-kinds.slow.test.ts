@@ -429,9 +429,9 @@ describe("disk-lose-unsynced", () => {
     expect(new Set(touched)).toEqual(new Set([0, 1]));
   });
 
-  it("loses any of it with orderFree", async () => {
+  it("can leave zeros in place of it with orderFree, as posix does", async () => {
     const { texts } = await found([fault({ orderFree: true })], false);
-    expect(texts.has("s\0\0bb") && texts.has("saa\0\0cc")).toBe(true);
+    expect(texts).toContain("saa\0\0\0\0");
   });
 
   it("has ended with its end", async () => {
@@ -446,13 +446,13 @@ describe("disk-torn-write", () => {
 
   it("cuts the last write that survives a power loss", async () => {
     const { texts, touched } = await found([fault()], true);
-    expect(texts).toEqual(new Set(["s", "sa", "saa", "saab", "saabb", "saabbc", "saabbcc"]));
-    expect(new Set(touched)).toEqual(new Set([0, 1]));
+    expect(texts).toEqual(new Set(["sa", "saab", "saabbc"]));
+    expect(new Set(touched)).toEqual(new Set([1]));
   });
 
   it("cuts only the very last write of a disk that loses nothing else", async () => {
     const { texts } = await found([fault()], false);
-    expect(texts).toEqual(new Set(["saabb", "saabbc", "saabbcc"]));
+    expect(texts).toEqual(new Set(["saabb", "saabbc"]));
   });
 
   it("has ended with its end", async () => {
