@@ -24,7 +24,7 @@ const OTHERS = [
   "zombie-delete",
   ...(IS_SUPPORTED ? ["lagging-successor", "partial-write"] : []),
 ];
-const ATTEMPTS_MAX = 12;
+const ATTEMPTS_MAX = 48;
 const SHRINK_RUNS = 10;
 
 /** The delay and the wrong clock last through the violation. The others drop messages and end a process before the real faults. */

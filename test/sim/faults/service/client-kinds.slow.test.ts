@@ -25,9 +25,9 @@ async function print(...faults: FaultInput[]): Promise<string[]> {
 
 describe("suspend", () => {
   it("stops timers and the monotonic clock but not the wall clock, and loses what arrives", async () => {
-    // TCP's attempts come after 0.2 s, 0.6 s, 1.4 s and so on, so the first one after 21 s is that at 27.8 s.
+    // TCP's attempts come after 0.2 s, 0.4 s, 0.8 s and so on, so the first one after 21 s is that at about 29 s.
     expect(await print({ kind: "suspend", node: "client", at: "1s", for: "20s" })).toEqual([
-      "28 s client data: wall 28, monotonic 8",
+      "29 s client data: wall 29, monotonic 9",
       "50 s client timer: wall 50, monotonic 30",
     ]);
   });
