@@ -10,7 +10,7 @@ export const FIRST_SCREENS: Readonly<Record<string, FirstScreen>> = {
   },
   "early-ack": {
     faults: ["crash", "partition"],
-    operations: ["n1 remove # ✓", "n1 read: lacks #", "n2 read: has #", "n3 read: has #"],
+    operations: ["n1 add # ✓", "n1 read: has #", "n2 read: lacks #", "n3 read: lacks #"],
     messages: ["n2 delivered", "n3 delivered"],
     says: ["none of them has synced since the write arrived"],
   },
