@@ -4,5 +4,6 @@ import Redis from "ioredis";
 export function connectRedis() {
   const options = { commandTimeout: 700, socketTimeout: 2_000, connectTimeout: 2_000 };
   const once = { enableOfflineQueue: false, autoResendUnfulfilledCommands: false };
-  return new Redis({ host: "redis", ...options, ...once }).on("error", () => {});
+  const reconnectOnError = ({ message }) => message.includes("READONLY");
+  return new Redis({ host: "redis", ...options, ...once, reconnectOnError }).on("error", () => {});
 }
