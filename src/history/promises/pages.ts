@@ -37,6 +37,17 @@ function findPageSize({ steps, exchanges }: Audit, step: number): number | undef
     );
     return between.length >= PAGE_MIN;
   };
-  const full = reads.filter(({ entries }) => entries === size);
-  return [...Map.groupBy(full, nameSubject).values()].some(staysFull) ? size : undefined;
+  const subjects = [...Map.groupBy(reads, nameSubject).values()];
+  return subjects.flatMap((own) => listFullSpells(own, size)).some(staysFull) ? size : undefined;
+}
+
+/** The reads of this length, divided wherever a member's list got shorter. A list that is lost and grows again is no page. */
+function listFullSpells(reads: readonly Exchange[], size: number): Exchange[][] {
+  const spells: Exchange[][] = [[]];
+  for (const read of reads) {
+    const spell = spells.at(-1) as Exchange[];
+    if (read.entries === size) spell.push(read);
+    else if (spell.some(({ node }) => node === read.node)) spells.push([]);
+  }
+  return spells.filter((spell) => spell.length > 0);
 }

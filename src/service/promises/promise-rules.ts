@@ -145,7 +145,7 @@ function adviseOnBreach(breach: Breach, { exchanges, steps }: Audit, { lagging }
   const denial = `Only if that is intended, add promises: { ${promise}: false }, which turns this rule off`;
   if (promise === "fresh") {
     const { step } = listReadsOf(breach)[0] as Exchange;
-    const fact = lagging.includes(step) ? "" : `${steps[step]?.name ?? ""} is fresh in every control run. `;
+    const fact = lagging.includes(step) ? "" : `${nameSteps(steps, [step])} is fresh in every control run. `;
     return `${fact}The write may have been acknowledged before it was replicated. ${denial}`;
   }
   if (promise === "agree") return `${denial}. If the members only need longer, write promises: { within: 30m }`;
@@ -167,7 +167,17 @@ export function describeExemption(name: PromiseName, lesson: Lesson): string {
 }
 
 export function nameLagging({ steps, lagging }: Lesson): string {
-  return listWords([...new Set(lagging.map((step) => steps[step]?.name ?? ""))]);
+  return nameSteps(steps, lagging);
+}
+
+/** Steps with one request line, as in GraphQL, differ by their numbers. */
+export function nameSteps(steps: Audit["steps"], chosen: readonly number[]): string {
+  const names = chosen.map((step) => {
+    const name = steps[step]?.name ?? "";
+    const isAmbiguous = steps.some((other, i) => other.name === name && !chosen.includes(i));
+    return isAmbiguous ? `${name} (step ${step + 1})` : name;
+  });
+  return listWords([...new Set(names)]);
 }
 
 export function describeMissingEvidence(name: PromiseName): string {

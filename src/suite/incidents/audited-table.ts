@@ -11,7 +11,7 @@ import { hasDataToJudge } from "../../model/audit.ts";
 import { recheck } from "../../plans/generate-plan.ts";
 import type { SearchedScenario } from "../../plans/variations.ts";
 import { PROMISE_WORDS } from "../../results/promises.ts";
-import { describeExemption, nameLagging } from "../../service/promises/promise-rules.ts";
+import { describeExemption, nameLagging, nameSteps } from "../../service/promises/promise-rules.ts";
 import { listWords } from "../../text/words.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import { OPEN_SPAN } from "./watcher-span.ts";
@@ -90,10 +90,13 @@ function describePromises(
       return `whether ${nameLagging(lesson)} is fresh (a control run shows old data)`;
     return `${PROMISE_WORDS[name].claim} (${isDenied ? "denied" : describeExemption(name, lesson)})`;
   });
-  const fresh = listWords([...new Set(listFreshReads(lesson).map((step) => lesson.steps[step]?.name ?? ""))]);
+  const fresh = nameSteps(lesson.steps, listFreshReads(lesson));
   const claims = [...held.map((name) => PROMISE_WORDS[name].claim), ...(isPartlyFresh ? [`${fresh} is fresh`] : [])];
   const promised = `Promises: ${claims.join("; ") || "none"}.`;
-  return lacking.length === 0 ? promised : `${promised} Not judged: ${lacking.join("; ")}.`;
+  if (lacking.length === 0) return promised;
+  const isGuessed = stated.fresh === undefined && lesson.lagging.length > 0 && !held.includes("fresh");
+  const key = isGuessed ? " If every read must be fresh, add promises: { fresh: true }." : "";
+  return `${promised} Not judged: ${lacking.join("; ")}.${key}`;
 }
 
 /** The auditor sees only which values are there in the end. A cluster can do more wrong than that. */

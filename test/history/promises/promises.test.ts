@@ -4,6 +4,8 @@ import type { Audit, Exchange } from "../../../src/history/promises/audit.ts";
 import { PROMISES } from "../../../src/history/promises/names.ts";
 import { listBreaches } from "../../../src/history/promises/breaches.ts";
 import { learn as learnWith } from "../../../src/history/promises/learn.ts";
+import { prepareAudit } from "../../../src/history/promises/pages.ts";
+import { nameSteps } from "../../../src/service/promises/promise-rules.ts";
 
 const members = ["n1", "n2"];
 const steps = [
@@ -179,4 +181,30 @@ it("still knows a counter that slow links make too high, and still promises that
   expect(lesson.judgeable).toContain("counted");
   expect(lesson.promises).toEqual(["agree", "kept", "counted", "durable", "fresh"]);
   expect(listBreaches(count(3, 3), lesson, ["counted"]).map(({ promise }) => promise)).toEqual(["counted"]);
+});
+
+describe("a list", () => {
+  /** Each write is followed by a read that shows so many of the latest entries. */
+  const isPaged = (lengths: number[]) => {
+    const written = lengths.map((_, i) => String(101 + i));
+    const parts = lengths.flatMap((entries, i) => [
+      put("", written[i]!),
+      get("", "", { marks: written.slice(i + 1 - entries, i + 1), entries }),
+    ]);
+    return prepareAudit(audit(parts)).exchanges.some(({ isPage }) => isPage);
+  };
+
+  it("is a page if it keeps its length while entries are added", () => {
+    expect(isPaged([1, 2, 3, 3, 3, 3])).toBe(true);
+  });
+
+  it("is no page if it is lost, and grows to the same length again", () => {
+    expect(isPaged([1, 2, 3, 1, 2, 3])).toBe(false);
+  });
+});
+
+it("tells steps with one request line apart by their numbers", () => {
+  const graphql = [steps[0], steps[1], steps[1]].map((step) => ({ ...step, name: "POST /graphql" }));
+  expect(nameSteps(graphql, [2])).toBe("POST /graphql (step 3)");
+  expect(nameSteps(steps, [1])).toBe("GET /kv/{key}");
 });
