@@ -33,8 +33,14 @@ describe("seen damage", () => {
     open(name).check(`run ${file}.yaml`, 1, text);
   });
 
+  it("prints the key that corrects the fact on which a failure rests", () => {
+    const folder = open("election");
+    const [key] = /writers: all/.exec(folder.check("run cluster.yaml", 1, "The cluster has one writer"))!;
+    folder.edit("cluster.yaml", "count: 3", `count: 3, ${key}`);
+    folder.check("run cluster.yaml", 0);
+  });
+
   it.each([
-    ["election", "cluster"],
     ["orders", "best-effort"],
     ["locks-and-replicas", "plain-delete"],
   ])("prints the line that makes %s/%s pass", (name, file) => {
