@@ -20,8 +20,8 @@ const CALM: Micros = 3 * SECOND;
 const CUT: Micros = 48 * SECOND;
 /** The first cut, of one member. A session that is longer still ends in the second one. */
 const FIRST_CUT: Micros = 24 * SECOND;
-/** What comes sooner after the cut was under way before it. */
-const REACTION_MIN: Micros = 100_000;
+/** What comes sooner after a fault answers a closed connection, or was under way before it. */
+export const REACTION_MIN: Micros = 100_000;
 /** For a system that shows neither a reaction nor a timer. */
 const UNKNOWN: Scale = { quickest: SECOND, slowest: 5 * SECOND };
 /** A longer timer is more likely the period of a job than a lease or a timeout. */

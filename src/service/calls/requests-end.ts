@@ -10,7 +10,7 @@ import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-vi
 import { retransmissionsView } from "../../lab/checkers/faults/retransmissions.ts";
 
 /** Default of `bound`, µs. */
-const BOUND = 30_000_000;
+export const BOUND = 30_000_000;
 
 export const requestsEnd = defineChecker("requests-end", {
   title: "Every HTTP request is answered",

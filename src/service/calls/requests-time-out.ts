@@ -4,9 +4,7 @@ import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
 import { faultLog, findCalmEnd } from "../../lab/checkers/faults/fault-log.ts";
 import { handlersView, type Handled } from "./handlers-view.ts";
-
-/** Default of `bound`, µs. */
-const BOUND = 30_000_000;
+import { BOUND } from "./requests-end.ts";
 
 export const requestsTimeOut = defineChecker("requests-time-out", {
   title: "Every HTTP request has a time limit",

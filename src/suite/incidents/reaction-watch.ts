@@ -1,11 +1,8 @@
 // A member's fault is meant to last until the others have given up on that member. Its length is a guess, so each run checks it.
 import { maskNumbers } from "../../examine/failure/failure.ts";
+import { REACTION_MIN } from "../../examine/reactions.ts";
 import { faultLog } from "../../lab/checkers/faults/fault-log.ts";
 import type { RunHooks } from "../../lab/run/extension.ts";
-import type { Micros } from "../../trace/record.ts";
-
-/** What comes sooner answers a closed connection, or was under way before the fault. */
-const REACTION_MIN: Micros = 100_000;
 
 /** A member *reacts* if it prints a kind of line, or sends a member a kind of message, for the first time during another's fault. */
 export class ReactionWatch {
