@@ -116,13 +116,14 @@ describe("a cluster", () => {
     expect(made.length).toBeLessThanOrEqual(10);
   });
 
-  it("lists its rows from at most three runs", async () => {
+  it("lists its rows from one run for its writers, and at most three others", async () => {
     const made: EndedSimulation[] = [];
     onTestFinished(watchSimulations({ onEnd: (simulation) => made.push(simulation) }));
     const [loaded] = await loadFile(join(folder.path, "cluster.yaml"));
     await planSuite(loaded!, { hasIncidents: true });
-    expect(made).not.toEqual([]);
-    expect(made.length).toBeLessThanOrEqual(3);
+    const others = made.filter(({ purpose }) => purpose !== "writers probe");
+    expect(made.length - others.length).toBe(1);
+    expect(others.length).toBeLessThanOrEqual(3);
   });
 
   it("refuses a pattern that no row could match without any run", () => {
