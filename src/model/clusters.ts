@@ -5,7 +5,8 @@ import { readFacts } from "../lab/checkers/history/recorded-operations.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import { listClusterNodes, type NodeGroup } from "../lab/scenario/nodes.ts";
 import { Topology } from "../topology/topology.ts";
-import { isService, isProjectProgram } from "../lab/scenario/services.ts";
+import { isProjectProgram } from "../lab/scenario/project-program.ts";
+import { isService } from "../lab/scenario/services.ts";
 import type { Leadership } from "./failover.ts";
 
 /**

@@ -1,7 +1,7 @@
 // Finds the servers with long-lived clients. Such a client opens a connection on which messages go unasked, and nobody connects to it.
 import type { Scenario } from "../lab/scenario/model.ts";
 import { listClusterNodes } from "../lab/scenario/nodes.ts";
-import { isProjectProgram } from "../lab/scenario/services.ts";
+import { isProjectProgram } from "../lab/scenario/project-program.ts";
 import { Topology } from "../topology/topology.ts";
 import type { Step } from "../trace/calls/step.ts";
 

@@ -2,7 +2,7 @@ import { findDefinition } from "../lab/pack/lookups.ts";
 import { listRefusals } from "../lab/scenario/check-refusals.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import type { NodeGroup } from "../lab/scenario/nodes.ts";
-import { isProjectProgram } from "../lab/scenario/services.ts";
+import { isProjectProgram } from "../lab/scenario/project-program.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
 
 /** The generated faults that are fair to a machine. */

@@ -1,7 +1,7 @@
 // Which run gets the auditor? Its writes change the system, as when they book the last seats of a shop, or add rows that `finally` counts.
 // So whatever could see them is judged under the user's load alone, and the promises then get a second run with the same faults.
 import type { Scenario } from "./model.ts";
-import { isProjectProgram } from "./services.ts";
+import { isProjectProgram } from "./project-program.ts";
 
 /** True if a check of the scenario could see the auditor's requests. */
 export function needsOwnRun(scenario: Scenario): boolean {

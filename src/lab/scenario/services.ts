@@ -19,11 +19,6 @@ export function isService({ run, service }: Pick<NodeGroup, "run" | "service">):
   return run !== undefined || service === true;
 }
 
-/** False for a program of a pack. */
-export function isProjectProgram(scenario: Scenario, { run, command, program }: NodeGroup): boolean {
-  return (run ?? command) !== undefined || scenario.catalog.code.program.has(program);
-}
-
 /** The indices of the entries of `nodes` that run a service as a command, and do not say so. */
 export function inferCommandServices(scenario: ParsedScenario, rules: Rules): number[] {
   const isOpen = ({ command, service }: NodeGroup): boolean => command !== undefined && service === undefined;

@@ -1,7 +1,7 @@
 // The strategies of a search. A seed goes to the first row that takes it.
 import { hashText } from "../../data/hash.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { isProjectProgram } from "../../lab/scenario/services.ts";
+import { isProjectProgram } from "../../lab/scenario/project-program.ts";
 import { SURVEY_SEED, type Survey } from "../../survey/survey.ts";
 import type { Strategy } from "../../runner/failures/trial.ts";
 import { searchFirstStart, skipsSnapshot } from "./first-start.ts";

@@ -3,7 +3,7 @@ import { findDefinition, findWorkload } from "../../../lab/pack/lookups.ts";
 import type { ProgramDefinition } from "../../../lab/pack/program.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../../lab/scenario/nodes.ts";
-import { isProjectProgram } from "../../../lab/scenario/services.ts";
+import { isProjectProgram } from "../../../lab/scenario/project-program.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
 import { findLoad } from "../../../model/failover.ts";
 import { isAudited } from "../audited-table.ts";
