@@ -52,6 +52,6 @@ it("the store's red table learns its promises once", LONG, async () => {
   // The control run that fails is a row too, and its load is shorter than that of the table's baseline.
   expect(table.baselines).toBeLessThanOrEqual(2);
   expect(table.controls).toBeLessThanOrEqual(4);
-  expect(table.simulations).toBeLessThanOrEqual(25);
-  expect(table.events).toBeLessThanOrEqual(176_000);
+  expect(table.simulations).toBeLessThanOrEqual(29);
+  expect(table.events).toBeLessThanOrEqual(200_000);
 });

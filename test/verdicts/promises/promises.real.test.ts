@@ -45,7 +45,7 @@ function open() {
 describe("the table of a cluster without a leader", () => {
   it("has the rows of its members, passes a correct store, and prints its promises", () => {
     const text = open().run({ only: ["*"], steps: [...KEYS, ...COUNTERS] }, 0);
-    expect(text).toContain("s: 14 survived");
+    expect(text).toContain("s: 17 survived");
     expect(text).toContain(
       "Promises: members agree in the end; acknowledged writes stay; additions count once; data survives a restart. Not judged: reads are fresh",
     );
@@ -144,7 +144,7 @@ describe("a promise", () => {
     const only = ["the links within n are slow", "all of n restarts"];
     folder.run({ only, env: { MODE: "sync" } }, 0, "run s.yaml --update");
     expect(folder.read("s.accepted")).toContain("promises: [agree, kept, durable, fresh]");
-    expect(folder.run({ only }, 1)).toMatch(/new failure: reads-are-fresh[^]*although n\d acknowledged/);
+    expect(folder.run({ only }, 1)).toMatch(/although n\d acknowledged[^]*reads-are-fresh failed/);
     expect(folder.run({ only, env: { MODE: "sync", BUG: "never-loads" } }, 1)).toContain("data-survives-restart");
   });
 
@@ -182,6 +182,6 @@ describe("a promise", () => {
 
   it("is judged by explore too", () => {
     const options = { env: { BUG: "no-repair" }, more: { incidents: undefined } };
-    expect(open().run(options, 1, "explore s.yaml --runs 4 --shrink-for 1s")).toMatch(/members-agree|writes-stay/);
+    expect(open().run(options, 1, "explore s.yaml --runs 12 --shrink-for 1s")).toMatch(/members-agree|writes-stay/);
   });
 });
