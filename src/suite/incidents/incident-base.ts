@@ -4,7 +4,6 @@ import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts"
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { listStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
-import { withoutPeerServices } from "../../model/hidden-peers.ts";
 import { withoutWrittenFaults } from "../../plans/generate-plan.ts";
 import { surveyScenario } from "../../examine/discovery.ts";
 import { findFixedLoad } from "../../survey/load-end.ts";
@@ -43,11 +42,11 @@ export function createSlowLoad(stepCount: number): { readonly rate: string; read
 export function findIncidentBase(loaded: LoadedScenario, survey: Survey): IncidentBase {
   const own = findOwnForm(loaded);
   const { survey: ownSurvey, obstacle = NOT_REACHED } = survey.ofIncidents ?? {};
-  const usual = { template: withoutPeerServices(withoutWrittenFaults(loaded), survey), survey };
+  const usual = { template: withoutWrittenFaults(loaded), survey };
   if (own === undefined || (survey.service?.hasFailed === true && ownSurvey === undefined))
     return { ...usual, loaded, obstacle: findObstacle(usual) };
   if (ownSurvey === undefined) return { ...usual, loaded, obstacle };
-  const searched = { template: withoutPeerServices(own, ownSurvey), survey: ownSurvey };
+  const searched = { template: own, survey: ownSurvey };
   return { ...searched, loaded, obstacle: findObstacle(searched) };
 }
 

@@ -113,5 +113,5 @@ incidents: { only: ["* is paused"], timings: 1 }`,
   });
   const { text } = run("run kv.yaml --no-report");
   expect(text).toContain("the leader of kv is paused");
-  expect(text).not.toMatch(/network calls|stopped work/);
+  expect(text).not.toContain("stopped work");
 });
