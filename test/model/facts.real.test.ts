@@ -78,3 +78,38 @@ it("holds a cluster to the one writer of its accepted results", () => {
     text: expect.stringContaining("no-split-brain"),
   });
 });
+
+/** The holder of a lease in a store serves, and the others refuse. With the bug, only a refused renewal ends its term. */
+const LEASE = {
+  "store.mjs": `import { createServer } from "node:http";
+let lease = { until: 0 };
+createServer(({ url }, response) => {
+  if (lease.holder === url || performance.now() > lease.until) lease = { holder: url, until: performance.now() + 3000 };
+  response.end(String(lease.holder === url));
+}).listen(80);`,
+  "app.mjs": `import { createServer } from "node:http";
+const { ID, BUG } = process.env;
+let leadsUntil = 0;
+createServer((_, response) => response.writeHead(performance.now() < leadsUntil ? 201 : 503).end()).listen(80);
+setInterval(async () => {
+  const askedAt = performance.now();
+  const asked = fetch("http://store/" + ID, { method: "PUT", signal: AbortSignal.timeout(500) });
+  const isGranted = await asked.then((answer) => answer.json()).catch(() => undefined);
+  if (isGranted !== undefined) leadsUntil = !isGranted ? 0 : BUG === "yes" ? Infinity : askedAt + 2500;
+}, ID === "app3" ? 600 : 700);`,
+  "s.yaml": `nodes: [{ name: store, run: ./store.mjs }, { name: app, count: 3, run: ./app.mjs, env: { ID: "{id}", BUG: "no" } }]
+workload: [{ kind: http, target: "http://app", clients: 3, rate: 3/s, steps: [{ request: POST /tickets }] }]
+incidents: { timings: 1, only: [app is cut from store] }`,
+};
+
+it("aims the rows of a service at its measured writer", async () => {
+  const folder = createFolder(LEASE);
+  expect(await folder.runWarm("run s.yaml --no-report")).toMatchObject({ code: 0 });
+
+  folder.edit("s.yaml", 'BUG: "no"', 'BUG: "yes"');
+
+  expect(await folder.runWarm("run s.yaml --no-report")).toMatchObject({
+    code: 1,
+    text: expect.stringMatching(/✗ the leader of app is cut from store[^]*no-split-brain failed/),
+  });
+});

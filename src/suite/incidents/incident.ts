@@ -59,7 +59,7 @@ export interface Incident {
   readonly sites: readonly Site[];
   /** True if its victim must hold a lock, or have the role of a leader. */
   readonly isAtHolder?: boolean;
-  /** Of a cluster: its victim is the leader of these nodes. */
+  /** Its victim is the leader of these nodes. */
   readonly leader?: {
     readonly nodes: readonly string[];
     readonly evidence: LeaderEvidence;

@@ -247,7 +247,7 @@ export class IncidentPlayer {
   #chooseVictim(incident: Incident): string {
     const { nodes, sites } = incident;
     const busy = this.#lastSteps.get(sites[0]?.name ?? "");
-    const holder = this.#findLeader(incident) ?? nodes.find((node) => this.#isHolder(node));
+    const holder = this.#findLeader(incident) ?? nodes.find((node) => this.#isHolder(node, incident));
     return holder ?? (busy && findVictim(incident, busy)) ?? nodes[0] ?? "";
   }
 
@@ -279,7 +279,12 @@ export class IncidentPlayer {
     if (this.#now < startAt || !sites.some(({ name }) => name === site)) return;
     const { nodes, isAtHolder = false, namesVictim = false } = aim.incident;
     const victim = findVictim(aim.incident, step);
-    if (victim === undefined || victim !== (aim.victim ?? victim) || (isAtHolder && !this.#isHolder(victim))) return;
+    if (
+      victim === undefined ||
+      victim !== (aim.victim ?? victim) ||
+      (isAtHolder && !this.#isHolder(victim, aim.incident))
+    )
+      return;
     const nth = this.#steps.findNth(site, step);
     // By its part in the call, the victim stays the right one if a fix or the shrinker changes who leads.
     const target =
@@ -320,7 +325,8 @@ export class IncidentPlayer {
     round.faultIds.push(this.#writer.add("reset", { at: { before: site, ...(nth > 1 && { nth }) } }).id);
   }
 
-  #isHolder(node: string): boolean {
+  #isHolder(node: string, incident: Incident): boolean {
+    if (incident.leader !== undefined) return this.#findLeader(incident) === node;
     const { cluster, readView } = this.#run;
     return (
       cluster.board.get(node, "role")?.value === "leader" || findHolder(readView(leasesView), "*", this.#now) === node

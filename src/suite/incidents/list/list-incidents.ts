@@ -130,8 +130,9 @@ class IncidentList {
   }
 
   ofService(rows: readonly Row<Service>[], service: Service): Incident[] {
-    const { isAtHolder, sites } = service;
-    return this.create(rows, service).map((incident) => ({ ...incident, isAtHolder, isUnused: sites.length === 0 }));
+    const { isAtHolder, leader, sites } = service;
+    const aim = { isAtHolder, ...(leader && { leader }), isUnused: sites.length === 0 };
+    return this.create(rows, service).map((incident) => ({ ...incident, ...aim }));
   }
 
   /** One incident for all services. */

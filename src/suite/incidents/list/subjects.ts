@@ -5,7 +5,7 @@ import type { Scenario } from "../../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../../lab/scenario/nodes.ts";
 import { isProjectProgram } from "../../../lab/scenario/project-program.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
-import { findLoad } from "../../../model/failover.ts";
+import { chooseEvidence, findLoad } from "../../../model/failover.ts";
 import { isAudited } from "../audited-table.ts";
 import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../survey/survey.ts";
 import { GRACE } from "../../../sim/faults/process/outage.ts";
@@ -16,6 +16,7 @@ import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
 import { findBriefPause, findLengths, outlastFailover, outlastTakeover, type Lengths } from "./lengths.ts";
 import { labelNodes, listReplicas, nameNodes, type Replicas } from "./replicas.ts";
+import type { Incident } from "../incident.ts";
 import type { Subject } from "./row.ts";
 import { planDeployment, type Deployment } from "./deployment.ts";
 
@@ -51,6 +52,8 @@ export interface Service extends SurveyedSubject {
   /** True if one replica leads, holds a lock, or does some work alone. */
   readonly hasRole: boolean;
   readonly isAtHolder: boolean;
+  /** Set if only the answers to clients show which replica leads. */
+  readonly leader: Incident["leader"];
   readonly dependencies: readonly string[];
   readonly readsClock: boolean;
   /** The dependencies that may decide which replica leads. */
@@ -281,14 +284,18 @@ export class Subjects {
     const areAllAtWork = this.#listSurveys(nodes).every(({ gaps }) => "traffic" in gaps);
     const isSolo =
       areAllAtWork && sites.some(({ isOfOneNode, contested }) => isOfOneNode === true && contested === "write");
-    const role = hasLock && !hasLed ? "the lock holder" : hasLed || isSolo ? "the leader" : undefined;
-    const hasOneWriter = findLoad(this.#survey.loads, nodes)?.writers.value === "one";
+    const load = findLoad(this.#survey.loads, nodes);
+    const hasOneWriter = load?.writers.value === "one";
+    const isShownByAnswers = !hasLed && !hasLock && chooseEvidence(undefined, load) === "acknowledgements";
+    const role =
+      hasLock && !hasLed ? "the lock holder" : hasLed || isSolo || isShownByAnswers ? "the leader" : undefined;
     const hasPeerTraffic = own.some(({ to }) => nodes.includes(to));
     return {
       ...this.#describe(replicas, sites),
       victim: nodes.length > 1 ? `${role ?? "one replica"} of ${name}` : name,
       hasRole: role !== undefined,
-      isAtHolder: hasLed || hasLock,
+      isAtHolder: hasLed || hasLock || isShownByAnswers,
+      leader: isShownByAnswers ? { nodes, evidence: "acknowledgements", failover: undefined } : undefined,
       dependencies,
       readsClock: this.#readsClock(nodes),
       lockStores: this.#listLockStores({
