@@ -25,3 +25,8 @@ export function hasSourceHash(path: string, stored: string | undefined): boolean
     return false;
   }
 }
+
+/** Names a line of code wherever it moves. A formatter may change white space, quotes and semicolons. */
+export function hashLine(text: string): string {
+  return hash("sha256", text.replace(/[\s;'"`]/g, "")).slice(0, 8);
+}

@@ -8,6 +8,7 @@ import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { createReference, isCrowd, withPatientClients, type SearchedScenario } from "../plans/variations.ts";
 import { readAccount } from "../results/account.ts";
 import type { RunResult } from "../results/result.ts";
+import { identifyViolation, listViolations } from "../results/violations.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { hasCrashed } from "./failure/signatures.ts";
 import type { RunOptions } from "./run-spec.ts";
@@ -35,7 +36,7 @@ export function openControlCache({ written, result }: FailedScenario, signal: Ab
   return new RunCache({ catalog: written.scenario.catalog, files: result.files, signal });
 }
 
-/** Whether the same seed has the main failure without these faults. If another check of its rule fails, that is another failure. */
+/** Whether the same seed has the main failure without these faults. A violation of its rule at another site is another failure. */
 export async function failsWithout(
   failed: FailedScenario,
   ids: readonly string[] | "all",
@@ -54,10 +55,8 @@ function hasSameFailure(control: RunResult, failed: RunResult): boolean {
   const main = readAccount(failed)?.main;
   // A control has no expectations, because they may name its faults.
   if (main === undefined) return false;
-  return control.verdicts.some(
-    ({ checker, violation }) =>
-      checker === main.checker && violation !== undefined && violation.facts?.check === main.violation.facts?.check,
-  );
+  const identity = identifyViolation(main.checker, main.violation);
+  return listViolations(control).some((own) => own.identity === identity);
 }
 
 /** The same seed without any fault, with its records and their origins. It also answers a later {@link failsWithout}. */

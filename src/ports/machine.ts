@@ -65,6 +65,8 @@ export type Aside =
   | { readonly type: "env-file"; readonly variables: Readonly<Record<string, string>> }
   /** A process connects to a machine whose address it has found by itself, and so may keep. */
   | { readonly type: "own-address"; readonly to: NodeId }
+  /** A listener of the process has taken an uncaught error. The simulator records its text, and keeps its stack. */
+  | { readonly type: "handled-error"; readonly error: Error; readonly text: string; readonly isRejection: boolean }
   /** A way to let the scenario check more. */
   | { readonly type: "advice"; readonly text: string };
 

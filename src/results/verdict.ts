@@ -32,6 +32,8 @@ export interface ViolationTraits {
   readonly isCutShort?: boolean;
   /** The rule saved time on its further runs, so a finding must be judged again in full. */
   readonly isProvisional?: boolean;
+  /** The auditor has found it in a run of its own, so this run has none of its records. */
+  readonly isOfOtherRun?: boolean;
 }
 
 /** Violation found by a checker, as data. */
@@ -42,6 +44,15 @@ export interface Violation {
   /** The time of the earlier event that it contradicts, if the rule's assumptions had to hold from then on. */
   readonly since?: Micros;
   readonly nodes: readonly string[];
+  /**
+   * What tells it apart from other violations of its rule, such as a step or a check, in words that are the same in every run. A rule goes
+   * on after a violation that has one, and an accepted failure excuses only its own site.
+   */
+  readonly site?: string;
+  /** How bad it is: the number of lost writes or the like, or else of the seconds in which it happened. Default 1. */
+  readonly amount?: number;
+  /** @internal The records of its first repetitions. */
+  readonly repeats?: readonly RecordId[];
   /** One sentence: what happened, with names, values and both times. Shown as it is. */
   readonly message: string;
   /** A few words about this violation, where those of its rule do not fit. */
@@ -192,6 +203,8 @@ export interface Verdict {
   /** A remark of the rule that is no warning. */
   readonly note?: string;
   readonly violation?: Violation;
+  /** The violations at other sites; absent if there are none. */
+  readonly further?: readonly Violation[];
   /** Violations that a fault explains; absent if there are none. */
   readonly tolerated?: readonly Tolerated[];
   /** What may be wrong although the rule is not violated, one clause each; absent if there is nothing. */

@@ -1,5 +1,7 @@
 // What a caller may ask before a live run. The host itself loads only when it is needed.
-import { findLiveRule } from "../lab/run/checks.ts";
+import { projectCheckers } from "../lab/pack/lookups.ts";
+import { listUnaskedRules } from "../lab/run/checks.ts";
+import { stateCheckers } from "../lab/run/state-checkers.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { LiveOptions } from "../examine/run-spec.ts";
 
@@ -21,5 +23,7 @@ export async function findLiveOptions({ scenario }: LoadedScenario): Promise<Liv
 
 /** True if a live run checks the rule. @param rule  The `checker` of a verdict. */
 export function isCheckedLive({ scenario }: LoadedScenario, rule: string): boolean {
-  return findLiveRule(scenario, rule) !== undefined;
+  const { analysis, checkers } = scenario.catalog;
+  const written = [...projectCheckers(scenario), ...stateCheckers(scenario), ...analysis.createCallRules(scenario)];
+  return [...written, ...checkers, ...listUnaskedRules(scenario)].find(({ name }) => name === rule)?.live !== undefined;
 }

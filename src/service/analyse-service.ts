@@ -183,7 +183,7 @@ class ServiceAnalysis implements RunAnalysis {
     await run.checkers.consult(others, endTime, soughtRule);
     if (soughtRule !== undefined) return;
     await this.#meters?.outage.consult(others);
-    const hasFailed = run.checkers.hasFailed(endTime);
+    const hasFailed = run.checkers.hasFailed();
     const { confirmedCounts = [] } = this.#options;
     await this.#meters?.work.consult(others, { endTime, hasFailed, confirmedCounts });
   }

@@ -34,6 +34,7 @@ import { Hosts } from "./tcp/hosts.ts";
 import { FaultActivity } from "../trace/fault-activity.ts";
 import { EPOCH_MS } from "../text/units.ts";
 import type { Aside } from "../ports/machine.ts";
+import { recordHandledError } from "./process/sim-process.ts";
 import { AssertionLog } from "./process/assertion-log.ts";
 
 export interface SimWorldOptions {
@@ -133,7 +134,10 @@ export class SimWorld {
       hostNames: this.hostNames,
       faults,
       assertions: this.assertions,
-      onAside: (id, aside) => this.asideListeners.forEach((listener) => listener(id, aside)),
+      onAside: (id, aside) => {
+        if (aside.type === "handled-error") recordHandledError(world, id, aside);
+        for (const listener of this.asideListeners) listener(id, aside);
+      },
       onListen: (id, port) => this.onListen?.(id, port),
       shims: options.shims,
       services: this.services,

@@ -16,7 +16,9 @@ import type { RunResult } from "../../results/result.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { FOLLOWED_RECORDS_MAX } from "../../trace/tasks/steps.ts";
 import { writtenExpect } from "./failure.ts";
-import { FailureSubjects, type Subject } from "./failure-subjects.ts";
+import { ALWAYS_JUDGED } from "../../results/findings.ts";
+import { listViolations } from "../../results/violations.ts";
+import { FailureSubjects, isAboutCall, type Subject } from "./failure-subjects.ts";
 import { withCpuLimit } from "../cpu-limit.ts";
 import { startRun } from "../runs/runs.ts";
 
@@ -52,15 +54,13 @@ export interface IdentifyOptions {
 export async function identifyFailures(run: FinishedRun, options: IdentifyOptions): Promise<IdentifiedFailure[]> {
   const { result } = run;
   const { written, known = [], isAimed = false } = options;
-  const broken = result.verdicts.filter(({ violation }) => violation !== undefined);
-  // A failure that names its check has no call or line in its id.
-  const needsCode = broken.some(
-    ({ violation }) => (violation?.facts?.["check"] ?? violation?.facts?.["works"]) === undefined,
-  );
+  const broken = listViolations(result);
+  const needsCode = broken.some((one) => isAboutCall(one) || one.rule === ALWAYS_JUDGED);
   const trace = needsCode ? await followCode(run, options) : undefined;
-  const subjects = new FailureSubjects({ result, trace, scenario: written.scenario });
-  const mask = createMask({ result, trace });
-  const format = (rule: string, text: string): string => formatFailureId(rule, mask(maskSecrets(text)));
+  const maskKnown = createMask({ result, trace });
+  const mask = (text: string): string => maskKnown(maskSecrets(text));
+  const subjects = new FailureSubjects({ result, trace, scenario: written.scenario, mask });
+  const format = (rule: string, text: string): string => formatFailureId(rule, mask(text));
   const replaced = new Set<string>();
 
   const identify = (rule: string, { text, line, aliases = [], handler }: Subject): IdentifiedFailure => {
@@ -83,7 +83,7 @@ export async function identifyFailures(run: FinishedRun, options: IdentifyOption
   };
   const missed = result.expects.filter(({ held, undecided }) => !held && undecided !== true);
   return [
-    ...broken.flatMap((verdict) => subjects.list(verdict).map((subject) => identify(verdict.checker, subject))),
+    ...broken.flatMap((one) => subjects.list(one).map((subject) => identify(one.rule, subject))),
     ...missed.map(({ text }) => identify("expect", { text: writtenExpect(text) })),
   ];
 }

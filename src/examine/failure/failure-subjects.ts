@@ -1,27 +1,31 @@
 // The call or the line of code that a violation is about.
-import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { hashLine } from "../../data/source-hash.ts";
+import { isDamage } from "../../results/damage.ts";
+import { findSite, type IdentifiedViolation } from "../../results/violations.ts";
 import { buildRequestLog } from "../../explain/request-log.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { hasSucceeded } from "../../service/regular/success-log.ts";
 import { nameConnection } from "../../trace/calls/call.ts";
-import { ALWAYS_JUDGED, CRASH_RULES } from "../../results/findings.ts";
+import { ALWAYS_JUDGED, CRASH_RULES, findError } from "../../results/findings.ts";
 import { isDependencyLine, type SourceLine } from "../../trace/origins.ts";
-import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, RecordId, StateRecord } from "../../trace/record.ts";
 import type { ErrorOutcome, RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { Verdict, Violation } from "../../results/verdict.ts";
+import type { Violation } from "../../results/verdict.ts";
 import { maskNumbers, withoutNodes } from "./failure.ts";
 
-/** A process that dies sooner after its restart has not got to its work, which a rule tolerates under a fault. */
-const START_UP: Micros = 1_000_000;
+/** A helper that throws the message which it is given. */
+const SHARED_THROW = /\bnew \w*Error\([\w.]+[,)]/;
 
 export interface Subject {
   /** Empty if the rule alone identifies the failure. */
   readonly text: string;
   /** The hash of its line of code. */
   readonly line?: string;
+  /** True if that line fails for several callers, which only the text tells apart. */
+  readonly isShared?: true;
   /** The other calls of its task. Chance decides at which of them one bug shows. */
   readonly aliases?: readonly string[];
   /** For an error that the project has not thrown itself: what lacks a handler. */
@@ -48,6 +52,7 @@ interface Run {
   /** With its origins. Absent for a run without Node.js files. */
   readonly trace: Trace | undefined;
   readonly scenario: Scenario;
+  readonly mask: (text: string) => string;
 }
 
 export class FailureSubjects {
@@ -67,28 +72,30 @@ export class FailureSubjects {
   }
 
   hasLine(hash: string): boolean {
-    const sources = Object.values(this.#run.trace?.origins?.sources ?? {});
+    const { result, trace } = this.#run;
+    const files = Object.keys(result.files ?? {}).filter((file) => existsSync(file));
+    const sources = [
+      ...Object.values(trace?.origins?.sources ?? {}),
+      ...files.map((file) => readFileSync(file, "utf8")),
+    ];
     return sources.some((code) => code.split("\n").some((text) => hashLine(text) === hash));
   }
 
-  /** A rule reports only its first violation. Crashes and stopped work can show a second bug in the same run. */
-  list({ checker, violation: given }: Verdict): Subject[] {
-    const violation = given as Violation;
-    const { calls, check, works } = violation.facts ?? {};
-    if (typeof works === "string") return works.split("\n").map((text) => ({ text }));
-    if (typeof check === "string") return [{ text: check }];
-    if (typeof calls === "string") return this.#listWork(calls.split("\n"));
-    const crashes = checker === ALWAYS_JUDGED ? this.#listCrashes(violation) : [];
+  /** The site of a violation, in words that outlast an edit of the code. Its tasks can show that it has several causes. */
+  list({ rule, violation }: IdentifiedViolation): Subject[] {
+    const { calls, check } = violation.facts ?? {};
+    if (typeof calls === "string" && check === undefined) return this.#listWork(calls.split("\n"));
+    const crashes = rule === ALWAYS_JUDGED ? this.#listCrashes(violation) : [];
     if (crashes.length > 0) return crashes;
-    if (CRASH_RULES.includes(checker)) {
-      const words = this.#generalize(violation.crash?.signature ?? violation.observed);
-      return [{ text: `${this.#findGroup(violation.nodes[0] ?? "")} ${words}` }];
-    }
-    const subject = this.#findCall(violation) ?? { text: "" };
-    if (violation.anomaly === undefined) return [subject];
-    // A stale read is another bug than a lost write. Results of version 0.12 name no anomaly.
-    const { text, aliases = [] } = subject;
-    return [{ text: violation.anomaly.kind, aliases: [text, ...aliases] }];
+    const [, text = "", line] = /^(.*?)(?: #([\da-f]{8}))?$/s.exec(findSite(violation)) ?? [];
+    if (CRASH_RULES.includes(rule)) return [{ text: text.replace(/ at \S+:\d+$/, "").replaceAll("#", "*") }];
+    const call = isAboutCall({ rule, violation }) ? this.#findCall(violation) : undefined;
+    return [call ?? { text, ...(line !== undefined && { line }) }];
+  }
+
+  /** The call at which it shows, whether or not that is its site. */
+  nameCall(violation: Violation): string | undefined {
+    return this.#findCall(violation)?.text;
   }
 
   /** A further call counts if a task of its own makes it. A library's polls stop together with whatever uses them. */
@@ -118,21 +125,15 @@ export class FailureSubjects {
   }
 
   #listCrashes(first: Violation): Subject[] {
-    const { result, trace, scenario } = this.#run;
-    const allowed = Array.isArray(scenario.allowErrors) ? scenario.allowErrors : [];
-    const startedAt = new Map<string, Micros>();
+    const { result, trace } = this.#run;
     const subjects = new Map<string, Subject>();
-    for (const record of trace ?? []) {
-      if (!isProcessRecord(record) || !scenario.nodeList.memberIds.includes(record.node)) continue;
-      if (isStart(record)) startedAt.set(record.node, record.time);
+    for (const id of trace === undefined ? [] : [first.record, ...(first.repeats ?? [])]) {
+      const record = trace?.record(id) as StateRecord;
       const text = String(record.fields["error"]);
-      const isLater = record.id > first.record && record.time - (startedAt.get(record.node) ?? 0) > START_UP;
-      if (record.fields["reason"] !== "uncaught" || (record.id !== first.record && !isLater)) continue;
       // Equal errors have one outcome.
-      const error = result.errors?.findLast(
-        (seen) => seen.record === record.id || (seen.record < record.id && seen.message === text),
-      );
-      if (error === undefined || allowed.some((words) => text.includes(words))) continue;
+      const error =
+        findError(result, first) ?? result.errors?.findLast((seen) => seen.record < id && seen.message === text);
+      if (error === undefined) continue;
       const subject = this.#findCrash(record, error);
       const key = subject.handler ?? subject.line ?? subject.text;
       if (!subjects.has(key)) subjects.set(key, subject);
@@ -149,7 +150,12 @@ export class FailureSubjects {
       const text = `${group} has no error listener on ${emitter}`;
       return { text, ...line, handler: `${text} ${line.line ?? ""}`.trimEnd() };
     }
-    const thrown = { text: `${group} throws ${this.#generalize(error.message)}`, ...line };
+    const isShared = SHARED_THROW.test(this.#readPlace(stack) ?? "");
+    const thrown = {
+      text: `${group} throws ${this.#generalize(error.message)}`,
+      ...line,
+      ...(isShared && { isShared }),
+    };
     if (isThrownByProject(error)) return thrown;
     if (!error.isRejection) {
       const library = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(error.place ?? "")?.[1] ?? "Node.js";
@@ -192,13 +198,17 @@ export class FailureSubjects {
   }
 
   #hashPlace(stack: readonly SourceLine[]): Pick<Subject, "line"> {
-    const place = stack.find((frame) => !isDependencyLine(frame));
-    const text = place && this.#run.trace?.origins?.sources[place.file]?.split("\n")[place.line - 1];
+    const text = this.#readPlace(stack);
     return text === undefined ? {} : { line: hashLine(text) };
   }
 
+  #readPlace(stack: readonly SourceLine[]): string | undefined {
+    const place = stack.find((frame) => !isDependencyLine(frame));
+    return place && this.#run.trace?.origins?.sources[place.file]?.split("\n")[place.line - 1];
+  }
+
   #generalize(message: string): string {
-    return maskNumbers(withoutNodes(message.split("\n")[0] ?? "", this.#run.result), "*");
+    return maskNumbers(withoutNodes(this.#run.mask(message).split("\n")[0] ?? "", this.#run.result), "*");
   }
 
   #listAttempts(): Attempt[] {
@@ -256,10 +266,10 @@ function formatStack(stack: readonly SourceLine[]): string {
   return stack.map(({ file, line }) => `${file}:${line}`).join();
 }
 
-/** A formatter may change white space, quotes and semicolons. */
-function hashLine(text: string): string {
-  return createHash("sha256")
-    .update(text.replace(/[\s;'"`]/g, ""))
-    .digest("hex")
-    .slice(0, 8);
+/** True if the calls of the run say more than its site: work stops at whichever call comes next, and some rules have no sites. */
+export function isAboutCall({ rule, violation }: Pick<IdentifiedViolation, "rule" | "violation">): boolean {
+  const { facts = {}, steps = [] } = violation;
+  if (facts["check"] !== undefined || violation.anomaly !== undefined || isDamage(rule)) return false;
+  const hasBadCall = steps.some(({ call, isBad }) => call !== undefined && isBad);
+  return findSite(violation) === "" || hasBadCall || (facts.isStall ?? facts.isUnserved ?? rule === "requests-end");
 }

@@ -7,7 +7,8 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { LiveFacts } from "../../results/result.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { NOT_CHECKED_LIVE, type Verdict } from "../../results/verdict.ts";
+import { NOT_CHECKED_LIVE, type Verdict, type Violation } from "../../results/verdict.ts";
+import { listViolationsOf, withViolations } from "../../results/violations.ts";
 import { isUncheckedLive } from "../../results/live-words.ts";
 
 /** The time before a missed deadline in which lag counts, if its length is not known. */
@@ -50,13 +51,13 @@ export class LiveRules {
   }
 
   #reviewVerdict(verdict: Verdict): Verdict {
-    const { violation, headline: _, ...rest } = verdict;
     const span = this.#spans.get(verdict.checker);
+    const { violation } = verdict;
     if (violation === undefined || span === undefined) return verdict;
-    const lag = this.#describeLag(violation.time - span, violation.time);
-    return lag === undefined
-      ? verdict
-      : { ...rest, verdict: "inconclusive", reason: `${lag}, which may explain this: ${violation.message}` };
+    const describeLag = ({ time }: Violation): string | undefined => this.#describeLag(time - span, time);
+    const certain = listViolationsOf(verdict).filter((one) => describeLag(one) === undefined);
+    const reason = `${describeLag(violation) ?? ""}, which may explain this: ${violation.message}`;
+    return withViolations(verdict, certain, { verdict: "inconclusive", reason });
   }
 
   #reviewExpect(judged: JudgedExpect, limit: Micros = USUAL_DEADLINE): JudgedExpect {

@@ -15,6 +15,7 @@ import type { Views } from "./views/views.ts";
 import type { Exposure } from "./assumption.ts";
 import { Tolerances, type ToleratedGroup } from "./tolerance.ts";
 import { disturbanceLog } from "./views/disturbance-log.ts";
+import { findSite } from "../../results/violations.ts";
 import type { Metrics } from "../../results/metrics.ts";
 import { findInvalidValue, joinMetrics, toMetrics, type MetricValues } from "./meter.ts";
 
@@ -30,6 +31,19 @@ export interface CheckerRunOptions {
 
 /** A rule that warns of every operation would fill the console. */
 const REMARKS_MAX = 10;
+
+/** A site should be the same in every run, but a user's rule may put an id into it. */
+const SITES_MAX = 1_000;
+const REPEATS_MAX = 100;
+const SECOND: Micros = 1_000_000;
+
+/** The violations at one site. */
+interface Tally {
+  readonly first: Violation;
+  readonly repeats: number[];
+  amount: number;
+  lastSecond: number;
+}
 
 /** Under load, nearly every run ends while something has just begun. An obligation that is older than this may be an outage. */
 const OPEN_OBLIGATION_MIN: Micros = 2_000_000;
@@ -57,6 +71,7 @@ export class CheckerRun implements TraceListener {
   readonly #exemptions: Excuse[] = [];
   readonly #obligations: Obligation[] = [];
   readonly #tolerances: Tolerances | undefined;
+  readonly #violations = new Map<string, Tally>();
   readonly #warnings = new Set<string>();
   readonly #unchecked = new Set<string>();
   readonly #learned = new Set<string>();
@@ -65,7 +80,7 @@ export class CheckerRun implements TraceListener {
   #judged = 0;
   #hasSeenEnd = false;
   /** Verdict and reason of a checker that ended before the run. */
-  #ending: Pick<Verdict, "verdict" | "reason" | "violation"> | undefined;
+  #ending: Pick<Verdict, "verdict" | "reason"> | undefined;
   #note: Pick<Verdict, "note"> = {};
 
   constructor(checker: Checker, options: CheckerRunOptions) {
@@ -84,6 +99,20 @@ export class CheckerRun implements TraceListener {
     return this.#tolerances?.groups ?? [];
   }
 
+  /** The first one of each site so far. */
+  get violations(): Violation[] {
+    return [...this.#violations.values()].map(({ first, amount, repeats }) => ({
+      ...first,
+      ...(amount !== 1 && { amount }),
+      ...(repeats.length > 0 && { repeats }),
+    }));
+  }
+
+  /** After a violation, only further violations are of interest. */
+  get #isOpen(): boolean {
+    return !this.isDone && this.#violations.size === 0;
+  }
+
   /** True once it can report no further violation. */
   get isJudged(): boolean {
     return this.isDone || this.#hasSeenEnd;
@@ -96,15 +125,14 @@ export class CheckerRun implements TraceListener {
   }
 
   isViolated(now: Micros): boolean {
-    if (this.#ending !== undefined) return this.#ending.verdict === "violated";
-    return this.target.isBrokenSoFar?.(now) === true;
+    return this.#violations.size > 0 || (!this.isDone && this.target.isBrokenSoFar?.(now) === true);
   }
 
   isWaiting(since: Micros, now: Micros): boolean {
     const armedBy = Math.max(since, now - OPEN_OBLIGATION_MIN);
     const isOpen = ({ deadline: { due, armedAt }, isMet }: Obligation): boolean =>
       due >= now && due < Infinity && armedAt <= armedBy && isMet?.() !== true;
-    return !this.isDone && (this.#obligations.some(isOpen) || this.target.isWaiting?.(since, now) === true);
+    return this.#isOpen && (this.#obligations.some(isOpen) || this.target.isWaiting?.(since, now) === true);
   }
 
   on(record: TraceRecord): void {
@@ -125,7 +153,11 @@ export class CheckerRun implements TraceListener {
     // A rule that must judge something has not done so by tolerating it.
     const hasSeenCases =
       this.#judged > 0 || (this.tolerated.length > 0 && !this.#options.isNamed && this.checker.isAsked !== true);
-    const ending = this.#ending ?? (hasSeenCases ? { verdict: "holds" } : this.#vacuous(this.#silence()));
+    const [violation, ...further] = this.violations;
+    const ending: Pick<Verdict, "verdict" | "reason" | "violation" | "further"> =
+      violation === undefined
+        ? (this.#ending ?? (hasSeenCases ? { verdict: "holds" } : this.#vacuous(this.#silence())))
+        : { verdict: "violated", violation, ...(further.length > 0 && { further }) };
     const hasOrders = this.#orders.length > 0 && (ending.verdict === "holds" || ending.verdict === "violated");
     const base = { checker: name, invariant, rule, title: this.#title ?? title, judged: this.#judged };
     const told = ending.verdict === "violated" && headline !== undefined ? { headline } : {};
@@ -154,7 +186,7 @@ export class CheckerRun implements TraceListener {
   }
 
   #remark(remarks: Set<string>, text: string): void {
-    if (!this.isDone && remarks.size < REMARKS_MAX) remarks.add(text);
+    if (this.#isOpen && remarks.size < REMARKS_MAX) remarks.add(text);
   }
 
   /** A plain object, so that a pack can extend it by a copy. */
@@ -182,7 +214,7 @@ export class CheckerRun implements TraceListener {
       note: (note) => void (this.#note = { note }),
       bound: (own) => views.run.bounds[this.checker.name]?.bound ?? own,
       judged: (count = 1) => {
-        if (!this.isDone) this.#judged += count;
+        if (this.#isOpen) this.#judged += count;
       },
       ordered: (order) => {
         if (!this.isDone) this.#orders.push(order);
@@ -228,8 +260,23 @@ export class CheckerRun implements TraceListener {
     // A rule that reports only what went wrong has judged at least this.
     this.#judged ||= 1;
     const excuse = this.#exemptions.find(({ from, until = Infinity }) => from <= time && time <= until);
-    if (excuse === undefined) this.#end({ verdict: "violated", violation: whole });
+    if (excuse === undefined) this.#keep(whole);
     else this.#end({ verdict: "inconclusive", reason: `${message}; ${excuse.reason}` });
+  }
+
+  /** Repetitions within one second count once, so that the amount does not depend on the rate of a loop. */
+  #keep(violation: Violation): void {
+    const site = findSite(violation);
+    const lastSecond = Math.floor(violation.time / SECOND);
+    const tally = this.#violations.get(site);
+    if (tally === undefined)
+      this.#violations.set(site, { first: violation, repeats: [], amount: violation.amount ?? 1, lastSecond });
+    else {
+      tally.amount += violation.amount ?? Number(lastSecond !== tally.lastSecond);
+      tally.lastSecond = lastSecond;
+      if (tally.repeats.length < REPEATS_MAX) tally.repeats.push(violation.record);
+    }
+    if (site === "" || this.#violations.size === SITES_MAX) this.#end({ verdict: "violated" });
   }
 
   /** Adds the exposures that the rule's assumptions find by themselves. */
@@ -248,7 +295,7 @@ export class CheckerRun implements TraceListener {
     return [...given, ...implied];
   }
 
-  #end(ending: Pick<Verdict, "verdict" | "reason" | "violation">): void {
+  #end(ending: Pick<Verdict, "verdict" | "reason">): void {
     if (this.isDone) return;
     this.#ending = ending;
     this.isDone = true;
@@ -256,7 +303,7 @@ export class CheckerRun implements TraceListener {
   }
 
   #vacuous(reason: string): Pick<Verdict, "verdict" | "reason"> {
-    this.isVacuous ||= !this.isDone;
+    this.isVacuous ||= this.#isOpen;
     return { verdict: this.#options.isNamed ? "inconclusive" : "not-exercised", reason };
   }
 

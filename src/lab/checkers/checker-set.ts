@@ -1,6 +1,7 @@
 import type { Micros } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Verdict } from "../../results/verdict.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
 import type { Checker } from "./checker.ts";
 import type { RunFacts } from "./facts.ts";
 import { Views, type View } from "./views/views.ts";
@@ -42,6 +43,8 @@ interface Panel {
   readonly views: Views;
   readonly runs: CheckerRun[];
 }
+
+const STOPPING_RULES = [...CRASH_RULES, "requests-end"];
 
 const WHOLE_RUN: Scope = { members: new Set(), hidden: new Set() };
 
@@ -119,13 +122,17 @@ export class CheckerSet {
     return asked.flatMap((one) => (this.#counts(one) && one.isViolated(now) ? one.checker.name : []));
   }
 
-  /** True if a rule has ended with a violation. */
-  hasFailed(now: Micros): boolean {
-    return this.rules.some((rule) => this.#isBroken(rule, now));
+  /** True if a rule has found a crash or stopped work. Any other failure is no reason to look less closely, since it may be a known one. */
+  hasFailed(among = this.rules): boolean {
+    const stopsWork = ({ checker, violations }: CheckerRun): boolean =>
+      checker.isAboutStoppedWork === true ||
+      STOPPING_RULES.includes(checker.name) ||
+      violations.some(({ facts }) => facts?.isStall === true || facts?.isUnserved === true);
+    return among.some((rule) => this.#isBroken(rule) && stopsWork(rule));
   }
 
-  #isBroken(run: CheckerRun, now: Micros): boolean {
-    return run.isDone && run.isViolated(now) && this.#counts(run);
+  #isBroken(run: CheckerRun): boolean {
+    return run.violations.length > 0 && this.#counts(run);
   }
 
   /** Rules run from the start, before any record has shown whether they apply. What the others find is no part of the result. */
@@ -163,12 +170,11 @@ export class CheckerSet {
     // Any other run judges these later, so their failure must not spare a rule its further runs here either.
     const early = sought.filter((rule) => !rule.isDone && findTurn(rule) === "never");
     for (const rule of early) rule.judgeEnd(endTime);
-    const isBroken = (rule: CheckerRun): boolean => this.#isBroken(rule, endTime);
-    const hasFailed = (): boolean => this.rules.some((rule) => isBroken(rule) && !early.includes(rule));
+    const hasFailed = (): boolean => this.hasFailed(this.rules.filter((rule) => !early.includes(rule)));
     const ordered = ["early", "last"].flatMap((turn) => this.rules.filter((rule) => findTurn(rule) === turn));
     for (const rule of ordered) {
       if (rule.isDone || rule.target.consult === undefined) continue;
-      if (sought.length > 0 && sought.every((own) => own.isJudged && !isBroken(own))) return;
+      if (sought.length > 0 && sought.every((own) => own.isJudged && !this.#isBroken(own))) return;
       await rule.target.consult(runs, endTime, hasFailed());
       // The next rule may save its further runs if this one fails.
       rule.judgeEnd(endTime);

@@ -74,7 +74,7 @@ export interface CheckerContext {
   /** A remark for the reader, which does not change the verdict. */
   note(text: string): void;
   /**
-   * Reports a violation. The first one that no disturbance explains ends the rule; after a tolerated one it goes on judging.
+   * Reports a violation. The rule goes on judging if a disturbance explains it, or if it has a `site`. Any other ends the rule.
    *
    * @param exposures  The assumptions on which this violation depends, with their nodes and times.
    * @throws {TypeError} for an exposure whose assumption the rule does not declare.
@@ -121,7 +121,7 @@ export interface CheckerFold extends TraceTarget {
   /**
    * Called before {@link end} in a run of program files, which can be repeated without side effects.
    *
-   * @param hasFailed  True if the run has already broken a rule.
+   * @param hasFailed  True if the run has a crash or stopped work already, of which further stopped work would be a symptom.
    */
   consult?(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void>;
   /** @internal When {@link consult} is called. `last`: after the other rules, whose failure may save its runs. Default `early`. */

@@ -1,8 +1,10 @@
 import { defineChecker, type Checker } from "./checker.ts";
+import { generalize } from "./sites.ts";
 import { isLink, StateTable, type NodeStates, type StateFields } from "../../trace/state-table.ts";
 import { sentence, shorten } from "../../text/words.ts";
 
 const VALUE_MAX = 120;
+const WITHOUT_WORDS: readonly Partial<Parameters<FailInvariant>>[] = [[]];
 
 /**
  * Fails an invariant in its own words.
@@ -51,18 +53,18 @@ export function defineInvariant<States extends object = NodeStates>(
           };
           const answer = holds(table.snapshot(ids) as never, fail);
           if (failures.length === 0 && (answer ?? holds.length > 1)) return;
-          const [words, { nodes = [record.node], key } = {}] = failures[0] ?? [];
           const reported = `${record.node} reported \`${record.key}: ${shorten(record.value, VALUE_MAX)}\`.`;
-          context.violated({
-            record: record.id,
-            time: record.time,
-            nodes,
-            message: `Rule failed: ${sentence(rule)} ${words === undefined ? reported : sentence(words)}`,
-            ...(words !== undefined && { headline: words }),
-            ...(key !== undefined && { facts: { key: String(key) } }),
-            expected: rule,
-            observed: (words === undefined ? ids : nodes).map((id) => describe(id, table)).join("; "),
-          });
+          for (const [words, { nodes = [record.node], key } = {}] of failures.length > 0 ? failures : WITHOUT_WORDS)
+            context.violated({
+              record: record.id,
+              time: record.time,
+              nodes,
+              message: `Rule failed: ${sentence(rule)} ${words === undefined ? reported : sentence(words)}`,
+              ...(words !== undefined && { headline: words, site: generalize(words, context.run) }),
+              ...(key !== undefined && { facts: { key: String(key) } }),
+              expected: rule,
+              observed: (words === undefined ? ids : nodes).map((id) => describe(id, table)).join("; "),
+            });
         },
       };
     },

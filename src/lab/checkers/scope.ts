@@ -3,6 +3,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { FaultRecord, TraceRecord } from "../../trace/record.ts";
 import type { Members, RowHead, RowReader } from "../../trace/rows.ts";
 import type { Verdict } from "../../results/verdict.ts";
+import { listViolationsOf, withViolations } from "../../results/violations.ts";
 import type { RunFacts } from "./facts.ts";
 import { textOf } from "./views/fields.ts";
 
@@ -93,7 +94,7 @@ export interface ScopeVerdict {
   readonly isVacuous: boolean;
 }
 
-/** One verdict for all scopes: the earliest violation, else an undecided scope, else one that holds. */
+/** One verdict for all scopes: their violations from the earliest, else an undecided scope, else one that holds. */
 export function mergeVerdicts(all: readonly [ScopeVerdict, ...ScopeVerdict[]]): Verdict {
   const judging = all.filter(({ isVacuous }) => !isVacuous).map(({ verdict }) => verdict);
   const [first = all[0].verdict] = [
@@ -109,8 +110,9 @@ export function mergeVerdicts(all: readonly [ScopeVerdict, ...ScopeVerdict[]]): 
   const note = all.find(({ verdict }) => verdict.note !== undefined)?.verdict.note;
   const warnings = [...new Set(all.flatMap(({ verdict }) => verdict.warnings ?? []))];
   const unchecked = [...new Set(all.flatMap(({ verdict }) => verdict.unchecked ?? []))];
+  const violations = [first, ...judging].flatMap(listViolationsOf);
   return {
-    ...first,
+    ...withViolations(first, violations),
     ...(warnings.length > 0 && { warnings }),
     ...(unchecked.length > 0 && { unchecked }),
     judged: all.reduce((sum, { verdict }) => sum + verdict.judged, 0),

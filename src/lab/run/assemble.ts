@@ -13,6 +13,7 @@ import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
 import { createCluster, shimsFor } from "./create-cluster.ts";
 import { restoreStores, withoutSetUp, type Snapshot } from "./snapshot/snapshot.ts";
 import { Expectations } from "./expectations.ts";
+import { listErrorFrames } from "./program-errors.ts";
 import { OutcomeCounter } from "./outcome.ts";
 import { runsSharedCode, sharesRecordsWithProject } from "../pack/lookups.ts";
 import { RunFiles } from "./files-of-run.ts";
@@ -28,6 +29,8 @@ import type { RunFacts } from "../checkers/facts.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
+  /** @internal The scenario as it was written, for its secrets. */
+  readonly input?: unknown;
   /** Keep every record. Default false: digest, verdicts and story alone. */
   readonly keepTrace?: boolean;
   /** @internal With `keepTrace`: the verdicts are those of a run without records, and lack the details for readers. */
@@ -94,16 +97,18 @@ export async function assemble(
 
   const facts = scenario.faults.map((fault) => faultFacts(fault, catalog));
   const mayAddFaults = hooks.some(({ addsFaults }) => addsFaults === true);
-  const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults });
+  const request = await checkerRequest(scenario, machines, { faults: facts, mayAddFaults });
   const changeRule = (rule: Checker): Checker =>
     hooks.reduce((changed, hook) => hook.changeRule?.(changed) ?? changed, rule);
   const listenTimes = new Map<string, Micros[]>();
+  const findErrorFrames = (record: number): string[] | undefined => listErrorFrames(cluster.errors, record);
   const packMeters = catalog.packs.flatMap(({ name, meters = [] }) =>
     meters.filter(({ applies }) => applies?.(request.run) ?? true).map((own) => ({ ...own, pack: name })),
   );
+  const known = { ...request.run, mask: files.createMask(options.input) };
   const checkers = new CheckerSet({
     ...request,
-    run: { ...request.run, listenTimes, isLive: options.pacer !== undefined },
+    run: { ...known, listenTimes, findErrorFrames, isLive: options.pacer !== undefined },
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
     isKept: keepTrace && options.isBrief !== true,
@@ -209,7 +214,7 @@ export async function assemble(
     addedFaults,
     services: request.run.stack?.services ?? [],
     listenTimes,
-    facts: request.run,
+    facts: known,
     checkers,
     expects,
     readAddedMetrics,

@@ -7,15 +7,12 @@ import type { Checker } from "../checkers/checker.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { FaultFacts } from "../checkers/facts.ts";
 import { recordsAs } from "../checkers/history/history-kinds.ts";
-import { stateChecker } from "../checkers/states/state-checker.ts";
 import { isAuditAlone } from "../scenario/auditor.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { findDefinition, findWorkload, listedRules, projectCheckers } from "../pack/lookups.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";
-import { createStateReader } from "./observed.ts";
-import { FaultTargets } from "./expect-targets.ts";
 import { stateSources } from "../scenario/state-sources.ts";
 import { hasGenerator, hasMarkedSteps } from "../scenario/timeline.ts";
 import { listLoads, listResumableClients } from "./loads.ts";
@@ -30,11 +27,13 @@ import { listExtras } from "../scenario/nodes.ts";
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
 /** The rules that a scenario requests, and the facts that they start with. */
-export function checkerRequest(
+export async function checkerRequest(
   scenario: Scenario,
   { nodes, restarts, maxRestarts, clients, finals }: Machines,
   faults: Pick<Request["run"], "faults" | "mayAddFaults">,
-): Request {
+): Promise<Request> {
+  const hasStateRules = scenario.checks !== "all" && scenario.checks.flatMap(stateRulesOf).length > 0;
+  const ofStates = hasStateRules ? (await import("./state-checkers.ts")).stateCheckers(scenario) : [];
   const bounds: Record<string, { bound: Micros }> = {};
   const levels: Record<string, string> = {};
   for (const entry of [scenario.checks].flat())
@@ -64,13 +63,7 @@ export function checkerRequest(
     checks: (isAuditAlone(scenario) ? [] : listed).filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
     ),
-    catalogue: [
-      ...known,
-      ...own,
-      ...implicit,
-      ...stateCheckers(scenario),
-      ...scenario.catalog.analysis.createCallRules(scenario),
-    ],
+    catalogue: [...known, ...own, ...implicit, ...ofStates, ...scenario.catalog.analysis.createCallRules(scenario)],
     always: listUnaskedRules(scenario),
     run: {
       nodes: nodes.map((node) => {
@@ -127,7 +120,7 @@ export function checkerRequest(
 }
 
 /** Requirements on programs say nothing after a program died. */
-function listUnaskedRules(scenario: Scenario): Checker[] {
+export function listUnaskedRules(scenario: Scenario): Checker[] {
   const { catalog, skipChecks = [], expect } = scenario;
   if (isAuditAlone(scenario)) return catalog.analysis.createPromiseRules(scenario);
   const replaced = [...skipChecks, ...expect.map(({ metric = "" }) => DAMAGE_RULES[metric])];
@@ -139,17 +132,6 @@ function listUnaskedRules(scenario: Scenario): Checker[] {
     ...listWorkloadRules(scenario),
     ...catalog.analysis.createPromiseRules(scenario),
   ];
-}
-
-/** How a live run checks the rule with this name; `undefined` if it does not. */
-export function findLiveRule(scenario: Scenario, name: string): Checker["live"] {
-  const written = [
-    ...projectCheckers(scenario),
-    ...stateCheckers(scenario),
-    ...scenario.catalog.analysis.createCallRules(scenario),
-  ];
-  return [...written, ...scenario.catalog.checkers, ...listUnaskedRules(scenario)].find((rule) => rule.name === name)
-    ?.live;
 }
 
 function listWorkloadRules(scenario: Scenario): Checker[] {
@@ -173,18 +155,6 @@ export function listUnjudgedRules(scenario: Scenario): Verdict[] {
 /** Keys of the states that the programs of a scenario declare, or that `observe` reads from their output. */
 export function declaredStateKeys(scenario: Scenario): string[] {
   return stateSources(scenario).flatMap(({ states = {} }) => Object.keys(states));
-}
-
-/** Checkers of the rules about states that a scenario holds, each under its own name. */
-function stateCheckers(scenario: Scenario): Checker[] {
-  const entries = scenario.checks === "all" ? [] : scenario.checks;
-  const members = new FaultTargets(scenario.nodeList);
-  return entries.flatMap(stateRulesOf).map(({ who, fresh, ...written }) => {
-    const rule = fresh === undefined ? written : { ...written, fresh: createStateReader(scenario) };
-    if (who === undefined) return stateChecker(rule);
-    const nodes = [...new Set(who.targets.flatMap((target) => members.resolve(target)))];
-    return stateChecker({ ...rule, who: { how: who.word === "all-of" ? "all" : "some", nodes } });
-  });
 }
 
 /** Facts about a fault for checkers, from the definition of its kind. */

@@ -10,6 +10,8 @@ import type { AnyProgram } from "../pack/program.ts";
 import { listRealFiles, type ProcessSpec } from "../scenario/process-schema.ts";
 import { readEnvFile } from "../scenario/env-file.ts";
 import { ProcessSecrets } from "../secrets/process-secrets.ts";
+import { findScenarioSecrets, withReadFiles } from "../secrets/scenario-secrets.ts";
+import type { Secrets } from "../../text/secrets/secrets.ts";
 import { relative } from "../../text/paths.ts";
 import { hashSource } from "../../data/source-hash.ts";
 
@@ -42,6 +44,17 @@ export class RunFiles {
   get data(): string[] {
     const own = [...this.#read].filter((path) => !this.#hashes.has(path) && !/[\\/]node_modules[\\/]/.test(path));
     return own.map((path) => relative(".", path)).sort();
+  }
+
+  /** Masks the secrets that are known at each call. */
+  createMask(scenario: unknown): (text: string) => string {
+    let known: { readonly filesRead: number; readonly secrets: Secrets } | undefined;
+    return (text) => {
+      if (known?.filesRead !== this.#read.size)
+        known = { filesRead: this.#read.size, secrets: findScenarioSecrets(withReadFiles(scenario, this.data)) };
+      for (const secret of this.secrets.list()) known.secrets.add(secret);
+      return known.secrets.maskValues(text);
+    };
   }
 
   /** Hash by absolute path, of all files. */

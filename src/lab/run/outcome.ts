@@ -2,6 +2,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome, RunResult } from "../../results/result.ts";
 import type { Verdict } from "../../results/verdict.ts";
+import { withViolations } from "../../results/violations.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 
@@ -103,9 +104,6 @@ export class OutcomeCounter implements TraceListener {
 /** A run whose verdicts prove nothing, for a reason that only further runs have shown. */
 export function asInconclusive(result: RunResult, reason: string): RunResult {
   if (result.outcome !== "holds" && result.outcome !== "violated") return result;
-  const verdicts = result.verdicts.map((verdict): Verdict => {
-    const { violation, headline: _, ...rest } = verdict;
-    return violation === undefined ? verdict : { ...rest, verdict: "inconclusive", reason };
-  });
+  const verdicts = result.verdicts.map((verdict) => withViolations(verdict, [], { verdict: "inconclusive", reason }));
   return { ...result, verdicts, outcome: "inconclusive", exitCode: exitCodeOf("inconclusive") };
 }

@@ -2,6 +2,7 @@ import { fitLine, isErrorLine, isUnrelatedLine } from "../../trace/log-lines.ts"
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { PrintedLine, Verdict, Violation } from "../../results/verdict.ts";
+import { listViolationsOf, withViolations } from "../../results/violations.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 
 /** Lines that a violation quotes of each node, and the number of such nodes. */
@@ -51,13 +52,12 @@ export class PrintedLines implements TraceListener, RunHooks {
   }
 
   review(findings: RunFindings): RunFindings {
-    return { ...findings, verdicts: findings.verdicts.map((verdict) => this.#quote(verdict)) };
+    const quote = (verdict: Verdict): Violation[] => listViolationsOf(verdict).map((one) => this.#quote(one));
+    return { ...findings, verdicts: findings.verdicts.map((verdict) => withViolations(verdict, quote(verdict))) };
   }
 
   /** Adds the last lines of its nodes to a violation. A single line that broke the rule also goes into the message. */
-  #quote(verdict: Verdict): Verdict {
-    const { violation } = verdict;
-    if (violation === undefined) return verdict;
+  #quote(violation: Violation): Violation {
     const lines = violation.nodes
       .slice(0, NODES_QUOTED)
       .flatMap((node) => this.#findLast(node, violation).map((line) => ({ node, line })))
@@ -66,11 +66,11 @@ export class PrintedLines implements TraceListener, RunHooks {
         const { time, text } = line;
         return isNamedBy(violation, line) ? { node, time, text, isCause: true } : { node, time, text };
       });
-    if (lines.every(({ text }) => violation.message.includes(text.trim()))) return verdict;
+    if (lines.every(({ text }) => violation.message.includes(text.trim()))) return violation;
     const cause = lines.findLast(({ isCause, time }) => isCause === true && time === violation.time);
     const isQuoted = cause === undefined || violation.nodes.length > 1 || violation.message.includes(cause.text);
     const message = isQuoted ? violation.message : `${violation.message}: "${shorten(cause.text)}"`;
-    return { ...verdict, violation: { ...violation, message, lines } };
+    return { ...violation, message, lines };
   }
 
   /** A node's last lines up to the violation, after any earlier line that the violation names. */

@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 import { readFullStack } from "../../sim/node/patches/sandbox.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { ErrorOutcome } from "../../results/result.ts";
+import type { RecordId } from "../../trace/record.ts";
 import { placeOf, programFrames } from "./stack-frames.ts";
 
 /** Errors of a run that are kept; alike ones count as one. */
@@ -12,17 +13,30 @@ const FRAMES_MAX = 20;
 /** Causes below an error that are followed. */
 const CAUSES_MAX = 4;
 
-/** The errors that left programs, as a result stores them: alike ones once, in the order in which they came first. */
-export function errorOutcomes(errors: readonly ProgramError[]): ErrorOutcome[] {
+/** The frames of the error that a record is about. An error has no record yet while that is being written. */
+export function listErrorFrames(errors: readonly ProgramError[], record: RecordId): string[] | undefined {
+  const own = errors.findLast(({ ended }) => ended === record || ended < 0);
+  return own && programFrames(readFullStack(own.error));
+}
+
+/**
+ * The errors that left programs, as a result stores them: alike ones once, in the order in which they came first.
+ *
+ * @param blamed  The records of violations. Each keeps its error, and no other error that a handler took is listed.
+ */
+export function errorOutcomes(errors: readonly ProgramError[], blamed: ReadonlySet<RecordId>): ErrorOutcome[] {
   const outcomes = new Map<string, ErrorOutcome>();
   for (const one of errors) {
+    const isBlamed = blamed.has(one.ended);
+    if (one.isHandled === true && !isBlamed) continue;
     const stack = stackLines(one.error);
     // A thrown value that is no error has a record without a name.
     const message = one.text.startsWith(`${one.error.name}: `) ? one.text : titleOf(one.error);
-    const key = JSON.stringify([message, stack]);
-    const known = outcomes.get(key);
-    if (known !== undefined) outcomes.set(key, { ...known, count: known.count + 1 });
-    else if (outcomes.size < ERRORS_MAX) {
+    const alike = JSON.stringify([message, stack]);
+    const known = outcomes.get(alike);
+    const key = known === undefined || !blamed.has(known.record) ? alike : `${one.ended}`;
+    if (known !== undefined && !isBlamed) outcomes.set(alike, { ...known, count: known.count + 1 });
+    else if (outcomes.size < ERRORS_MAX || isBlamed) {
       const place = placeOf(stack);
       const emitter = findEmitter(one.error);
       const { node, time, isRejection, ended: record } = one;
@@ -33,7 +47,7 @@ export function errorOutcomes(errors: readonly ProgramError[]): ErrorOutcome[] {
         message,
         isRejection,
         ...(emitter === undefined ? {} : { emitter }),
-        count: 1,
+        count: (outcomes.get(key)?.count ?? 0) + 1,
         ...(place === undefined ? {} : { place }),
         stack,
       });

@@ -84,7 +84,7 @@ async function simulateAndJudge(loaded: LoadedScenario, options: RunOnceOptions,
     tally.reportProgress();
     options.onTime?.(now);
   };
-  const run = await assemble(scenario, { ...options, listeners, onTime }, analysisHooks);
+  const run = await assemble(scenario, { ...options, listeners, onTime, input: loaded.input }, analysisHooks);
   tally.clock = run.kernel;
   const analysis = analysisHooks.begin(run, { seed, signal, onWrongAssumption, isLive: options.pacer !== undefined });
   let result: RunResult;
@@ -103,7 +103,7 @@ async function simulateAndJudge(loaded: LoadedScenario, options: RunOnceOptions,
     const keys = run.files.secrets.list();
     for (const key of keys) secrets.add(key);
     result = maskFindings(unmasked, secrets);
-    options.onErrors?.([...run.cluster.errors]);
+    options.onErrors?.(run.cluster.errors.filter(({ isHandled }) => isHandled !== true));
     trace = run.trace.trace;
     if (trace !== undefined && keys.length > 0) trace.withheld = { keys };
     if (trace !== undefined) for (const hook of run.hooks) hook.annotate?.(trace, result);

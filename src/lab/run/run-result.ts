@@ -13,6 +13,7 @@ import { toolVersion } from "./tool-version.ts";
 import { fillWarningFields } from "./warnings.ts";
 import { warnIfUnchecked } from "./missing-evidence.ts";
 import { collectRuleWarnings } from "../../results/warnings.ts";
+import { listViolations } from "../../results/violations.ts";
 import type { Measured } from "./expectations.ts";
 
 export interface RunEnding {
@@ -36,7 +37,10 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
   const { verdicts, expects, faults, unmatched } = findings;
   const isWhole = error === undefined && signalExit === undefined;
   const unproven = isWhole ? findings.unproven : [];
-  const errors = errorOutcomes(run.cluster.errors);
+  const errors = errorOutcomes(
+    run.cluster.errors,
+    new Set(listViolations({ verdicts }).map(({ violation }) => violation.record)),
+  );
   const warnings = [
     ...collectRuleWarnings(verdicts, run.nodes),
     ...findings.warnings,

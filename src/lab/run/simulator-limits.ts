@@ -3,6 +3,7 @@ import { isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts"
 import type { Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Verdict } from "../../results/verdict.ts";
+import { listViolationsOf, withViolations } from "../../results/violations.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 
@@ -50,10 +51,12 @@ export class SimulatorLimits implements TraceListener, RunHooks {
   }
 
   #excuseVerdict(verdict: Verdict): Verdict {
-    const { violation, ...rest } = verdict;
-    const limit = violation && this.#describe(violation.time);
-    if (violation === undefined || limit === undefined) return verdict;
-    return { ...rest, verdict: "inconclusive", reason: `${limit}. After that: ${violation.message}` };
+    const all = listViolationsOf(verdict);
+    const excused = all.find(({ time }) => this.#describe(time) !== undefined);
+    if (excused === undefined) return verdict;
+    const reason = `${this.#describe(excused.time) ?? ""}. After that: ${excused.message}`;
+    const earlier = all.filter(({ time }) => this.#describe(time) === undefined);
+    return withViolations(verdict, earlier, { verdict: "inconclusive", reason });
   }
 
   #excuseExpect(judged: JudgedExpect): JudgedExpect {

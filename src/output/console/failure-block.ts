@@ -1,4 +1,5 @@
 // The one block in which the console tells why a run failed: its headline, its rule and time, its steps and its evidence.
+import { listViolations } from "../../results/violations.ts";
 import { readAccount, type ReadAccount } from "../../results/account.ts";
 import { findError } from "../../results/findings.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
@@ -131,12 +132,16 @@ function formatStack(result: RunResult, violation: Violation): string[] {
   );
 }
 
-/** The rules that fail beside the main one mostly follow from it, so each has one line. */
+const OTHER_FAILURES_MAX = 20;
+
+/** The violations beside the main one mostly follow from it, so each has one line. */
 function formatOtherFailures(run: ShownRun, { main, others }: ReadAccount): string[] {
   const { result, isVerbose = false } = run;
   const violated = [main, ...others].map(({ checker }) => checker);
   const weaker = listWeakerRules(violated).filter((rule) => rule !== main.checker);
-  const lines = others.flatMap(({ checker, violation }) => {
+  const all = listViolations({ verdicts: [main, ...others] }).slice(1);
+  const listed = isVerbose ? all : all.slice(0, OTHER_FAILURES_MAX);
+  const lines = listed.flatMap(({ rule: checker, violation }) => {
     if (weaker.includes(checker)) return [];
     const { anomaly, message } = violation;
     const [first = "", ...rest] = (anomaly?.headline ?? message).split("\n");
@@ -152,7 +157,8 @@ function formatOtherFailures(run: ShownRun, { main, others }: ReadAccount): stri
       ...formatLink(run, violation),
     ];
   });
-  return labelLines("also", [...lines, ...formatWeakerRules(weaker)]);
+  const rest = all.length > listed.length ? [`and ${all.length - listed.length} more, which --verbose lists`] : [];
+  return labelLines("also", [...lines, ...rest, ...formatWeakerRules(weaker)]);
 }
 
 /** Where in the report a moment is. The page opens at its failure, so only a verbose console links to it. */

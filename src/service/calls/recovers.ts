@@ -9,6 +9,7 @@ import {
   type CheckerContext,
   type CheckerFold,
 } from "../../lab/checkers/checker.ts";
+import { nameCallSite } from "../../lab/checkers/sites.ts";
 import { callsView } from "../../lab/checkers/views/calls-view.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import {
@@ -212,7 +213,10 @@ class Recovers implements CheckerFold {
       }
       if (hasRecovered || last === undefined || healedAt !== this.#findHealedAt(last)) continue;
       if (suspicion !== undefined && !this.#confirm(suspicion)) continue;
-      if (overdue !== undefined) return this.#context.violated(overdue);
+      if (overdue !== undefined) {
+        this.#context.violated(overdue);
+        continue;
+      }
       const reason =
         `${name} failed ${formatTimes(failures)} after the faults, last at ${formatSeconds(last.sent.time)} with ${formatFailure(last)}, and never succeeded again. ` +
         `A verdict needs such calls until ${formatSeconds(this.#findDeadline(last))} and beyond`;
@@ -377,6 +381,7 @@ class Recovers implements CheckerFold {
       record,
       time,
       nodes: [call.from, call.to],
+      site: nameCallSite(this.#context.run, call, call.request.kind),
       message: `${this.#nameKind(call)} ${needsBaseline ? "always succeeds without faults" : "always succeeded before the faults"}, and never since they ended at ${formatSeconds(healedAt)}: it failed ${formatTimes(failures)}, last at ${formatSeconds(time)} with ${formatFailure(call)}`,
       expected: `a success within ${formatDuration(this.#bound)}`,
       observed: formatFailure(call),

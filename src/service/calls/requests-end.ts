@@ -3,7 +3,8 @@ import { truncate } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../text/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
-import { callsView } from "../../lab/checkers/views/calls-view.ts";
+import { generalize } from "../../lab/checkers/sites.ts";
+import { callsView, findGroup } from "../../lab/checkers/views/calls-view.ts";
 import { faultLog, findCalmEnd, type FaultLog, type StartedFault } from "../../lab/checkers/faults/fault-log.ts";
 import { peersView } from "../../lab/checkers/faults/peers.ts";
 import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-view.ts";
@@ -72,11 +73,7 @@ class RequestsEnd implements CheckerFold {
   end(endTime: Micros): void {
     const open = this.#handlers.listOpen().filter((request) => !this.#addIfOverdue(request, endTime));
     const overdue = this.#overdue.filter(({ request }) => !this.#wasCancelled(request));
-    const broken = overdue.sort((a, b) => a.deadline - b.deadline).find((one) => this.#isViolation(one));
-    if (broken !== undefined) {
-      this.#report(broken);
-      return;
-    }
+    for (const one of overdue.sort((a, b) => a.deadline - b.deadline)) if (this.#isViolation(one)) this.#report(one);
     const doubt = this.#describeDoubt(overdue);
     if (doubt !== undefined) this.#context.leftOpen(doubt);
     else this.#reportPending(open);
@@ -208,6 +205,7 @@ class RequestsEnd implements CheckerFold {
       endedAt === undefined
         ? `still had no answer at ${formatSeconds(deadline)}, ${bound} after ${since}`
         : `was answered late: at ${formatSeconds(endedAt)}, more than ${bound} after ${since}`;
+    const { run } = this.#context;
     const hung = this.#findHungCall(request, deadline);
     const waiting = hung === undefined ? "" : `, while ${truncate(hung.request.kind, 60)} to ${hung.to} hung`;
     this.#context.judged();
@@ -215,6 +213,7 @@ class RequestsEnd implements CheckerFold {
       record: begin.record,
       time: deadline,
       nodes: [node],
+      site: `${findGroup(run, node)} ${generalize(request.operation.replace(/\?.*/s, ""), run)}`,
       message: `${formatRequest(request)} ${what}${client}`,
       headline: `${truncate(request.operation, 60)} was not answered in time${waiting}`,
       ...(hung && { facts: { server: hung.to } }),

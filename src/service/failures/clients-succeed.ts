@@ -18,6 +18,7 @@ import { requestInquiryView } from "../recovery/failing-requests.ts";
 import { disturbanceLog } from "../../lab/checkers/views/disturbance-log.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import type { Views } from "../../lab/checkers/views/views.ts";
+import { generalize } from "../../lab/checkers/sites.ts";
 import { OutageErrors } from "./outage-errors.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "../../lab/checkers/stack/views.ts";
 
@@ -84,6 +85,8 @@ class ClientsSucceed implements CheckerFold {
   }[] = [];
   /** The failed requests that have met a process which was not ready. */
   readonly #met = new WeakMap<PointRecord, WarmUp>();
+  /** The step of each failed request. */
+  readonly #steps = new WeakMap<PointRecord, string | undefined>();
   /** By {@link nameReply}: the last failed request that an outage has covered. */
   readonly #counted = new Map<string, { readonly record: PointRecord; readonly attempt: Attempt }>();
   /** The clients that have had an expected answer. */
@@ -107,6 +110,7 @@ class ClientsSucceed implements CheckerFold {
     } else if (record.kind === "point") {
       const warmUp = this.#views?.warmUps?.findMet(record.node);
       if (warmUp !== undefined) this.#met.set(record, warmUp);
+      if (record.name !== "client.expected") this.#steps.set(record, this.#views?.requests.findLast(record.node)?.step);
       if (record.name === "client.failed") return this.#onFailure(record);
       if (record.name === "client.overdue") return this.#onOverdue(record);
       if (record.name === "client.violation") this.#onViolation(record);
@@ -127,7 +131,7 @@ class ClientsSucceed implements CheckerFold {
     const { errors, inquiry } = this.#views ?? {};
     await errors?.consult(runs);
     this.#hasOtherFailure = hasFailed && !isSought(this.#context, clientsSucceed);
-    if (!this.#hasOtherFailure && errors?.findOwn(endTime) === undefined) await inquiry?.consult(runs, endTime);
+    if (!this.#hasOtherFailure && errors?.listOwn(endTime)[0] === undefined) await inquiry?.consult(runs, endTime);
   }
 
   end(endTime: Micros): void {
@@ -138,8 +142,7 @@ class ClientsSucceed implements CheckerFold {
         this.#report(record, faults, ` ${warmUp.node} was never ready after its restart.`);
       else this.#report(record, [...faults, ...(warmUp?.faults ?? [])], why);
     }
-    const own = errors?.findOwn(endTime);
-    if (own !== undefined) this.#context.violated(own);
+    for (const own of errors?.listOwn(endTime) ?? []) this.#context.violated(own);
     this.#judgeOpenOutage(endTime);
     const isDecided = inquiry !== undefined && (inquiry.clearsDoubts || "failures" in inquiry.course);
     const reason =
@@ -186,7 +189,7 @@ class ClientsSucceed implements CheckerFold {
     const { errors, requests } = this.#views ?? {};
     const attempt = requests?.findLast(record.node);
     if (errors === undefined || attempt === undefined) return this.#report(record, []);
-    const faults = errors.add(record, { violation: describeFailure(record), begunAt: attempt.begunAt });
+    const faults = errors.add(record, { violation: this.#describeFailure(record), begunAt: attempt.begunAt });
     if (faults.length === 0) return this.#judge(record, [], errors.explainLack(record, attempt.begunAt));
 
     const settle = requests?.findLoad(record.node)?.facts.settle;
@@ -239,7 +242,7 @@ class ClientsSucceed implements CheckerFold {
   #report(record: PointRecord, faults: readonly StartedFault[], why = ""): void {
     const cause = faults.find(({ hasTouched }) => hasTouched);
     const disturbance = cause && this.#disturbances.findFault(cause.id);
-    const violation = describeFailure(record, disturbance === undefined ? why : "");
+    const violation = this.#describeFailure(record, disturbance === undefined ? why : "");
     if (disturbance !== undefined)
       return this.#context.violated(violation, { assumption: NO_FAULT_ON_THE_WAY, disturbance });
     const hint = this.#suggestReady(violation);
@@ -302,22 +305,27 @@ class ClientsSucceed implements CheckerFold {
   }
 
   #violated({ id, time, node }: TraceRecord, message: string, expected: string, observed: string): void {
-    this.#context.violated({ record: id, time, nodes: [node], message, expected, observed });
+    const { run } = this.#context;
+    const crash = this.#output.findCrash(node, time)?.signature;
+    const site = `the script ${generalize(crash === undefined ? observed : `fails with ${crash}`, run)}`;
+    this.#context.violated({ record: id, time, nodes: [node], site, message, expected, observed });
   }
-}
 
-function describeFailure(
-  { id, time, node, fields: { message, expected, observed } }: PointRecord,
-  why = "",
-): Violation {
-  const answer = textOf(observed ?? message);
-  return {
-    record: id,
-    time,
-    nodes: [node],
-    message: textOf(message) + why,
-    expected: textOf(expected) || "the expected answer",
-    observed: answer,
-    ...(UNSERVED.test(answer) && { facts: { isUnserved: true } }),
-  };
+  #describeFailure(record: PointRecord, why = ""): Violation {
+    const { id, time, node, fields } = record;
+    const { message, expected, observed, step = this.#steps.get(record) } = fields;
+    const answer = textOf(observed ?? message);
+    const isUnserved = UNSERVED.test(answer);
+    const subject = step === undefined ? generalize(textOf(message), this.#context.run) : textOf(step);
+    return {
+      record: id,
+      time,
+      nodes: [node],
+      site: `${isUnserved ? "no good" : "a wrong"} answer to ${subject}`,
+      message: textOf(message) + why,
+      expected: textOf(expected) || "the expected answer",
+      observed: answer,
+      ...(isUnserved && { facts: { isUnserved } }),
+    };
+  }
 }

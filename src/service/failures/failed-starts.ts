@@ -1,7 +1,7 @@
 // A supervised process may give up its start while a fault has its store down, and leave the retry to its supervisor. Whether it then
 // exits or throws makes no difference. `no-failed-exit` still finds a crash loop that outlasts the fault.
 // A search that starts a process again acts as its supervisor, so the same holds for that start, even without a `restart` policy.
-import type { Micros, StateRecord } from "../../trace/record.ts";
+import type { Micros, PointRecord, StateRecord } from "../../trace/record.ts";
 import type { Assumption, Exposure } from "../../lab/checkers/assumption.ts";
 import { contactsView } from "../outages/contacts.ts";
 import { OutageErrors } from "./outage-errors.ts";
@@ -55,7 +55,7 @@ export class FailedStarts {
    * @returns `undefined` if this end is no failed start. Otherwise a function to call as late as possible, because only another
    * process of the node can show that it is a server.
    */
-  suspect(end: StateRecord, start: StateRecord | undefined): (() => Exposure[]) | undefined {
+  suspect(end: StateRecord | PointRecord, start: StateRecord | undefined): (() => Exposure[]) | undefined {
     const { node, time } = end;
     const startedAt = start?.time ?? 0;
     const { stack, listenTimes } = this.#run;

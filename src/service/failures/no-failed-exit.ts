@@ -20,6 +20,9 @@ import type { Violation } from "../../results/verdict.ts";
 import { disturbanceLog } from "../../lab/checkers/views/disturbance-log.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
 import { FailedStarts, NO_FAULT_AT_START } from "./failed-starts.ts";
+import { findGroup } from "../../lab/checkers/views/calls-view.ts";
+import { generalize } from "../../lab/checkers/sites.ts";
+import { isProgrammingError } from "./programming-errors.ts";
 import { startUpView } from "./start-up.ts";
 import { STABLE } from "../../lab/stack/supervisor.ts";
 
@@ -50,7 +53,7 @@ export const noFailedExit = defineChecker("no-failed-exit", {
   rule: "A process exits with code 0, unless the scenario permits the error.",
   assumptions: [DISK_WORKS, NO_FAULT_ENDS_IT, NO_FAULT_AT_START, SERVERS_ARE_UP, IS_MEMBER],
   live: "safety",
-  triggers: ["state:process"],
+  triggers: ["state:process", "point:uncaught.handled", "point:uncaught.exit"],
   create: (context) => new NoFailedExit(context),
 });
 
@@ -64,6 +67,9 @@ interface Life {
   last?: { readonly record: StateRecord; readonly output: string; readonly crash: Crash | undefined };
   /** The server that was not up yet at that failure. */
   awaited: string | undefined;
+  /** The last uncaught error that a handler took, and the time of the exit that followed it. */
+  handled?: string;
+  crashedAt?: Micros;
 }
 
 class NoFailedExit implements CheckerFold {
@@ -103,6 +109,10 @@ class NoFailedExit implements CheckerFold {
 
   on(record: TraceRecord): void {
     const life = this.#lives.get(record.node);
+    if (life !== undefined && record.kind === "point") {
+      if (record.name === "uncaught.exit") life.crashedAt = record.time;
+      else life.handled = textOf(record.fields["error"]);
+    }
     if (life === undefined || !isProcessRecord(record)) return;
     if (isStart(record)) Object.assign(life, { start: record, isCalmStart: !this.#isUnderFault(record.node) });
     if (isStart(record) && this.#context.isListed) this.#context.judged();
@@ -120,14 +130,13 @@ class NoFailedExit implements CheckerFold {
     const inquiry = this.#inquiry;
     await this.#errors?.consult(runs);
     const nodes = this.#listRelapsed(endTime);
-    if (inquiry === undefined || nodes.length === 0 || this.#errors?.findOwn(endTime) !== undefined) return;
+    if (inquiry === undefined || nodes.length === 0 || this.#errors?.listOwn(endTime)[0] !== undefined) return;
     const lasting = new LastingFailures(watchExits(nodes, noFailedExit.name), { inquiry, runs, endTime });
     this.#course = await lasting.judge({ now: endTime, read: (view) => this.#context.views.of(view) });
   }
 
   end(endTime: Micros): void {
-    const own = this.#errors?.findOwn(endTime);
-    if (own !== undefined) this.#context.violated(own);
+    for (const own of this.#errors?.listOwn(endTime) ?? []) this.#context.violated(own);
     this.#reportCrashLoop(endTime);
     this.#reportRelapse(endTime);
   }
@@ -184,7 +193,7 @@ class NoFailedExit implements CheckerFold {
       if (failures >= LOOP_MIN || isGivenUp) {
         const message = `${node} is in a crash loop: it failed ${failures} times in a row without a fault, and last ${lastEnd}. ${output}`;
         this.#context.violated(
-          describeExit(record, { message, expected: "a process that keeps running after the faults", crash }),
+          this.#describeExit(record, { message, expected: "a process that keeps running after the faults", crash }),
         );
       } else if (awaited !== undefined)
         this.#context.inconclusive(`${node} ${lastEnd}, and ${awaited} had accepted no connection when the run ended`);
@@ -218,9 +227,12 @@ class NoFailedExit implements CheckerFold {
       Object.assign(life, { last: { record, output, crash }, awaited });
     const message = `${node} ${describeEnd(record)} at ${formatSeconds(time)}. ${output}`;
     if (fields["reason"] !== "exit" || isAllowed(this.#context.run, `${message} ${lastLines} ${error}`)) return;
+    // The rule about uncaught errors reports that crash.
+    if (life.crashedAt === time && !isAllowed(this.#context.run, life.handled ?? "")) return;
     const expected = this.#isSupervised(node) ? "exit code 0, or an error that allowErrors lists" : "exit code 0";
     const isStale = error === "" && lastLines.includes('"');
-    const violation = describeExit(record, { message, expected, crash });
+    const violation = this.#describeExit(record, { message, expected, crash });
+    if (crash !== undefined && isProgrammingError(crash.message, crash.stack)) return this.#context.violated(violation);
     const ofFaults = this.#isSupervised(node)
       ? this.#exposeSupervised(record, violation, awaited)
       : (this.#failedStarts?.suspect(record, life.start)?.() ?? []);
@@ -255,16 +267,15 @@ class NoFailedExit implements CheckerFold {
   #isUnderFault(node: string): boolean {
     return this.#faults.effective.some((fault) => fault.to === Infinity && this.#peers?.isBehind(node, fault));
   }
-}
 
-function describeExit(
-  record: StateRecord,
-  {
-    message,
-    expected,
-    crash,
-  }: { readonly message: string; readonly expected: string; readonly crash: Crash | undefined },
-): Violation {
-  const { id, time, node } = record;
-  return { record: id, time, nodes: [node], message, expected, observed: describeEnd(record), ...(crash && { crash }) };
+  #describeExit(
+    record: StateRecord,
+    { message, expected, crash }: Pick<Violation, "message" | "expected"> & { readonly crash: Crash | undefined },
+  ): Violation {
+    const { id, time, node } = record;
+    const { run } = this.#context;
+    const observed = describeEnd(record);
+    const site = `${findGroup(run, node)} ${generalize(crash?.signature ?? observed, run)}`;
+    return { record: id, time, nodes: [node], site, message, expected, observed, ...(crash && { crash }) };
+  }
 }

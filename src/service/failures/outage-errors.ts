@@ -74,8 +74,8 @@ export class OutageErrors {
     if (mayRepeat && (this.#byName.size > 0 || this.hasConflict)) this.#usual = (await runs.readBaseline(USUAL)).value;
   }
 
-  /** The first error that the outage does not explain. */
-  findOwn(endTime: Micros): Violation | undefined {
+  /** The errors that the outage does not explain, from the earliest. */
+  listOwn(endTime: Micros): Violation[] {
     // A conflict that the baseline survives is handled, and an outage may use up the retries for it.
     const ofConflicts = [...this.#byConflict].flatMap(([kind, violation]) =>
       this.#usual?.conflicts.has(kind) === true && this.#usual.errors.size === 0 ? [] : violation,
@@ -88,7 +88,7 @@ export class OutageErrors {
         ? []
         : withReason(violation, `The run without faults has the same error, at ${formatSeconds(usualAt)}.`);
     });
-    return [...ofConflicts, ...ofBaseline].sort((a, b) => a.time - b.time)[0];
+    return [...ofConflicts, ...ofBaseline].sort((a, b) => a.time - b.time);
   }
 }
 

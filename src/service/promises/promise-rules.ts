@@ -1,5 +1,5 @@
 // One rule for each promise of a cluster. `history/promises` finds the breaches, and `breach-words.ts` words them.
-import type { Audit, Exchange } from "../../history/promises/audit.ts";
+import { nameSubject, type Audit, type Exchange } from "../../history/promises/audit.ts";
 import { PROMISES, type PromiseName } from "../../history/promises/names.ts";
 import { isCertain, listBreaches, type Breach, listReadsOf } from "../../history/promises/breaches.ts";
 import { listGaps } from "../../history/promises/gaps.ts";
@@ -106,11 +106,15 @@ function judgePromise(context: CheckerContext, name: PromiseName, subject: Subje
     return context.warn(`it could not be judged, because the control run without faults breaks it`);
   const { audit, breaches } = judge.judge({ ...lesson, lagging }, held);
   const own = breaches.filter(({ promise }) => promise === name);
-  const certain = own.find(isCertain);
+  const certain = Map.groupBy(own.filter(isCertain), (breach) => nameBreachSite(breach, audit));
   const isTested = name !== "durable" || audit.restartedAt !== undefined;
   if (held.includes(name) && isTested) context.judged(audit.exchanges.length);
-  if (certain !== undefined)
-    return context.violated({ ...describeBreach(certain, audit), hint: adviseOnBreach(certain, audit, lesson) });
+  for (const [site, alike] of certain) {
+    const [first] = alike as [Breach];
+    const hint = adviseOnBreach(first, audit, lesson);
+    context.violated({ ...describeBreach(first, audit), site, amount: countDamage(alike), hint });
+  }
+  if (certain.size > 0) return;
 
   // One rule speaks for all about what is missing.
   const undenied = listHeldPromises(stated, PROMISES);
@@ -131,6 +135,33 @@ function judgePromise(context: CheckerContext, name: PromiseName, subject: Subje
     );
   if (!isTested) return context.notApplicable("no node was restarted");
   if (own[0] !== undefined) context.warn(withoutPeriod(describeBreach(own[0], audit).message));
+}
+
+const BREACH_WORDS: Readonly<Record<Breach["type"], string>> = {
+  miss: "a missing write",
+  count: "a wrong count",
+  repeat: "a repeated write",
+  difference: "a difference",
+  silence: "no answer",
+};
+
+function nameBreachSite(breach: Breach, { steps }: Audit): string {
+  const { step } = listReadsOf(breach)[0] as Exchange;
+  return `${BREACH_WORDS[breach.type]} in ${steps[step]?.name ?? ""}`;
+}
+
+/** A write that several members or phases lack counts once. Of wrong counts, the worst one counts by its error. */
+function countDamage(breaches: readonly Breach[]): number {
+  const errors = breaches.map((breach) =>
+    breach.type === "count"
+      ? Math.max(breach.count.least - breach.count.value, breach.count.value - breach.count.most)
+      : 0,
+  );
+  const subjects = breaches.map((breach) => {
+    if (breach.type === "miss") return breach.miss.write.record;
+    return breach.type === "repeat" ? breach.repeat.mark : nameSubject(listReadsOf(breach)[0] as Exchange);
+  });
+  return errors.reduce((most, error) => Math.max(most, Math.ceil(error)), new Set(subjects).size);
 }
 
 /** Such a failure is told once, in the row of that control. A write that is lost without a fault is lost at a restart too. */

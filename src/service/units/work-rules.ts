@@ -39,9 +39,14 @@ function defineWorkRule(metric: Count["metric"], words: Words): Checker {
         for (const { text, check = "" } of damaged.filter(({ isCutShort }) => isCutShort))
           context.warn(`${text}. To wait for longer, add checks: [all, ${check}]`);
         const proven = damaged.filter(({ isCutShort }) => isCutShort !== true);
-        const described = proven.map((count) => ({ ...meter.describe(count, endTime), headline: count.text }));
-        const [first] = described.sort((a, b) => a.record - b.record);
-        if (first !== undefined) return context.violated(withWorks(first, proven));
+        const described = proven.map((count): Violation => ({
+          ...meter.describe(count, endTime),
+          site: count.work,
+          amount: count.ids.length,
+          headline: count.text,
+          hint: adviseOnDenial([count]),
+        }));
+        for (const violation of described.sort((a, b) => a.record - b.record)) context.violated(violation);
         const usual = counts.filter(({ usualText }) => usualText !== undefined);
         if (usual[0] !== undefined)
           context.inconclusive(
@@ -51,16 +56,6 @@ function defineWorkRule(metric: Count["metric"], words: Words): Checker {
       return { on: () => undefined, end };
     },
   });
-}
-
-/** Each flow is a failure of its own, so that an accepted one hides no other. */
-function withWorks(violation: Violation, counts: readonly Count[]): Violation {
-  return {
-    ...violation,
-    message: [violation.message, ...counts.flatMap(({ text }) => (text === violation.headline ? [] : text))].join(". "),
-    hint: adviseOnDenial(counts),
-    facts: { ...violation.facts, works: counts.map(({ work }) => work).join("\n") },
-  };
 }
 
 function adviseOnDenial(counts: readonly Count[]): string {

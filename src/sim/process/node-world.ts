@@ -40,7 +40,7 @@ export interface NodeSpec {
   readonly stopGrace?: Micros | undefined;
 }
 
-/** An uncaught error that ended a process. */
+/** An uncaught error. */
 export interface ProgramError {
   readonly node: NodeId;
   readonly time: Micros;
@@ -51,8 +51,10 @@ export interface ProgramError {
   readonly isRejection: boolean;
   /** The record that was being handled; −1 for none. */
   readonly record: RecordId;
-  /** The record of the process's end. */
-  readonly ended: RecordId;
+  /** The record of the process's end, or the one about its handler; −1 until that is written. */
+  ended: RecordId;
+  /** True if a listener of the process took it. */
+  readonly isHandled?: true;
 }
 
 /** Objects shared by all nodes of a cluster. */

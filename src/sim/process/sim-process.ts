@@ -7,7 +7,7 @@ import type { ExecutionContext } from "../kernel/kernel.ts";
 import { EscapeError } from "../node/patches/calls.ts";
 import type { Cpu } from "./cpu.ts";
 import type { Incarnation } from "./incarnation.ts";
-import { defer, type NodeWorld } from "./node-world.ts";
+import { defer, type NodeWorld, type ProgramError } from "./node-world.ts";
 import { releaseFrames, sandbox } from "../node/patches/sandbox.ts";
 
 export type EndReason = "crash" | "kill" | "stop" | "uncaught" | "fail-stop" | "exit" | "watchdog";
@@ -27,6 +27,36 @@ export interface SimProcessOptions {
   readonly incarnation: Incarnation;
   /** Ends the process. @returns the record of its end. */
   readonly end: (reason: EndReason, fields?: EndFields) => RecordId;
+}
+
+/** Call it while the node runs, since only then are its paths known. */
+export function readThrown(error: unknown): Pick<ProgramError, "error" | "text"> {
+  const whole = isErrorOfAnyRealm(error) ? `${error.name}: ${error.message}` : String(error);
+  const text = sandbox.shims?.shortenPaths?.(whole) ?? whole;
+  return { error: isErrorOfAnyRealm(error) ? error : new Error(whole), text };
+}
+
+/** An uncaught error that a listener of the process has taken. */
+export function recordHandledError(
+  world: NodeWorld,
+  node: NodeId,
+  { error, text, isRejection }: Pick<ProgramError, "error" | "text" | "isRejection">,
+): void {
+  const { trace } = world.kernel;
+  const thrown = { node, error, text, isRejection, record: trace.cause, isHandled: true } as const;
+  keepError(world, thrown, () => trace.pointAt(0, trace.name(node), "uncaught.handled", { error: text }));
+}
+
+/** Rules ask for the stack of an error as they read its record, so the error is listed first. */
+function keepError(
+  { errors, kernel }: NodeWorld,
+  thrown: Omit<ProgramError, "time" | "ended">,
+  writeRecord: () => RecordId,
+): void {
+  const kept = { ...thrown, time: kernel.now, ended: -1 };
+  releaseFrames(kept.error);
+  errors.push(kept);
+  kept.ended = writeRecord();
 }
 
 /** The program of one incarnation. It receives signals and admin commands, and its uncaught errors end the process. */
@@ -91,15 +121,8 @@ export class SimProcess {
       this.running = undefined;
       return this.onError(thrown, false);
     }
-    const known = isErrorOfAnyRealm(error) ? error : new Error(String(error));
-    const record = world.kernel.trace.cause;
-    const whole = isErrorOfAnyRealm(error) ? `${error.name}: ${error.message}` : String(error);
-    const text = sandbox.shims?.shortenPaths?.(whole) ?? whole;
-    this.#endInTurn(() => {
-      const ended = end("uncaught", { error: text });
-      releaseFrames(known);
-      world.errors.push({ node: node.id, time: world.kernel.now, error: known, text, isRejection, record, ended });
-    });
+    const thrown = { ...readThrown(error), node: node.id, isRejection, record: world.kernel.trace.cause };
+    this.#endInTurn(() => keepError(world, thrown, () => end("uncaught", { error: thrown.text })));
   }
 
   /** Runs program code in a separate event; late if the process is paused. */

@@ -10,6 +10,7 @@ export function violationOf(anomaly: Anomaly): Violation {
     record: recordOf(culprit),
     time: culprit.end ?? culprit.start ?? 0,
     nodes: culprit.node === undefined ? [culprit.process] : [culprit.process, culprit.node],
+    amount: anomaly.count,
     message: headline,
     expected,
     observed,

@@ -21,6 +21,8 @@ import {
 
 /** Operations that a violation shows. */
 const SHOWN_MAX = 10;
+/** The wrong keys whose kind of anomaly is looked for. Each costs a pass over the whole history. */
+const EXPLAINED_MAX = 100;
 
 /** Times are ids of records, which are a stricter order than virtual time: what happened at one moment has an order here too. */
 interface KeptOperation extends Operation<RegisterOp> {
@@ -94,7 +96,7 @@ class Linearizable implements CheckerFold {
       this.#context.inconclusive(`there were more than ${REGISTER_CALLS_MAX} operations, which are not all kept`);
       return;
     }
-    let first: Wrong | undefined;
+    const wrongs: Wrong[] = [];
     let undecided: string | undefined;
     for (const [key, recorded] of this.#collect(endTime)) {
       const { history, result, judged } = this.#check(recorded);
@@ -102,10 +104,10 @@ class Linearizable implements CheckerFold {
       if (this.#context.isKept && result.verdict !== "unknown") this.#report(key, history, result);
       if (result.verdict === "unknown") undecided ??= `"${key}" is ${String(result.reason)}`;
       const wrong = wrongOf(key, history, result);
-      if (wrong !== undefined && (first === undefined || wrong.record < first.record)) first = wrong;
+      if (wrong !== undefined) wrongs.push(wrong);
     }
-    if (first !== undefined) this.#violated(first);
-    else if (undecided !== undefined) this.#context.inconclusive(undecided);
+    for (const wrong of wrongs.sort((a, b) => a.record - b.record).slice(0, EXPLAINED_MAX)) this.#violated(wrong);
+    if (undecided !== undefined) this.#context.inconclusive(undecided);
   }
 
   #check(recorded: readonly KeptOperation[]): {

@@ -1,5 +1,6 @@
 // The parts of `no-stale-token` and `breaker-open-zero` that judge a service's own calls. Each suspects from the records, decides in a
 // repetition that follows the tasks, and says what it has learned.
+import { generalize } from "../../../lab/checkers/sites.ts";
 import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import { isSought, type CheckerContext } from "../../../lab/checkers/checker.ts";
 import type { OtherRuns } from "../../../lab/checkers/other-runs.ts";
@@ -146,11 +147,15 @@ export class GuardedCalls extends CallJudge {
   }
 }
 
-/** Reports the warnings, and then the earliest failure, which ends the rule. */
+/** Reports the failures from the earliest, or else the warnings. */
 export function report(context: CheckerContext, findings: readonly Finding[]): void {
   const certain = findings.filter(({ isCertain }) => isCertain).sort((a, b) => a.violation.time - b.violation.time);
-  if (certain[0] !== undefined) context.violated(certain[0].violation);
-  else
+  for (const { violation } of certain) {
+    const wrong = violation.steps?.findLast(({ isBad }) => isBad);
+    const site = wrong && `${findGroup(context.run, wrong.node)} ${generalize(wrong.label, context.run)}`;
+    context.violated({ ...violation, ...(site !== undefined && { site }) });
+  }
+  if (certain.length === 0)
     for (const { violation } of findings)
       context.warn([violation.message, violation.hint?.slice(0, -1) ?? []].flat().join(". "));
 }

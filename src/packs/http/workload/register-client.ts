@@ -179,7 +179,7 @@ class StepFunctions {
       if (isProbe) throw new Error(observed);
       const expected = describeExpected(step);
       const message = `${describeRequest(request)} got ${observed}; expected ${expected}.`;
-      this.#env.observer.point("client.violation", { message, expected, observed });
+      this.#env.observer.point("client.violation", { message, expected, observed, step: step.request });
     }
     const { outcome, value } = judge.judge(result);
     if (outcome === "ok") return value;

@@ -100,7 +100,7 @@ export class StepVerdicts {
     const message = `${describeRequest(request)} got ${observed} without a fault; expected ${expected}.`;
     if (requireMachine(this.#env).isDisturbed(EVER_MS))
       this.#env.observer.point("client.failed", { message, expected, observed, isLate: true });
-    else this.#env.observer.point("client.violation", { message, expected, observed });
+    else this.#env.observer.point("client.violation", { message, expected, observed, step: step.request });
   }
 
   #isOutageByFault(step: Step, { type, exchange }: StepEnd): boolean {
@@ -136,7 +136,7 @@ export class StepVerdicts {
     const calm = isOutage
       ? ` No fault acted during the request or in the ${formatDuration(settleMs * 1_000)} before it.`
       : "";
-    this.#env.observer.point("client.violation", { message: message + calm, expected, observed });
+    this.#env.observer.point("client.violation", { message: message + calm, expected, observed, step: step.request });
   }
 
   /**
@@ -153,7 +153,7 @@ export class StepVerdicts {
     const message = `${describeRequest(request)} still got ${observed} after ${waited} and ${attempts} attempts; expected ${expected}.`;
     const { hasSucceeded } = this.#stateOf(step);
     if (isNearFault) observer.point("client.overdue", { message, expected, observed, withinMs, hasSucceeded });
-    else observer.point("client.violation", { message, expected, observed });
+    else observer.point("client.violation", { message, expected, observed, step: step.request });
   }
 
   #stateOf(step: Step): StepState {

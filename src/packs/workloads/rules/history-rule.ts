@@ -107,8 +107,8 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
         const lack = definition.needsFinalReads === true ? describeLack(finalReads, histories.list(model)) : undefined;
         // Without final reads, a checker takes the last read for the end, although that one may just be stale.
         const isSure = lack === undefined || definition.forbidsStaleReads?.(fields) === true;
-        const anomaly = result.anomalies.find(({ kind }) => isSure || !NEED_FINAL_READS.includes(kind));
-        if (anomaly !== undefined) context.violated(violationOf(anomaly));
+        for (const anomaly of result.anomalies)
+          if (isSure || !NEED_FINAL_READS.includes(anomaly.kind)) context.violated(violationOf(anomaly));
         return lack ?? (result.verdict === "inconclusive" ? result.reason : undefined);
       };
       const seemsBroken = (model: string): boolean => {

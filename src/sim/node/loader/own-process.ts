@@ -8,6 +8,7 @@ import { PLATFORM } from "../api/linux.ts";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessExit } from "../../../ports/errors.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
+import { readThrown } from "../../process/sim-process.ts";
 import { sandbox } from "../patches/sandbox.ts";
 import { mainProcess } from "../patches/main-realm.ts";
 
@@ -17,6 +18,8 @@ export interface OwnProcessOptions {
   readonly args: readonly string[];
   /** The process is about to end by its own decision. */
   readonly onExit: (code: number) => void;
+  /** True for a worker thread, whose exit ends no process. */
+  readonly isThread?: boolean;
 }
 
 /** Untyped view of an emitter, because the type of `process` lists only some events. */
@@ -40,6 +43,8 @@ const SIGNALS: Readonly<Record<string, number>> = {
 const BY_SIGNAL = 128;
 /** Exit code of a process whose top-level await can never settle. */
 const UNSETTLED_AWAIT = 13;
+/** A handler may shut the process down gracefully, which usually gives up after at most 30 s. A later exit has another reason. */
+const SHUTDOWN_MAX_MS = 35_000;
 
 /** `process` of one simulated process. Its other members are Node's, and ambient ones have shims. */
 export class OwnProcess {
@@ -51,8 +56,14 @@ export class OwnProcess {
   #isExiting = false;
   #hasEnded = false;
   #ignoresExitErrors = false;
+  readonly #isThread: boolean;
+  /** The uncaught error that the listeners are getting. */
+  #offered: { readonly error: unknown; readonly isRejection: boolean } | undefined;
+  /** An exit up to this time of the monotonic clock follows from an uncaught error. */
+  #crashesUntilMs = -Infinity;
 
-  constructor({ process, file, args, onExit }: OwnProcessOptions) {
+  constructor({ process, file, args, onExit, isThread = false }: OwnProcessOptions) {
+    this.#isThread = isThread;
     const { env } = process;
     this.#env = env;
     this.#onExit = onExit;
@@ -133,6 +144,7 @@ export class OwnProcess {
 
   /** Emits SIGTERM, as a service manager would. @returns true if the program handles it. */
   terminate(): boolean {
+    this.#crashesUntilMs = -Infinity;
     return this.object.emit("SIGTERM", "SIGTERM");
   }
 
@@ -149,6 +161,28 @@ export class OwnProcess {
 
   /** {@link RunningProgram.caught} */
   caught(error: unknown, isRejection: boolean): boolean {
+    this.#offered = { error, isRejection };
+    try {
+      const isTaken = this.#offer(error, isRejection);
+      if (isTaken) this.#recordOffered();
+      return isTaken;
+    } finally {
+      this.#offered = undefined;
+    }
+  }
+
+  /** Called once it is certain that a listener has taken the error: when it returns, or exits. */
+  #recordOffered(): void {
+    if (this.#offered === undefined) return;
+    const { clock, scheduler, machine } = this.#env;
+    const { error, isRejection } = this.#offered;
+    const aside = { type: "handled-error", ...readThrown(error), isRejection } as const;
+    this.#offered = undefined;
+    this.#crashesUntilMs = clock.monotonic() + SHUTDOWN_MAX_MS;
+    scheduler?.inTurn(() => machine?.noteAside?.(aside));
+  }
+
+  #offer(error: unknown, isRejection: boolean): boolean {
     const emitter = this.object as unknown as Emitter;
     if (isRejection && emitter.listenerCount("unhandledRejection") > 0) {
       // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- Whatever the program rejected it with.
@@ -192,6 +226,9 @@ export class OwnProcess {
 
   /** Ends the process at once. Code that catches the error finds its ports closed. */
   #end(code: number | string | undefined): never {
+    this.#recordOffered();
+    if (!this.#hasEnded && !this.#isThread && this.#env.clock.monotonic() <= this.#crashesUntilMs)
+      this.#env.observer.point("uncaught.exit");
     this.#hasEnded = true;
     this.#onExit(toExitCode(code));
     const exit = new ProcessExit(toExitCode(code));

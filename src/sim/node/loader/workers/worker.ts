@@ -62,7 +62,12 @@ class WorkerThread extends EventEmitter {
       child.toParent(() => this.emit("online"));
       const source = options.eval === true ? String(given) : undefined;
       const entry = source === undefined ? new NodeFiles(child.node).resolveRequire(file) : file;
-      const runtime = parent.launch(child, { file: entry, args: (options.argv ?? []).map(String), onExit: child.exit });
+      const runtime = parent.launch(child, {
+        file: entry,
+        args: (options.argv ?? []).map(String),
+        onExit: child.exit,
+        isThread: true,
+      });
       runtime.own.object.execArgv = execArgv;
       runtime.run({ source });
     });
