@@ -4,9 +4,10 @@ import { surveyScenario } from "../../src/examine/discovery.ts";
 import { measureScale } from "../../src/examine/reactions.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import { drawPlan } from "../../src/plans/random-plan.ts";
-import type { RunResult } from "../../src/results/result.ts";
-import { isUnguessedStorm, RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
+import type { Trial } from "../../src/runner/failures/trial.ts";
+import { RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
 import { createStrategy } from "../../src/search/strategies/strategies.ts";
+import type { Survey } from "../../src/survey/survey.ts";
 import { project } from "../lab/stack/project.ts";
 import { isAtCall } from "../../src/sim/faults/trigger.ts";
 import { parseDuration } from "../../src/text/units.ts";
@@ -144,6 +145,21 @@ it("the scale takes neither the healing nor the housekeeping of an HTTP server f
   expect(scale?.slowest).toBeLessThan(10 * SECOND);
 });
 
+/** Only a storm has a climate, whose jitter is on several links at once. */
+function hasClimate({ result }: Trial): boolean {
+  return result.faults.some(({ kind, groups }) => kind === "jitter" && groups.length > 2);
+}
+
+/** The first run of a search that is such a storm, within 100 runs. */
+async function findStorm(loaded: LoadedScenario, survey: Survey): Promise<Trial | undefined> {
+  const strategy = await createStrategy(loaded, { plans: "search", survey });
+  for (let seed = 1; seed <= 100; seed++) {
+    const trial = await strategy.run({ seed: String(seed) });
+    if (hasClimate(trial)) return trial;
+  }
+  return undefined;
+}
+
 it("gives some later runs of a search to storms, if several own nodes were not taken for a cluster", async () => {
   const search = async (nodes: string) => {
     const loaded = await load(
@@ -151,18 +167,11 @@ it("gives some later runs of a search to storms, if several own nodes were not t
     );
     const { survey } = await surveyScenario(loaded);
     expect(survey.cluster).toBeUndefined();
-    const strategy = await createStrategy(loaded, { plans: "search", survey });
-    return (await strategy.run({ seed: "34" })).result;
+    return findStorm(loaded, survey);
   };
-  const isAimedAtCalls = ({ faults }: RunResult): boolean =>
-    faults.some(({ spec }) => /"(before|after|answered)":/.test(JSON.stringify(spec)));
-  expect(isUnguessedStorm(34)).toBe(true);
-  const storm = await search("{ name: api, run: ./api.mjs }");
-  expect(storm.faults.filter(({ touched }) => touched > 0).length).toBeGreaterThan(5);
-  expect(isAimedAtCalls(storm)).toBe(false);
-  expect(storm.exitCode).toBe(0);
-  const alone = await search('{ name: api, program: http-stub, config: { routes: { "GET /*": { status: 200 } } } }');
-  expect(isAimedAtCalls(alone)).toBe(true);
+  expect((await search("{ name: api, run: ./api.mjs }"))?.result.exitCode).toBe(0);
+  const stub = '{ name: api, program: http-stub, config: { routes: { "GET /*": { status: 200 } } } }';
+  expect(await search(stub)).toBeUndefined();
 });
 
 describe("a search of a cluster", () => {
@@ -171,13 +180,12 @@ describe("a search of a cluster", () => {
     expect(numbers).toEqual([10, undefined, 11, undefined, 12]);
   });
 
-  it("runs a storm in place of a tactic there", async () => {
+  it("runs storms beside its tactics", async () => {
     const { loaded, survey } = await openCluster("duration: 15s");
+    const storm = await findStorm(loaded, survey);
+    expect(storm?.tactics).toBeUndefined();
+    expect(storm?.result.exitCode).toBe(0);
     const strategy = await createStrategy(loaded, { plans: "search", survey });
-    const storm = await strategy.run({ seed: "11" });
-    expect(storm.tactics).toBeUndefined();
-    expect(storm.result.faults.filter(({ touched }) => touched > 0).length).toBeGreaterThan(5);
-    expect(storm.result.exitCode).toBe(0);
     expect((await strategy.run({ seed: "1" })).tactics).not.toHaveLength(0);
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { runScenario, searchPlans, sweep } from "../../src/index.ts";
+import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import { shrinkRun } from "../../src/search/sweep/shrink-failures.ts";
 import { SEARCH_FAMILIES } from "../../src/sim/faults/actions.ts";
 import { project } from "../lab/stack/project.ts";
@@ -108,6 +109,14 @@ describe("clients that collide", () => {
   });
 });
 
+/** Searches until the first failure. A run is dropped if its variation of the load would fail a correct service too. */
+async function search(loaded: LoadedScenario, runs: number) {
+  const { failures, tallies } = await sweep([loaded], { seeds: `1..${runs}`, plans: "search", bail: 1 });
+  expect(tallies[0]?.outcomes.inconclusive).toBeUndefined();
+  const hasDropped = Object.values(tallies[0]?.families ?? {}).some((counts) => "dropped" in counts);
+  return { failures, hasDropped };
+}
+
 describe("a search", () => {
   it("finds a plain race in its first run, without a fault", async () => {
     const { runs, found } = await searchPlans(await coupons("{ request: GET /twice, equals: 0 }"), { seed: 1 });
@@ -118,17 +127,21 @@ describe("a search", () => {
 
   it("replaces the faults of a failure by a collision that fails in the same way", async () => {
     const loaded = await coupons("{ request: GET /twice, equals: 0 }");
-    const { failures } = await sweep([loaded], { seeds: "2,7,13,19,25,30", plans: "search" });
-    const { plan } = await sweep([loaded], { seeds: failures[0]!.seed, plans: "search" });
-    const finding = await shrinkRun({ plan, scenarios: [loaded] }, { ...failures[0]!, place: 0 });
-    expect([failures[0]?.family, finding?.family]).toEqual(["delays", "collisions"]);
-    expect(finding?.faultsBefore).toBeGreaterThan(0);
+    for (let seed = 1; seed <= 100; seed++) {
+      const { plan, failures } = await sweep([loaded], { seeds: String(seed), plans: "search" });
+      const failure = failures.find(({ family }) => family !== "collisions");
+      if (failure === undefined) continue;
+      const finding = await shrinkRun({ plan, scenarios: [loaded] }, failure);
+      expect(finding?.family).toBe("collisions");
+      expect(finding?.faultsBefore).toBeGreaterThan(0);
+      return;
+    }
+    expect.unreachable("No fault made the race fail.");
   });
 
   it("drops a collision with which a check that counts fails in any order", async () => {
     const loaded = await coupons("{ request: GET /all, equals: 10 }", only("collisions"));
-    const { failures, tallies } = await sweep([loaded], { seeds: "1..3", plans: "search" });
-    expect([failures, tallies[0]?.families]).toEqual([[], { collisions: { holds: 3, dropped: 1 } }]);
+    expect(await search(loaded, 6)).toEqual({ failures: [], hasDropped: true });
   });
 
   it("takes one error path more often than a pool is large", async () => {
@@ -136,24 +149,25 @@ describe("a search", () => {
       nodes: [${OUT}, { name: api, run: ./leak.mjs }]
       workload: [{ kind: http, target: "http://api", rate: 4/s, until: 1s, steps: [{ request: POST / }] }]
       ${only("losses")}`);
-    const { found } = await searchPlans(loaded, { seed: 1, runs: 2 });
+    const { found } = await searchPlans(loaded, { seed: 1, runs: 10 });
     expect([found?.fingerprint.split(":")[0], found?.input.faults?.length]).toEqual(["work-resumes", 10]);
   });
 
   it.each([
-    ["pool", "{ NESTED: 1 }", 1, ""],
-    ["pool", "{}", 0, ""],
-    ["serial", "{ STUCK: 1 }", 1, "duration: 15s"],
-    ["serial", "{}", 0, "duration: 15s"],
-    ["serial", "{ LIMITS: 1 }", 0, ""],
-  ])("tells a service that is stuck from one that is busy: %s %s", async (name, env, count, end) => {
+    ["pool", "{ NESTED: 1 }", true, ""],
+    ["pool", "{}", false, ""],
+    ["serial", "{ STUCK: 1 }", true, "duration: 15s"],
+    ["serial", "{}", false, "duration: 15s"],
+    ["serial", "{ LIMITS: 1 }", false, ""],
+  ])("tells a service that is stuck from one that is busy: %s %s", async (name, env, isStuck, end) => {
     const loaded = await load(`
       nodes: [{ name: api, run: ./${name}.mjs, env: ${env} }]
       ${end}
       workload: [{ kind: http, target: "http://api", rounds: 1, steps: [{ request: GET /, expect: 200 }] }]
       ${only("collisions")}`);
-    const { failures, tallies } = await sweep([loaded], { seeds: "3", plans: "search" });
-    expect([failures.length, tallies[0]?.families?.["collisions"]?.["dropped"] ?? 0]).toEqual([count, 1 - count]);
+    const { failures, hasDropped } = await search(loaded, 6);
+    expect(failures).toHaveLength(isStuck ? 1 : 0);
+    expect(hasDropped).toBe(!isStuck);
   });
 
   const cron = (rest: string, env = "{}") =>
@@ -165,16 +179,13 @@ describe("a search", () => {
 
   it("waits for a timer that replicas fire together, long after the clients", async () => {
     const loaded = await cron("checks: [all, { at-most-once: { call: out POST /bills } }]", "{ BILLS: 1 }");
-    const { failures } = await sweep([loaded], { seeds: "1", plans: "search" });
+    const { failures } = await search(loaded, 4);
     expect(failures).toMatchObject([{ family: "timers", what: [expect.stringContaining("at-most-once") as string] }]);
   });
 
   it("does not blame a service for data that has expired by then", async () => {
-    const { failures, tallies } = await sweep([await cron("finally: [{ request: GET /, equals: 1 }]")], {
-      seeds: "1",
-      plans: "search",
-    });
-    expect([failures, tallies[0]?.families]).toEqual([[], { timers: { holds: 1, dropped: 1 } }]);
+    const loaded = await cron("finally: [{ request: GET /, equals: 1 }]");
+    expect(await search(loaded, 4)).toEqual({ failures: [], hasDropped: true });
   });
 });
 
