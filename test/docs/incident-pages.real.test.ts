@@ -22,29 +22,29 @@ function createShop(scenario = findBlock(INCIDENTS, "./shop.mjs")) {
 }
 
 describe("the shop", () => {
-  it("has the rows and the error handlers that the page shows", () => {
-    const { run } = createShop();
-    expectShown(run("list shop.yaml").text, INCIDENTS, "shop › pay is unreachable");
-    const { text } = run("run shop.yaml -t pay.refuses|api.is.killed$|fails.once|deployed --coverage");
+  it("has the rows and the error handlers that the page shows", async () => {
+    const { runWarm } = createShop();
+    expectShown((await runWarm("list shop.yaml")).text, INCIDENTS, "shop › pay is unreachable");
+    const { text } = await runWarm("run shop.yaml -t pay.refuses|api.is.killed$|fails.once|deployed --coverage");
     for (const part of ["verdict", "api is killed", "loses its answer", "starts first", "error handlers ran"])
       expectShown(text, INCIDENTS, part);
   });
 
-  it("stores its double charge as a known failure", () => {
-    const { run, read } = createShop();
-    run("run shop.yaml -t fails.once --update --no-report");
+  it("stores its double charge as a known failure", async () => {
+    const { runWarm, read } = createShop();
+    await runWarm("run shop.yaml -t fails.once --update --no-report");
     expectShown(read("shop.accepted"), ACCEPTED, "fails:");
   });
 
-  it("is inconclusive if nobody calls it", () => {
-    const { text } = createShop(findBlock(PASS, "./shop.mjs")).run("run shop.yaml --no-report");
+  it("is inconclusive if nobody calls it", async () => {
+    const { text } = await createShop(findBlock(PASS, "./shop.mjs")).runWarm("run shop.yaml --no-report");
     expectShown(text, PASS, "Inconclusive");
   });
 });
 
-it("a cluster without a leader prints its promises, and stores them", () => {
+it("a cluster without a leader prints its promises, and stores them", async () => {
   const steps = [{ request: "PUT /kv/{key}", json: { value: "{n}" } }, { request: "GET /kv/{key}" }];
-  const { run, read } = createFolder({
+  const { runWarm, read } = createFolder({
     "store.mjs": readText("test/verdicts/promises/store.mjs"),
     "kv.yaml": JSON.stringify({
       nodes: [{ name: "db", count: 3, run: "./store.mjs", env: { ID: "{id}", PEERS: "{peers}" } }],
@@ -52,13 +52,13 @@ it("a cluster without a leader prints its promises, and stores them", () => {
       incidents: { timings: 1, only: ["a member of db is isolated"] },
     }),
   });
-  expectShown(run("run kv.yaml --update --no-report").text, INCIDENTS, "Promises:");
+  expectShown((await runWarm("run kv.yaml --update --no-report")).text, INCIDENTS, "Promises:");
   expectShown(read("kv.accepted"), ACCEPTED, "promises:");
 });
 
-it("a leader that is cut from its store fails its row", () => {
+it("a leader that is cut from its store fails its row", async () => {
   const rivals = resolve("test/suite/incidents/rivals.mjs");
-  const { run } = createFolder({
+  const { runWarm } = createFolder({
     "two.yaml": JSON.stringify({
       nodes: [
         { name: "db", program: "http-stub", config: { routes: { "POST /charges": {}, "GET /rates": {} } } },
@@ -69,27 +69,27 @@ it("a leader that is cut from its store fails its row", () => {
       duration: "16s",
     }),
   });
-  expectShown(run("run two.yaml --no-report").text, INCIDENTS, "two replicas led");
+  expectShown((await runWarm("run two.yaml --no-report")).text, INCIDENTS, "two replicas led");
 });
 
-it("a row is compared after more replicas, and not after another load or an upgrade", () => {
-  const { run, edit, read, write } = createFolder({
+it("a row is compared after more replicas, and not after another load or an upgrade", async () => {
+  const { runWarm, edit, read, write } = createFolder({
     "failover.yaml": findBlock("docs/guides/ci.md", "# failover.yaml"),
   });
-  const compare = (): string => run("run failover.yaml --no-report").text;
-  run("run failover.yaml --update --no-report");
+  const compare = async (): Promise<string> => (await runWarm("run failover.yaml --no-report")).text;
+  await runWarm("run failover.yaml --update --no-report");
 
   edit("failover.yaml", "count: 3", "count: 5");
-  expectShown(compare(), ACCEPTED, "The replicas of");
+  expectShown(await compare(), ACCEPTED, "The replicas of");
   edit("failover.yaml", "count: 5", "count: 3");
 
   edit("failover.yaml", "300ms", "2s");
   edit("failover.yaml", "10/s", "20/s");
-  expectShown(compare(), ACCEPTED, "the load changed");
+  expectShown(await compare(), ACCEPTED, "the load changed");
   edit("failover.yaml", "20/s", "10/s");
 
   write("failover.accepted", read("failover.accepted").replace(/^revision: \d+/m, "revision: 2"));
-  expectShown(compare(), ACCEPTED, "another release");
+  expectShown(await compare(), ACCEPTED, "another release");
 });
 
 it("the stalled worker is a line of a golden screen", () => {

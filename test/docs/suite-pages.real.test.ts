@@ -20,35 +20,35 @@ it.each([
   expectShown({ text: readText(`test/golden/screens/${screen}.txt`) }, findBlock(page, part));
 });
 
-it("the README's cluster, which is the tutorial's, gives its table", () => {
+it("the README's cluster, which is the tutorial's, gives its table", async () => {
   const peer = readText("examples/election/peer.mjs");
-  const { run } = createFolder({ "peer.mjs": peer, "cluster.yaml": readText("examples/election/cluster.yaml") });
-  expectShown(run("run cluster.yaml --no-report"), findBlock("README.md", "the leader of n is isolated"));
+  const { runWarm } = createFolder({ "peer.mjs": peer, "cluster.yaml": readText("examples/election/cluster.yaml") });
+  expectShown(await runWarm("run cluster.yaml --no-report"), findBlock("README.md", "the leader of n is isolated"));
   expect(findBlock("docs/start/test-your-cluster.md", "createServer")).toBe(peer);
 });
 
-it("the README's requests give a service with a port its rows", () => {
-  const { run } = createFolder({
+it("the README's requests give a service with a port its rows", async () => {
+  const { runWarm } = createFolder({
     "api.mjs": `import { createServer } from "node:http";
 createServer((request, response) => response.writeHead(request.url === "/orders" ? 201 : 404).end()).listen(3000);`,
     "shop.yaml": `nodes: [{ name: api, run: ./api.mjs, restart: always }]
 incidents: { only: ["api is killed"], timings: 1 }
 ${findBlock("README.md", "POST /orders")}`,
   });
-  expect(run("run shop.yaml --no-report")).toMatchObject({
+  expect(await runWarm("run shop.yaml --no-report")).toMatchObject({
     code: 0,
     text: expect.stringMatching(/failed requests[^]*api is killed .* survived/),
   });
 });
 
-it("the guide's longer election timeout makes its row worse", () => {
+it("the guide's longer election timeout makes its row worse", async () => {
   const page = "docs/guides/ci.md";
   const reference = "docs/reference/accepted-results.md";
-  const { path, run, edit } = createFolder({ "failover.yaml": findBlock(page, "# failover.yaml") });
-  expectShown(run("run failover.yaml --update --no-report"), findBlock(page, "Commit it."));
+  const { path, runWarm, edit } = createFolder({ "failover.yaml": findBlock(page, "# failover.yaml") });
+  expectShown(await runWarm("run failover.yaml --update --no-report"), findBlock(page, "Commit it."));
   expectShown({ text: readText(join(path, "failover.accepted")) }, findBlock(reference, "rows:"));
   edit("failover.yaml", "300ms", "2s");
-  const worse = run("run failover.yaml --no-report");
+  const worse = await runWarm("run failover.yaml --no-report");
   expectShown(worse, findBlock(page, "got worse"));
   expectShown(worse, findBlock(reference, "got worse"));
   expect(worse.code).toBe(1);

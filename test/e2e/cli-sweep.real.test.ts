@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { run } from "../../src/cli/sweep.ts";
 import type { SweepResult } from "../../src/search/sweep/result.ts";
 import { BULLY } from "./programs.ts";
+import { faultlineWarm } from "./in-process.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
@@ -34,25 +35,25 @@ describe("faultline sweep", () => {
     ]);
   });
 
-  it("shrinks a failure it wrote to one fault, as a file that fails in the same way by itself", () => {
+  it("shrinks a failure it wrote to one fault, as a file that fails in the same way by itself", async () => {
     const [run] = readdirSync(join(folder.path, "reports/sweep-bully")).filter((name) => name.startsWith("bully-"));
     const args = ["shrink", `reports/sweep-bully/${run ?? ""}`, "--out", "small.ts"];
-    const shrunk = faultline(folder.path, args);
+    const shrunk = await faultlineWarm(folder.path, args);
     expect(shrunk.stdout).toContain("shrunk 2 → 1 fault ");
     expect(shrunk.stdout).toContain("fails in the same way in a new process");
     expect(shrunk.code).toBe(0);
-    const again = faultline(folder.path, ["replay", "small.ts", "--reports", "again"]);
+    const again = await faultlineWarm(folder.path, ["replay", "small.ts", "--reports", "again"]);
     expect(again.stdout).toMatch(/one-leader failed[^]*it fails as recorded/);
     expect(again.code).toBe(1);
     folder.write("other.ts", read("small.ts").replace(/(?<=seed"?: )"\d+"/, '"kept"'));
-    expect(faultline(folder.path, ["run", "other.ts", "--no-report"]).stdout).toContain("seed kept");
+    expect((await faultlineWarm(folder.path, ["run", "other.ts", "--no-report"])).stdout).toContain("seed kept");
   });
 
-  it("tells a stored run that was changed from one that was not", () => {
+  it("tells a stored run that was changed from one that was not", async () => {
     const stored = readdirSync(join(folder.path, "again")).find((name) => name !== ".gitignore") ?? "";
     const result = join(folder.path, "again", stored, "result.json");
     writeFileSync(result, readFileSync(result, "utf8").replace(/"digest": "[0-9a-f]{4}/, '"digest": "beef'));
-    const { code, stdout } = faultline(folder.path, ["replay", `again/${stored}`, "--no-report"]);
+    const { code, stdout } = await faultlineWarm(folder.path, ["replay", `again/${stored}`, "--no-report"]);
     expect(stdout).toContain("does not match the stored records");
     expect(code).toBe(4);
   });
@@ -67,8 +68,13 @@ folder.write("calm.yaml", `name: calm\nnodes: [{ program: ha-node, count: 3 }]\n
 describe("what a sweep asks for and tells", () => {
   const calm = ["sweep", "calm.yaml", "--seeds", "1..2", "--workers", "1", "--reports", "calm"];
 
-  it("fails by what never happened only where it is asked to, and says so by name in every format", () => {
-    const asked = faultline(folder.path, [...calm, "--require-coverage", "--json", "--output-file.junit=calm/j.xml"]);
+  it("fails by what never happened only where it is asked to, and says so by name in every format", async () => {
+    const asked = await faultlineWarm(folder.path, [
+      ...calm,
+      "--require-coverage",
+      "--json",
+      "--output-file.junit=calm/j.xml",
+    ]);
     expect(asked.code).toBe(3);
     expect(asked.stderr).toContain('calm: no run had "a node flew"');
     expect((JSON.parse(asked.stdout) as SweepResult).tallies[0]?.sometimes).toEqual({
@@ -76,27 +82,27 @@ describe("what a sweep asks for and tells", () => {
       "a node led": 2,
     });
     expect(read("calm/j.xml")).toMatch(/name="sometimes a node flew"[^>]*>\s*<failure type="never-happened"/);
-    const refused = faultline(folder.path, [...calm, "--require-coverage", "--shard", "1/2"]);
+    const refused = await faultlineWarm(folder.path, [...calm, "--require-coverage", "--shard", "1/2"]);
     expect([refused.code, refused.stderr]).toEqual([2, expect.stringContaining("faultline merge --require-coverage")]);
   });
 
-  it("sweeps again what failed in the last sweep, here of a shard, and nothing when nothing did", () => {
-    const again = faultline(folder.path, ["sweep", "--last-failed", "--reporter", "jsonl", "--workers", "1"]);
+  it("sweeps again what failed in the last sweep, here of a shard, and nothing when nothing did", async () => {
+    const again = await faultlineWarm(folder.path, ["sweep", "--last-failed", "--reporter", "jsonl", "--workers", "1"]);
     expect(again.code).toBe(1);
     const last = again.stdout.trimEnd().split("\n").at(-1) ?? "{}";
     expect(JSON.parse(last)).toMatchObject({ type: "end", planned: 3, failed: 3, exitCode: 1 });
-    faultline(folder.path, calm);
-    const none = faultline(folder.path, ["sweep", "--last-failed", "--reports", "calm"]);
+    await faultlineWarm(folder.path, calm);
+    const none = await faultlineWarm(folder.path, ["sweep", "--last-failed", "--reports", "calm"]);
     expect([none.code, none.stderr]).toEqual([0, "Nothing to run: everything passed last time.\n"]);
   });
 
-  it("runs, replays and verifies what a plan draws from the seed", () => {
+  it("runs, replays and verifies what a plan draws from the seed", async () => {
     const run = ["run", "calm.yaml", "--seed", "2", "--reports", "drawn"];
-    expect(faultline(folder.path, [...run, "--verify"]).code).toBe(0);
+    expect((await faultlineWarm(folder.path, [...run, "--verify"])).code).toBe(0);
     const stored = JSON.parse(read("drawn/calm-2/result.json")) as { scenario: { plan?: unknown; faults: unknown[] } };
     expect(stored.scenario.plan).toBeUndefined();
     expect(stored.scenario.faults.length).toBeGreaterThan(0);
-    const replay = faultline(folder.path, ["replay", "drawn/calm-2", "--no-report"]);
+    const replay = await faultlineWarm(folder.path, ["replay", "drawn/calm-2", "--no-report"]);
     expect([replay.code, replay.stdout]).toEqual([0, expect.stringContaining("the same run")]);
   });
 });
@@ -122,24 +128,24 @@ export default defineScenario({ name: "${name}", nodes: [{ program: slow, count:
 `;
 
 describe("a sweep that is cut short", () => {
-  it("writes what was found when it is interrupted, exits 130, and goes on from there", () => {
+  it("writes what was found when it is interrupted, exits 130, and goes on from there", async () => {
     folder.write("cut.ts", signalling("cut", 3, `process.ppid, "SIGINT"`));
     const args = ["sweep", "cut.ts", "--seeds", "1..9", "--workers", "1", "--reports", "cut"];
-    const { code, stdout } = faultline(folder.path, args);
+    const { code, stdout } = await faultlineWarm(folder.path, args);
     expect(code).toBe(130);
     expect(stdout).toMatch(/[2-8] runs, every run passed/);
     const done = sweepOf("cut/sweep-cut/sweep.json").tallies[0]?.runs ?? 0;
     const begun = read("cut.runs").length;
-    expect(faultline(folder.path, [...args, "--resume"]).code).toBe(0);
+    expect((await faultlineWarm(folder.path, [...args, "--resume"])).code).toBe(0);
     expect(read("cut.runs").length - begun).toBe(9 - done);
     expect(sweepOf("cut/sweep-cut/sweep.json").tallies[0]?.runs).toBe(9);
     expect(existsSync(join(folder.path, "cut/sweep-cut/journal.jsonl"))).toBe(false);
   });
 
-  it("runs a killed worker's runs again in another, and says so", () => {
+  it("runs a killed worker's runs again in another, and says so", async () => {
     folder.write("killed.ts", signalling("killed", 1, `process.pid, "SIGKILL"`));
     const args = ["sweep", "killed.ts", "--seeds", "1..2", "--workers", "1", "--no-report"];
-    const { code, stderr } = faultline(folder.path, args);
+    const { code, stderr } = await faultlineWarm(folder.path, args);
     expect(stderr).toMatch(/A worker process exited in killed seed 1 \(SIGKILL\)\. Another one repeats its runs\./);
     expect(code).toBe(0);
     expect(read("killed.workers")).toHaveLength(2);

@@ -66,14 +66,14 @@ it("fails two leaders in a cluster whose lead rotates", async () => {
   });
 });
 
-it("holds a cluster to the one writer of its accepted results", () => {
+it("holds a cluster to the one writer of its accepted results", async () => {
   const folder = createFolder(FIXED_LEADER);
-  expect(folder.run("run s.yaml --no-report --update")).toMatchObject({ code: 0 });
+  expect(await folder.runWarm("run s.yaml --no-report --update")).toMatchObject({ code: 0 });
   expect(folder.read("s.accepted")).toContain("writers: {n: one}");
 
   folder.edit("peer.mjs", 'ID === "n1"', "true");
 
-  expect(folder.run("run s.yaml --no-report")).toMatchObject({
+  expect(await folder.runWarm("run s.yaml --no-report")).toMatchObject({
     code: 1,
     text: expect.stringContaining("no-split-brain"),
   });

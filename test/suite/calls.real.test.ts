@@ -55,22 +55,24 @@ const createShop = (only: string[]) => ({
   }),
 });
 
-it("breaks each call in each way, and names the line of one that lacks its idempotency key", () => {
+it("breaks each call in each way, and names the line of one that lacks its idempotency key", async () => {
   const folder = createFolder(createShop(["each call to erp fails once"]));
-  expect(folder.run("run shop.yaml --update --no-report").text).toContain("2 call sites were broken.");
+  expect((await folder.runWarm("run shop.yaml --update --no-report")).text).toContain("2 call sites were broken.");
   folder.write("api.mjs", API.replace(', "voucher-" + order', ""));
-  const { code, text } = folder.run("run shop.yaml --no-report");
+  const { code, text } = await folder.runWarm("run shop.yaml --no-report");
   expect(text).toMatch(
     /This happens if one call loses its answer: api -> erp POST \/vouchers at api\.mjs:8, from api\.mjs:21/,
   );
   expect(code).toBe(1);
 });
 
-it("finds a storm of retries", () => {
+it("finds a storm of retries", async () => {
   const folder = createFolder(createShop(["erp answers 503"]));
-  folder.run("run shop.yaml --update --no-report");
+  await folder.runWarm("run shop.yaml --update --no-report");
   folder.write("api.mjs", API.replace("attempt < 3", "attempt < 9"));
-  expect(folder.run("run shop.yaml --no-report").text).toMatch(/got worse\n +calls in the outage \d+ → \d+/);
+  expect((await folder.runWarm("run shop.yaml --no-report")).text).toMatch(
+    /got worse\n +calls in the outage \d+ → \d+/,
+  );
 });
 
 it("lists the error handlers that never ran, with a cold cache and a warm one, one worker and two", () => {
@@ -93,7 +95,9 @@ it("counts a bundle by the lines of its source, in a file that genhtml reads", a
   const bundle = await rolldown({ input: `${folder.path}/api.mjs`, platform: "node" });
   await bundle.write({ file: `${folder.path}/dist/api.mjs`, sourcemap: true, minify: true });
   folder.edit("shop.yaml", "./api.mjs", "./dist/api.mjs");
-  expect(folder.run("run shop.yaml --coverage").text).toContain("These never did:\n  api.mjs:11\n  api.mjs:24\n");
+  expect((await folder.runWarm("run shop.yaml --coverage")).text).toContain(
+    "These never did:\n  api.mjs:11\n  api.mjs:24\n",
+  );
 
   const options = { cwd: folder.path, encoding: "utf8" } as const;
   const { stdout, error } = spawnSync("genhtml", ["--branch-coverage", "-o", "html", "reports/lcov.info"], options);
@@ -101,7 +105,7 @@ it("counts a bundle by the lines of its source, in a file that genhtml reads", a
   expect(stdout).toContain("(0 of 2 branches)");
 });
 
-it("counts the requests that fail after a break is over, as when an error is cached", () => {
+it("counts the requests that fail after a break is over, as when an error is cached", async () => {
   const api = `import { createServer } from "node:http";
 let rate;
 setInterval(() => (rate = undefined), 4000);
@@ -114,12 +118,12 @@ createServer(async (_, response) => {
   const folder = createFolder({ ...createShop(["each call to erp fails once"]), "api.mjs": api });
   folder.edit("shop.yaml", '"expect":201', '"expect":200');
   folder.edit("shop.yaml", '"until":"10s"', '"until":"20s"');
-  expect(folder.run("run shop.yaml --update --no-report").code).toBe(0);
+  expect((await folder.runWarm("run shop.yaml --update --no-report")).code).toBe(0);
   folder.edit("api.mjs", "rate = undefined; }", "}");
-  expect(folder.run("run shop.yaml --no-report").text).toMatch(/got worse[^]* 0 → \d+[^]*api\.mjs:5/);
+  expect((await folder.runWarm("run shop.yaml --no-report")).text).toMatch(/got worse[^]* 0 → \d+[^]*api\.mjs:5/);
 });
 
-it("finds a worker without a load that stops 25 s after an outage", () => {
+it("finds a worker without a load that stops 25 s after an outage", async () => {
   const worker = `let hasFailed = false;
 const timer = setInterval(async () => {
   const answer = await fetch("http://erp/invoices", { method: "POST" }).catch(() => {});
@@ -133,23 +137,25 @@ setInterval(() => {}, 1000);
     "api.mjs": worker,
     "shop.yaml": JSON.stringify({ nodes, incidents, duration: "15s" }),
   });
-  expect(folder.run("run shop.yaml --no-report").text).toContain("POST /invoices to erp never succeeded again");
+  expect((await folder.runWarm("run shop.yaml --no-report")).text).toContain(
+    "POST /invoices to erp never succeeded again",
+  );
   folder.edit("api.mjs", "clearInterval(timer)", "{}");
-  expect(folder.run("run shop.yaml --no-report").code).toBe(0);
+  expect((await folder.runWarm("run shop.yaml --no-report")).code).toBe(0);
 });
 
-it("finds lost work in the runs of a search that are no incidents", () => {
+it("finds lost work in the runs of a search that are no incidents", async () => {
   const folder = createFolder({
     ...createShop(["erp answers 503"]),
     "api.mjs": API.replace("isDone ? 201 : 503", "201"),
   });
   folder.edit("api.mjs", "attempt < 3", "attempt < 2");
-  const { text, code } = folder.run("explore shop.yaml --seeds 1..6 --no-report");
+  const { text, code } = await folder.runWarm("explore shop.yaml --seeds 1..6 --no-report");
   expect(text).toMatch(/Finding 1: \d+ of \d+ .* never reached erp POST /);
   expect(code).toBe(1);
 });
 
-it("counts the attempts that fail in a deployment without draining, although retries cure them", () => {
+it("counts the attempts that fail in a deployment without draining, although retries cure them", async () => {
   const server = `import { createServer } from "node:http";
 const server = createServer((request, response) => setTimeout(() => response.end(), 900)).listen(80);
 process.once("SIGTERM", () => server.close(() => process.exit(0)));
@@ -166,12 +172,14 @@ process.once("SIGTERM", () => server.close(() => process.exit(0)));
       incidents: { only: ["api is deployed"], timings: 1 },
     }),
   });
-  folder.run("run api.yaml --update --no-report");
+  await folder.runWarm("run api.yaml --update --no-report");
   folder.edit("api.mjs", "server.close(() => process.exit(0))", "process.exit(0)");
-  expect(folder.run("run api.yaml --no-report").text).toMatch(/got worse\n(.*\n)* +cured failures \d+ → \d+/);
+  expect((await folder.runWarm("run api.yaml --no-report")).text).toMatch(
+    /got worse\n(.*\n)* +cured failures \d+ → \d+/,
+  );
 });
 
-it("counts a connection that an error path keeps, and names the call", () => {
+it("counts a connection that an error path keeps, and names the call", async () => {
   const worker = `import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 const pool = new pg.Pool({ host: "db", user: "postgres", max: 10 }).on("error", () => {});
 pool.on("connect", (client) => client.on("error", () => {}));
@@ -192,7 +200,9 @@ setInterval(() => work().catch(() => {}), 1000);
   ];
   const scenario = { nodes, duration: "10s", incidents: { only: ["each call to db fails once"] } };
   const folder = createFolder({ "worker.mjs": worker, "db.yaml": JSON.stringify(scenario) });
-  expect(folder.run("run db.yaml --update --no-report").text).toContain("1 survived");
+  expect((await folder.runWarm("run db.yaml --update --no-report")).text).toContain("1 survived");
   folder.edit("worker.mjs", "client.release(error);", "");
-  expect(folder.run("run db.yaml --no-report").text).toMatch(/kept connections 0 → \d[^]*SELECT.* at worker\.mjs:7/);
+  expect((await folder.runWarm("run db.yaml --no-report")).text).toMatch(
+    /kept connections 0 → \d[^]*SELECT.* at worker\.mjs:7/,
+  );
 });

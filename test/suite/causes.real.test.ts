@@ -5,8 +5,8 @@ import { createFolder } from "./folder.ts";
 const STUB =
   "{ name: pay, program: http-stub, config: { routes: { POST /charges: { takes: 300ms, idempotencyKey: Idempotency-Key } } } }";
 
-it("repeated work gets a failure's page, with one id and its line", () => {
-  const { run, edit, read } = createFolder({
+it("repeated work gets a failure's page, with one id and its line", async () => {
+  const { runWarm, edit, read } = createFolder({
     "payer.mjs": `setInterval(() => charge(crypto.randomUUID()), 1000);
 function charge(order) {
   const request = { method: "POST", headers: { "idempotency-key": order }, body: JSON.stringify({ order }) };
@@ -16,9 +16,9 @@ function charge(order) {
 incidents: { only: [connections to pay are reset], timings: 1 }
 duration: 20s`,
   });
-  expect(run("run payer.yaml -u --no-report").code).toBe(0);
+  expect((await runWarm("run payer.yaml -u --no-report")).code).toBe(0);
   edit("payer.mjs", 'key": order', 'key": crypto.randomUUID()');
-  const { stdout } = run("run payer.yaml");
+  const { stdout } = await runWarm("run payer.yaml");
   expect(stdout).toMatch(
     /repeated work 0 → 1 for pay POST \/charges\n.*such as "[\da-f-]{36}"[^]*again at payer.mjs:4/,
   );
@@ -27,22 +27,22 @@ duration: 20s`,
   );
 });
 
-it("a change that needs no fault is said first, and once for all rows", () => {
-  const { run, edit } = createFolder({
+it("a change that needs no fault is said first, and once for all rows", async () => {
+  const { runWarm, edit } = createFolder({
     "pos.yaml": `nodes: [{ program: pos-adapter, name: pos, config: { syncInterval: 1s } }, { name: redis, program: redis }, { name: ofd, program: ofd }]
 workload: [{ kind: receipts, prefix: till, rate: 1/s }]
 incidents: { only: [a clock is set back, pos is deployed], timings: 1 }
 duration: 30s`,
   });
-  expect(run("run pos.yaml -u --no-report").stdout).toMatch(/Most expensive: pos is deployed/);
+  expect((await runWarm("run pos.yaml -u --no-report")).stdout).toMatch(/Most expensive: pos is deployed/);
   edit("pos.yaml", "syncInterval: 1s", "syncInterval: 8s");
-  expect(run("run pos.yaml --no-report").stdout).toMatch(
+  expect((await runWarm("run pos.yaml --no-report")).stdout).toMatch(
     /^✗ .* got worse\n {2}The run without faults has changed too: delay of the slowest receipt[^]*1 more row got worse/,
   );
 });
 
-it("a failure that the restart alone causes gets no advice about the first connection", () => {
-  const { run } = createFolder({
+it("a failure that the restart alone causes gets no advice about the first connection", async () => {
+  const { runWarm } = createFolder({
     "app.mjs": `import fs from "node:fs";
 const isFirst = !fs.existsSync("pid");
 fs.writeFileSync("pid", "1");
@@ -51,7 +51,7 @@ setInterval(() => isFirst && fetch("http://pay/charges", { method: "POST" }).cat
 incidents: { only: [pay is down at a start], timings: 1 }
 duration: 15s`,
   });
-  const { stdout } = run("run app.yaml --no-report");
+  const { stdout } = await runWarm("run app.yaml --no-report");
   expect(stdout).toContain("work-resumes failed");
   expect(stdout).not.toContain("Usual remedy");
 });
@@ -60,8 +60,8 @@ it.each([
   ['open().on("data", () => {}).on("error", () => {});', true],
   ['const stream = open();\nstream.on("error", () => {});', true],
   ['open();\nresponse.on("error", () => {});', false],
-])("an error inside the call is told from a missing listener in: %s", (code, isEarly) => {
-  const { run } = createFolder({
+])("an error inside the call is told from a missing listener in: %s", async (code, isEarly) => {
+  const { runWarm } = createFolder({
     "app.cjs": `function open() {
   const emitter = new (require("events"))();
   emitter.emit("error", new Error("unavailable"));
@@ -71,15 +71,15 @@ require("http").createServer((_, response) => {\n${code}\n}).listen(80);`,
     "app.yaml": `nodes: [{ name: app, run: ./app.cjs }]
 workload: [{ kind: http, target: "http://app", rate: 1/s, until: 1s, steps: [{ request: GET / }] }]`,
   });
-  const { stdout } = run("run app.yaml --no-report");
+  const { stdout } = await runWarm("run app.yaml --no-report");
   expect(stdout).toMatch(
     isEarly ? /before its caller could add the listener at app.cjs:7[^]*A GET \// : /has no listener/,
   );
   expect(stdout.match(/its EventEmitter emits/g)).toHaveLength(1);
 });
 
-it("an effect that overtakes the last request of its unit is not lost", () => {
-  const { run } = createFolder({
+it("an effect that overtakes the last request of its unit is not lost", async () => {
+  const { runWarm } = createFolder({
     "app.mjs": `import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 createServer(async (request, response) => {
@@ -96,6 +96,6 @@ workload:
     steps: [{ request: POST /orders, keep: { order: "{uuid}" }, json: { id: "{order}" } }, { request: POST /views, json: { id: "{order}" } }]
 faults: [{ kind: delay, links: [[app, c1]], by: 1s, at: 10s, for: 5s }]`,
   });
-  const { metrics } = JSON.parse(run("run app.yaml --json --no-report").stdout);
+  const { metrics } = JSON.parse((await runWarm("run app.yaml --json --no-report")).stdout);
   expect(metrics.lost.byWork).toEqual({ "app POST /views → pay POST /charges": { value: 0 } });
 });

@@ -39,13 +39,13 @@ it.each([
     "jumps.and.is.corrected",
     "largest lead of a stamp over the wall clock",
   ],
-])("a harmful setting of the %s is worse, by its own metric", (_, suite, old, now, row, metric) => {
+])("a harmful setting of the %s is worse, by its own metric", async (_, suite, old, now, row, metric) => {
   const files = ["yaml", "accepted"].map((ending) => `${suite}.${ending}`);
-  const { run, edit } = createFolder(
+  const { runWarm, edit } = createFolder(
     Object.fromEntries(files.map((name) => [name, readFileSync(`scenarios/suites/${name}`, "utf8")])),
   );
   edit(`${suite}.yaml`, old, now);
-  const { code, text } = run(`run ${suite}.yaml -t ${row} --no-report`);
+  const { code, text } = await runWarm(`run ${suite}.yaml -t ${row} --no-report`);
   expect(text).toMatch(new RegExp(`got worse\\n(?: {2}.*\\n)* {2}${metric} `));
   expect(code).toBe(1);
 });

@@ -11,7 +11,10 @@ export function createFolder(files: Record<string, string>) {
   const path = realpathSync(mkdtempSync(join(tmpdir(), "faultline-suite-")));
   onTestFinished(() => rmSync(path, { recursive: true }));
   const read = (name: string) => readFileSync(join(path, name), "utf8");
+  let hasRunWarm = false;
+  let isCodeStale = false;
   const write = (name: string, text: string) => {
+    if (hasRunWarm && !/\.(yaml|accepted)$/.test(name)) isCodeStale = true;
     mkdirSync(dirname(join(path, name)), { recursive: true });
     writeFileSync(join(path, name), text);
   };
@@ -30,13 +33,19 @@ export function createFolder(files: Record<string, string>) {
     if (!read(name).includes(from)) throw new Error(`${name} has no "${from}".`);
     write(name, read(name).replaceAll(from, to));
   };
-  /** Like `run`, but in the test's own process. `faultlineWarm` says which tests can use it. */
+  const run = (line: string) => node(CLI, ...line.split(" "));
+  /**
+   * Like `run`, but in the test's own process. `faultlineWarm` says which tests can use it. That process loads a code file only once, so
+   * the commands after a `write` or an `edit` of one get a new process.
+   */
   const runWarm = async (line: string) => {
+    if (isCodeStale) return run(line);
+    hasRunWarm = true;
     const { faultlineWarm } = await import("../e2e/in-process.ts");
     const { code, stdout, stderr } = await faultlineWarm(path, line.split(" "), env);
     return { code, stdout, text: stdout + stderr };
   };
-  return { path, env, read, write, edit, node, run: (line: string) => node(CLI, ...line.split(" ")), runWarm };
+  return { path, env, read, write, edit, node, run, runWarm };
 }
 
 /** Serves from a fallback for a while after `tax` has gone. */

@@ -16,48 +16,53 @@ setInterval(() => {
   for (const time of heard.values()) if (DETECTS && performance.now() - time > 2000) console.log("a member is dead");
 }, 1000);`;
 
-it("says if no other member has reacted to a fault", () => {
+it("says if no other member has reacted to a fault", async () => {
   const write = (
     detects: string,
   ) => `nodes: [{ name: n, count: 3, run: ./member.mjs, env: { PEERS: "{peers}", DETECTS: "${detects}" } }]
 duration: 10s
 incidents: { only: ["* is isolated"], timings: 1 }`;
-  const { run } = createFolder({ "member.mjs": MEMBER, "deaf.yaml": write(""), "alert.yaml": write("1") });
-  expect(run("run deaf.yaml --no-report").text).toMatch(/No other node reacted in "a member of n is isolated for /);
-  const { text } = run("run alert.yaml --no-report");
+  const { runWarm } = createFolder({ "member.mjs": MEMBER, "deaf.yaml": write(""), "alert.yaml": write("1") });
+  expect((await runWarm("run deaf.yaml --no-report")).text).toMatch(
+    /No other node reacted in "a member of n is isolated for /,
+  );
+  const { text } = await runWarm("run alert.yaml --no-report");
   expect(text).toContain("1 survived");
   expect(text).not.toContain("reacted");
 });
 
-it("says that one timing is too few for a gate", () => {
-  const { run, edit } = createFolder(SHOP);
+it("says that one timing is too few for a gate", async () => {
+  const { runWarm, edit } = createFolder(SHOP);
   edit("shop.yaml", '"* is unreachable", "* is killed"], timings: 3', '"* is killed"], timings: 1');
-  expect(run("run shop.yaml --update --no-report").text).toContain("With 1 timing for each row, a harmless change");
-  expect(run("run shop.yaml --no-report").text).not.toContain("harmless");
+  expect((await runWarm("run shop.yaml --update --no-report")).text).toContain(
+    "With 1 timing for each row, a harmless change",
+  );
+  expect((await runWarm("run shop.yaml --no-report")).text).not.toContain("harmless");
 });
 
-it("names the nodes and the links that no row has hit, also in the merge of shards", () => {
+it("names the nodes and the links that no row has hit, also in the merge of shards", async () => {
   const write = (skip: string) => `nodes:
   - { name: pay, program: http-stub, config: { routes: { "POST /*": { status: 201 } } } }
   - { name: app, run: ./app.mjs }
 duration: 10s
 incidents: { skip: [storms, pay, "* flaps", "the first *", ${skip}], timings: 1 }`;
-  const { run } = createFolder({
+  const { runWarm } = createFolder({
     "app.mjs": `setInterval(() => fetch("http://pay/charges", { method: "POST" }).then((answer) => answer.text(), () => {}), 1000);`,
     "uncut.yaml": write('"* is cut off"'),
     "cut.yaml": write(""),
   });
   const note = "Not hit: no row has stopped or paused pay, and none has broken the link app – pay.";
-  expect(run("run uncut.yaml --no-report").text).toContain(note);
-  expect(run("run cut.yaml --no-report").text).toContain("Not hit: no row has stopped or paused pay.");
-  expect(run("run cut.yaml --no-report -t killed").text).not.toContain("Not hit");
-  for (const shard of [1, 2]) expect(run(`run uncut.yaml --shard ${shard}/2`).text).not.toContain("Not hit");
-  expect(run("merge reports").text).toContain(note);
+  expect((await runWarm("run uncut.yaml --no-report")).text).toContain(note);
+  expect((await runWarm("run cut.yaml --no-report")).text).toContain("Not hit: no row has stopped or paused pay.");
+  expect((await runWarm("run cut.yaml --no-report -t killed")).text).not.toContain("Not hit");
+  for (const shard of [1, 2])
+    expect((await runWarm(`run uncut.yaml --shard ${shard}/2`)).text).not.toContain("Not hit");
+  expect((await runWarm("merge reports")).text).toContain(note);
 });
 
-it("reports a failure that needs no fault once, and still tries the fault of each row", () => {
+it("reports a failure that needs no fault once, and still tries the fault of each row", async () => {
   // At some seeds it dies at its first start. It also dies if a request times out.
-  const { run, read } = createFolder({
+  const { runWarm, read } = createFolder({
     "app.mjs": `if (Math.random() > 0.6 && Date.now() % 60_000 < 1000) throw new Error("lost the race");
 const onError = (error) => { if (error.name === "TimeoutError") throw new Error("cannot pay"); };
 const pay = () => fetch("http://pay/charges", { method: "POST", signal: AbortSignal.timeout(500) });
@@ -68,7 +73,7 @@ setInterval(() => pay().then((answer) => answer.text(), onError), 1000);`,
 duration: 10s
 incidents: { only: [pay is slow, pay answers 503, app is killed, a clock is set back], timings: 1 }`,
   });
-  const { code, stdout } = run("run shop.yaml");
+  const { code, stdout } = await runWarm("run shop.yaml");
   expect(code).toBe(1);
   const { rows } = JSON.parse(read("reports/suite-shop/suite.json")) as SuiteResult;
   expect(rows.filter(({ reason }) => reason?.includes("lost the race"))).toHaveLength(1);

@@ -10,7 +10,7 @@ createServer(async (_, response) => {
   response.end();
 }).listen(80);`;
 
-it("compares a slow job, but not a call that only some requests make", () => {
+it("compares a slow job, but not a call that only some requests make", async () => {
   const folder = createFolder({
     "api.mjs": API,
     "api.yaml": `nodes:
@@ -19,7 +19,7 @@ it("compares a slow job, but not a call that only some requests make", () => {
 workload: [{ kind: http, target: "http://api", clients: 1, rate: 1/s, until: 128s, steps: [{ request: POST /orders }] }]
 incidents: { only: [store answers 503], timings: 1 }`,
   });
-  folder.run("run api.yaml --update --no-report");
+  await folder.runWarm("run api.yaml --update --no-report");
   expect(folder.read("api.accepted")).toContain("POST /reports to store");
   expect(folder.read("api.accepted")).not.toContain("/refunds");
 });

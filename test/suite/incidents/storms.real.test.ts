@@ -41,9 +41,9 @@ function expectShown(output: string, part: string): void {
   expect(missingLine(output, text), output).toBeUndefined();
 }
 
-it("passes a correct service without costs, and stores its scale", () => {
-  const { run, read } = createShop("Boolean(0)", 2);
-  const { code, text } = run("run shop.yaml --update --no-report");
+it("passes a correct service without costs, and stores its scale", async () => {
+  const { runWarm, read } = createShop("Boolean(0)", 2);
+  const { code, text } = await runWarm("run shop.yaml --update --no-report");
   expect(code, text).toBe(0);
   expectShown(text, "survived");
   expect(text).toMatch(/2 storms had \d+ faults, and clients were served for \d+ to \d+% of a storm's time/);
@@ -52,9 +52,9 @@ it("passes a correct service without costs, and stores its scale", () => {
   expect(parse(read("shop.accepted")).rows).toEqual({ storms });
 });
 
-it("shrinks a failed storm to the two faults that its bug needs, and finds that main has the bug too", () => {
-  const { run, read } = createShop(BUG);
-  const { code, stdout } = run("run shop.yaml --base main");
+it("shrinks a failed storm to the two faults that its bug needs, and finds that main has the bug too", async () => {
+  const { runWarm, read } = createShop(BUG);
+  const { code, stdout } = await runWarm("run shop.yaml --base main");
   expect(code, stdout).toBe(1);
   expectShown(stdout, "This storm fails on main too.");
 
@@ -66,16 +66,16 @@ it("shrinks a failed storm to the two faults that its bug needs, and finds that 
   const story = stdout.slice(stdout.indexOf("✗ shop › storms"), stdout.indexOf("  replay "));
   expect(story.split("\n").length, story).toBeLessThanOrEqual(24);
 
-  const replayed = run(`replay ${path} --no-report`);
+  const replayed = await runWarm(`replay ${path} --no-report`);
   expect(replayed.code).toBe(1);
   for (const text of [story, replayed.stdout]) expect(text).toMatch(/never stuck=true failed/);
 });
 
-it("says that main passes a storm that only the branch fails", () => {
-  const { run, edit } = createShop("Boolean(0)", 5);
+it("says that main passes a storm that only the branch fails", async () => {
+  const { runWarm, edit } = createShop("Boolean(0)", 5);
   // One failed call is enough, so few storms are. All of them run on main too.
   edit("app.mjs", 'appendFileSync("spool"', 'console.log("stuck true"');
-  const { code, stdout } = run("run shop.yaml --base main --no-report");
+  const { code, stdout } = await runWarm("run shop.yaml --base main --no-report");
   expect(code, stdout).toBe(1);
   expect(stdout).toContain("This storm passes on main, and none of the 5 storms has this failure there.");
 });

@@ -77,7 +77,7 @@ incidents: { timings: 1, only: [db is down, all of db is down, db has a rolling 
   expect(text).toMatch(/✗ all of db is down[^]*1 failed, 2 survived/);
 });
 
-it("shows the status of Node.js members, and upgrades them in a search", () => {
+it("shows the status of Node.js members, and upgrades them in a search", async () => {
   const server = (version: number) => `require("node:http").createServer(({ url }, response) => {
   if (url === "/status") return response.end(JSON.stringify({ name: process.env.ID, role: "peer" }));
   response.writeHead(${version === 1 ? 200 : 404}).end();
@@ -92,8 +92,8 @@ workload: [{ kind: http, target: "http://n:8000", clients: 3, rate: 3/s, until: 
     "app/upgrade.yaml": `extends: ./s.yaml
 faults: [{ kind: restart, node: n2, how: stop, down: 100ms, run: ./v2.cjs, at: 2s }]`,
   });
-  expect(folder.run("run app/upgrade.yaml").text).toMatch(/n1 +json\.name: "n1"[^]*n3 +json\.name: "n3"/);
-  expect(folder.run("explore app/s.yaml --runs 12 --bail --shrink-for 1s --no-report")).toMatchObject({
+  expect((await folder.runWarm("run app/upgrade.yaml")).text).toMatch(/n1 +json\.name: "n1"[^]*n3 +json\.name: "n3"/);
+  expect(await folder.runWarm("explore app/s.yaml --runs 12 --bail --shrink-for 1s --no-report")).toMatchObject({
     code: 1,
     text: expect.stringContaining("upgrade"),
   });
