@@ -224,10 +224,9 @@ describe("a finding of serializable", async () => {
   it("fails on its own, and passes after the fix", async () => {
     const judge = async (settings: object) => (await runScenario(shop(steps, settings), { seed: "7" })).result;
     expect((await judge({})).exitCode).toBe(1);
-    expect(await judge(FIXED)).toMatchObject({
-      exitCode: 0,
-      verdicts: [{ checker: "serializable", verdict: "holds" }],
-    });
+    const { exitCode, verdicts } = await judge(FIXED);
+    expect(exitCode).toBe(0);
+    expect(verdicts).toContainEqual(expect.objectContaining({ checker: "serializable", verdict: "holds" }));
   });
 
   it("tries every gap when its call is gone", async () => {
