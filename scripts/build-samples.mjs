@@ -1,5 +1,6 @@
 // Writes the committed samples of reports, reports/samples/*, with their pictures for README and gallery.
 // Usage: npm run build && npm run samples [-- NAME..]. The pictures need a Chromium; CHROMIUM says where it is.
+// Some samples need PostgreSQL, Redis or MongoDB; FAULTLINE_MONGODB names the folder of a mongod that is not on the PATH.
 // The sample etcd-lost-write needs etcd 3.4.16, whose installation FAULTLINE_COMMANDS names. Without that variable it stays as it is.
 // The names two-leaders, maelstrom and regression stand for the pictures in docs/start and docs/reference. The manual's other pictures have commands of their own:
 // scripts/build-plots.mjs for the plots of "Choose your timeouts", and bench/bugs/save.mjs NAME for each bug of a real system.
@@ -15,7 +16,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { photograph } from "./photograph.mjs";
 
@@ -61,18 +62,26 @@ const PICTURE_OPTIONS = {
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const asked = process.argv.slice(2);
 const reports = mkdtempSync(join(tmpdir(), "faultline-samples-"));
-try {
-  for (const scenario of SCENARIOS) {
-    const name = /([^/]+)\.yaml$/.exec(scenario)[1];
-    if (name === "etcd-lost-write" && process.env.FAULTLINE_COMMANDS === undefined) continue;
-    if (asked.length === 0 || asked.includes(name)) await sample(name, scenario);
-  }
-  if (asked.length === 0 || asked.includes("two-leaders")) await photographTwoLeaders();
-  if (asked.length === 0 || asked.includes("maelstrom")) await photographMaelstrom();
-  if (asked.length === 0 || asked.includes("regression")) await photographRegression();
-} finally {
-  rmSync(reports, { recursive: true, force: true });
+const jobs = new Map([
+  ...SCENARIOS.map((scenario) => {
+    const name = basename(scenario, ".yaml");
+    return [name, () => sample(name, scenario)];
+  }),
+  ["two-leaders", photographTwoLeaders],
+  ["maelstrom", photographMaelstrom],
+  ["regression", photographRegression],
+]);
+if (process.env.FAULTLINE_COMMANDS === undefined) jobs.delete("etcd-lost-write");
+
+// A server that is not installed must not keep the other samples from being written.
+const problems = [];
+for (const [name, write] of jobs) {
+  if (asked.length > 0 && !asked.includes(name)) continue;
+  await write().catch((error) => problems.push(`The sample ${name} was not renewed: ${error.message}`));
 }
+rmSync(reports, { recursive: true, force: true });
+for (const problem of problems) console.error(problem);
+if (problems.length > 0) process.exitCode = 1;
 
 async function sample(name, scenario) {
   // A run that ends otherwise than its sample says, or differs in a second process, is no sample.
