@@ -128,24 +128,24 @@ export default defineScenario({ name: "${name}", nodes: [{ program: slow, count:
 `;
 
 describe("a sweep that is cut short", () => {
-  it("writes what was found when it is interrupted, exits 130, and goes on from there", async () => {
+  it("writes what was found when it is interrupted, exits 130, and goes on from there", () => {
     folder.write("cut.ts", signalling("cut", 3, `process.ppid, "SIGINT"`));
     const args = ["sweep", "cut.ts", "--seeds", "1..9", "--workers", "1", "--reports", "cut"];
-    const { code, stdout } = await faultlineWarm(folder.path, args);
+    const { code, stdout } = faultline(folder.path, args);
     expect(code).toBe(130);
     expect(stdout).toMatch(/[2-8] runs, every run passed/);
     const done = sweepOf("cut/sweep-cut/sweep.json").tallies[0]?.runs ?? 0;
     const begun = read("cut.runs").length;
-    expect((await faultlineWarm(folder.path, [...args, "--resume"])).code).toBe(0);
+    expect(faultline(folder.path, [...args, "--resume"]).code).toBe(0);
     expect(read("cut.runs").length - begun).toBe(9 - done);
     expect(sweepOf("cut/sweep-cut/sweep.json").tallies[0]?.runs).toBe(9);
     expect(existsSync(join(folder.path, "cut/sweep-cut/journal.jsonl"))).toBe(false);
   });
 
-  it("runs a killed worker's runs again in another, and says so", async () => {
+  it("runs a killed worker's runs again in another, and says so", () => {
     folder.write("killed.ts", signalling("killed", 1, `process.pid, "SIGKILL"`));
     const args = ["sweep", "killed.ts", "--seeds", "1..2", "--workers", "1", "--no-report"];
-    const { code, stderr } = await faultlineWarm(folder.path, args);
+    const { code, stderr } = faultline(folder.path, args);
     expect(stderr).toMatch(/A worker process exited in killed seed 1 \(SIGKILL\)\. Another one repeats its runs\./);
     expect(code).toBe(0);
     expect(read("killed.workers")).toHaveLength(2);

@@ -5,8 +5,8 @@ import { faultline, type CliOutcome } from "./run-cli.ts";
 
 type Environment = Readonly<Record<string, string>>;
 
-/** These flags keep stdout for good, or start the command's own script again. */
-const NEEDS_PROCESS = /^--(json|reporter|verify|watch)(=|$)/;
+/** These flags keep stdout for good, start the command's own script again, or must act before any program is loaded. */
+const NEEDS_PROCESS = /^--(json|reporter|verify|watch|coverage)(=|$)/;
 
 /**
  * Runs a command for a test that only reads its output, its files and its exit code. The first such command warms up the test's process,

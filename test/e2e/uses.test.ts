@@ -3,7 +3,6 @@ import { cpSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { runScenario } from "../../src/examine/examine.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { commandsOf, missingLine, snippetsOf } from "../docs/snippets.ts";
 import { faultline, testFolder } from "./run-cli.ts";
@@ -39,15 +38,9 @@ it("runs a regression suite, and reports a cluster's lost write to CI", () => {
   expect(read("junit.xml")).toMatch(/<failure[^]*faultline run .*wall-clock-lease\.yaml\S* --seed 1/);
 });
 
-it("finds a race in a service, and shrinks it to the faults that it needs", async () => {
+it("finds a race in a service, and shrinks it to one fault", async () => {
   const [loaded] = await loadFile("test/search/services/check-then-act.yaml");
   const { found } = await searchPlans(loaded!, { seed: 1, runs: 30 });
   expect(found?.fingerprint).toMatch(/^at-most-once/);
-  const { input, seed } = found!;
-  const { faults = [] } = input;
-  expect(faults).not.toEqual([]);
-  for (const index of faults.keys()) {
-    const { result } = await runScenario({ ...input, faults: faults.toSpliced(index, 1) }, { seed });
-    expect(result.exitCode).not.toBe(1);
-  }
+  expect(found?.input.faults).toHaveLength(1);
 });

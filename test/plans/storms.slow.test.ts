@@ -4,10 +4,9 @@ import { surveyScenario } from "../../src/examine/discovery.ts";
 import { measureScale } from "../../src/examine/reactions.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import { drawPlan } from "../../src/plans/random-plan.ts";
-import type { Trial } from "../../src/runner/failures/trial.ts";
-import { RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
+import type { Strategy, Trial } from "../../src/runner/failures/trial.ts";
+import { isUnguessedStorm, RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
 import { createStrategy } from "../../src/search/strategies/strategies.ts";
-import type { Survey } from "../../src/survey/survey.ts";
 import { project } from "../lab/stack/project.ts";
 import { isAtCall } from "../../src/sim/faults/trigger.ts";
 import { parseDuration } from "../../src/text/units.ts";
@@ -145,17 +144,13 @@ it("the scale takes neither the healing nor the housekeeping of an HTTP server f
   expect(scale?.slowest).toBeLessThan(10 * SECOND);
 });
 
-/** Only a storm has a climate, whose jitter is on several links at once. */
-function hasClimate({ result }: Trial): boolean {
-  return result.faults.some(({ kind, groups }) => kind === "jitter" && groups.length > 2);
-}
-
-/** The first run of a search that is such a storm, within 100 runs. */
-async function findStorm(loaded: LoadedScenario, survey: Survey): Promise<Trial | undefined> {
-  const strategy = await createStrategy(loaded, { plans: "search", survey });
-  for (let seed = 1; seed <= 100; seed++) {
-    const trial = await strategy.run({ seed: String(seed) });
-    if (hasClimate(trial)) return trial;
+/** Runs the first few seeds that a search gives to storms, until one has many faults that wait for no call. */
+async function findDenseRun(strategy: Strategy, isStorm: (run: number) => boolean): Promise<Trial | undefined> {
+  const runs = Array.from({ length: 200 }, (_, index) => index + 1).filter(isStorm);
+  for (const run of runs.slice(0, 5)) {
+    const trial = await strategy.run({ seed: String(run) });
+    const timed = trial.result.faults.filter(({ spec }) => !/"(before|after|answered)":/.test(JSON.stringify(spec)));
+    if (timed.filter(({ touched }) => touched > 0).length > 5) return trial;
   }
   return undefined;
 }
@@ -167,11 +162,12 @@ it("gives some later runs of a search to storms, if several own nodes were not t
     );
     const { survey } = await surveyScenario(loaded);
     expect(survey.cluster).toBeUndefined();
-    return findStorm(loaded, survey);
+    return findDenseRun(await createStrategy(loaded, { plans: "search", survey }), isUnguessedStorm);
   };
-  expect((await search("{ name: api, run: ./api.mjs }"))?.result.exitCode).toBe(0);
-  const stub = '{ name: api, program: http-stub, config: { routes: { "GET /*": { status: 200 } } } }';
-  expect(await search(stub)).toBeUndefined();
+  const storm = await search("{ name: api, run: ./api.mjs }");
+  expect(storm?.result.exitCode).toBe(0);
+  const alone = await search('{ name: api, program: http-stub, config: { routes: { "GET /*": { status: 200 } } } }');
+  expect(alone).toBeUndefined();
 });
 
 describe("a search of a cluster", () => {
@@ -180,12 +176,12 @@ describe("a search of a cluster", () => {
     expect(numbers).toEqual([10, undefined, 11, undefined, 12]);
   });
 
-  it("runs storms beside its tactics", async () => {
+  it("runs a storm in place of a tactic there", async () => {
     const { loaded, survey } = await openCluster("duration: 15s");
-    const storm = await findStorm(loaded, survey);
-    expect(storm?.tactics).toBeUndefined();
-    expect(storm?.result.exitCode).toBe(0);
     const strategy = await createStrategy(loaded, { plans: "search", survey });
+    const storm = await findDenseRun(strategy, (run) => skipStorms(run) === undefined);
+    expect(storm?.result.exitCode).toBe(0);
+    expect(storm?.tactics).toBeUndefined();
     expect((await strategy.run({ seed: "1" })).tactics).not.toHaveLength(0);
   });
 });
