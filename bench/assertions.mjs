@@ -1,5 +1,14 @@
-// `npm run bench:assertions`: what the six functions cost in production, beside an empty function with the same arguments.
-import { agree, always, faultPoint, rarely, sometimes, unreachable } from "../dist/components/index.js";
+// `npm run bench:assertions`: what the functions cost in production, beside an empty function with the same arguments.
+import {
+  agree,
+  always,
+  exclusive,
+  faultPoint,
+  monotonic,
+  rarely,
+  sometimes,
+  unreachable,
+} from "../dist/components/index.js";
 
 const CALLS = 20_000_000;
 const ROUNDS = 5;
@@ -21,6 +30,12 @@ const loops = {
   },
   agree: () => {
     for (let i = 0; i < CALLS; i++) agree("the leader", i);
+  },
+  exclusive: () => {
+    for (let i = 0; i < CALLS; i++) exclusive("the ledger", i);
+  },
+  monotonic: () => {
+    for (let i = 0; i < CALLS; i++) monotonic("the term", i);
   },
   faultPoint: () => {
     for (let i = 0; i < CALLS; i++) faultPoint("here");

@@ -210,7 +210,7 @@ static long write_output(const struct file *output, const struct msghdr *message
   for (size_t done = 0; done < length; done += PIPE_BYTES) {
     if (done > 0) count_step();
     size_t count = MIN(PIPE_BYTES, length - done);
-    report_parts((struct message){.type = LOGS, .id = output->count}, message, done, count);
+    report_parts((struct message){.type = LOGS, .id = output->count, .a = output->queue_number}, message, done, count);
     spend_steps(count / PRINTED_BYTES_PER_STEP);
   }
   return length;

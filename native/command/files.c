@@ -61,6 +61,22 @@ static long open_generated(const char *text, size_t length, int flags) {
   return give_descriptor(file, flags);
 }
 
+/* The simulator joins the lines of each open file apart, since several processes may write at once. */
+static long open_assertions(int flags) {
+  static uint64_t opened;
+  struct file *file = create_file(OUTPUT, 0);
+  file->flags = O_WRONLY | (flags & O_APPEND);
+  file->count = ASSERTION_STREAM;
+  file->queue_number = ++opened;
+  return give_descriptor(file, flags);
+}
+
+/* The SDKs take it for a regular file, which they truncate or sync, and give up after an error. */
+static bool is_for_assertions(int fd) {
+  const struct file *file = find_file(fd);
+  return file && file->kind == OUTPUT && file->count == ASSERTION_STREAM;
+}
+
 long open_path(int folder, const char *path, int flags, mode_t mode) {
   /* Only some file systems have it. */
   if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;
@@ -71,6 +87,7 @@ long open_path(int folder, const char *path, int flags, mode_t mode) {
   if (find_file_by_path(place.path)) return give_descriptor(find_file_by_path(place.path), flags);
   if (strcmp(place.path, "/dev/urandom") == 0 || strcmp(place.path, "/dev/random") == 0)
     return give_descriptor(create_file(RANDOM, flags), flags);
+  if (strcmp(place.path, ASSERTION_FILE) == 0 && (flags & O_ACCMODE) != O_RDONLY) return open_assertions(flags);
   const struct buffer *text = generate_file(place.path);
   if (text) return open_generated(text->bytes, count_bytes(text), flags);
   if ((error = prepare_open(&place, flags))) return error;
@@ -169,6 +186,7 @@ static long seek_folder(struct file *folder, int64_t offset, int whence) {
 }
 
 SYSTEM_CALL(lseek, int fd, int64_t offset, int whence) {
+  if (is_for_assertions(fd)) return 0;
   struct file *file;
   long error = use_real(fd, -ESPIPE, &file);
   if (error) return error;
@@ -179,6 +197,7 @@ SYSTEM_CALL(lseek, int fd, int64_t offset, int whence) {
 }
 
 SYSTEM_CALL(fsync, int fd) {
+  if (is_for_assertions(fd)) return 0;
   struct file *file;
   long error = use_real(fd, -EINVAL, &file);
   return error ? error : file->area == OWN ? sync_own(file) : 0;
@@ -197,6 +216,7 @@ SYSTEM_CALL(sync, void) {
 }
 
 static long resize(int fd, int64_t size, bool may_shrink) {
+  if (is_for_assertions(fd)) return 0;
   struct file *file;
   struct stat status;
   long error = use_real(fd, -EINVAL, &file);

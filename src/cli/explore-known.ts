@@ -1,6 +1,7 @@
 // The failures that `explore` does not report again: those of accepted rows, and of open cases that extend the scenario.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { byCodeUnit } from "../data/plain.ts";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
@@ -26,7 +27,9 @@ export async function readKnown(
       const isOwn = found?.scenario !== undefined && resolve(found.scenario) === resolve(loaded.source?.path ?? "");
       return isOwn && found.fixedBy === undefined ? (found.failures ?? []) : [];
     });
-    const ids = [...listAllKnownFailures(accepted), ...ofCases];
-    return { known: loaded.input.strict === true ? [] : [...new Set(ids)].sort(), lengths: accepted ?? new Map() };
+    // A case does not say which release has named its failures.
+    const all = [...listAllKnownFailures(accepted), ...ofCases.map((id) => ({ id, isRough: true }))];
+    const known = [...new Map(all.map((own) => [own.id, own])).values()].sort((a, b) => byCodeUnit(a.id, b.id));
+    return { known: loaded.input.strict === true ? [] : known, lengths: accepted ?? new Map() };
   });
 }

@@ -34,7 +34,6 @@ export interface ShardSource {
 export interface ShardFile {
   readonly kind: "shard";
   readonly version: string;
-  /** Absent in version 0.11. */
   readonly source?: ShardSource;
   /** From 1. */
   readonly index: number;

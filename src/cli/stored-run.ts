@@ -1,3 +1,4 @@
+import { upgradeResult } from "../results/upgrade-result.ts";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
 import { generatePlan } from "../examine/draw-faults.ts";
@@ -159,8 +160,12 @@ function readResult(file: string): RunResult | undefined {
       "a result.json",
     );
   }
-  const { digest, scenario } = (value ?? {}) as { digest?: unknown; scenario?: unknown };
-  return typeof digest === "string" && typeof scenario === "object" ? (value as RunResult) : undefined;
+  const { digest, scenario, schema, verdicts } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof digest !== "string" || typeof scenario !== "object") return undefined;
+  // The caller refuses another format by name.
+  return schema === RESULT_VERSION && Array.isArray(verdicts)
+    ? upgradeResult(value as RunResult)
+    : (value as RunResult);
 }
 
 /** The file of a finding is not uploaded from CI. The file that it was shrunk from defines the same code. */

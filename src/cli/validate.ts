@@ -2,6 +2,8 @@ import "../catalog/all-packs.ts";
 import { findSoftware } from "../lab/pack/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
+import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
+import { readAccepted } from "../suite/accepted-file.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, VALIDATE } from "./flags.ts";
 import { forPeople, pc, stderr, stdout } from "../output/console/output.ts";
@@ -15,7 +17,10 @@ export async function run(flags: FlagsOf<typeof VALIDATE>): Promise<number> {
   let scenarios: readonly LoadedScenario[];
   try {
     scenarios = await loadScenarios(paths, settings.checks);
-    for (const loaded of scenarios) await checkWithPlace(loaded);
+    for (const loaded of scenarios) {
+      await checkWithPlace(loaded);
+      readAccepted(findAcceptedPath(loaded));
+    }
   } catch (error) {
     if (!json || !(error instanceof ScenarioError)) throw error;
     stderr.write(`${error.message}\n`);

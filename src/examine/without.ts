@@ -51,6 +51,17 @@ export async function failsWithout(
   return other.error === undefined ? "needs them" : "unknown";
 }
 
+/** The identities of the violations that the same seed has without these faults. */
+export async function listViolationsWithout(
+  failed: FailedScenario,
+  ids: readonly string[],
+  options: ControlOptions,
+): Promise<string[]> {
+  const control = withoutFaults(failed.written, ids);
+  const other = control && (await judgeControl(control, failed, { purpose: "trial without a fault", ...options }));
+  return other === undefined ? [] : listViolations(other).map(({ identity }) => identity);
+}
+
 function hasSameFailure(control: RunResult, failed: RunResult): boolean {
   const main = readAccount(failed)?.main;
   // A control has no expectations, because they may name its faults.

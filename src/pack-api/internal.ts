@@ -1,6 +1,7 @@
 // The parts of the engine that the built-in packs may use, beside those of `faultline` and `faultline/pack`. The package does not
 // export this file, so these names can change in any release. The architecture test holds that packs import nothing else.
 export { findGroup, suggestExemption } from "../lab/checkers/views/calls-view.ts";
+export { lastFinalReads } from "../history/client-operation.ts";
 export { generalize } from "../lab/checkers/sites.ts";
 export { isSought } from "../lab/checkers/checker.ts";
 export { Effects } from "../service/calls/effects.ts";

@@ -6,10 +6,10 @@ export const EVENT_CHANNEL = "faultline";
 /** The channel of {@link InstanceRequest}s. */
 export const INSTANCE_CHANNEL = "faultline.instance";
 
-/** The channel of {@link AssertionCall}s. Only a simulation subscribes to it. */
+/** The channel of {@link AssertionCall}s. Only a simulation, or the writer of a file of assertions, subscribes to it. */
 export const ASSERTION_CHANNEL = "faultline.assertion";
 
-export const ASSERTION_KINDS = ["always", "sometimes", "unreachable", "agree", "faultPoint", "rarely"] as const;
+export const ASSERTION_KINDS = ["always", "sometimes", "unreachable", "agree", "exclusive", "monotonic", "faultPoint", "rarely"] as const;
 export type AssertionKind = (typeof ASSERTION_KINDS)[number];
 
 /** One call of `always` or its siblings. */
@@ -19,7 +19,9 @@ export interface AssertionCall {
   readonly name: string;
   /** Its condition. For `rarely`, the subscriber sets it. */
   isTrue: boolean;
-  /** Its details, or the value of `agree`. */
+  /** That condition as it was given. */
+  readonly condition?: unknown;
+  /** Its details, or the value that it reports. */
   readonly value: unknown;
   /** The function that was called. Its caller is the line of the assertion. */
   readonly callee: (...args: never[]) => unknown;

@@ -67,6 +67,10 @@ export type Aside =
   | { readonly type: "own-address"; readonly to: NodeId }
   /** A listener of the process has taken an uncaught error. The simulator records its text, and keeps its stack. */
   | { readonly type: "handled-error"; readonly error: Error; readonly text: string; readonly isRejection: boolean }
+  /** A command has written an assertion to its file. */
+  | { readonly type: "assertion"; readonly assertion: object }
+  /** Something of the program is hidden from the rules. */
+  | { readonly type: "unjudged"; readonly text: string }
   /** A way to let the scenario check more. */
   | { readonly type: "advice"; readonly text: string };
 

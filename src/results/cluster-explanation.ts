@@ -158,7 +158,7 @@ export interface ClusterExplanation {
   readonly printed: readonly PrintedLine[];
   /** The time in which the damage was done, which may be long before a rule noticed it. */
   readonly damage: Period;
-  /** A common fix for this kind of failure. Absent before version 0.13. */
+  /** A common fix for this kind of failure. */
   readonly remedy?: string;
 }
 

@@ -66,8 +66,6 @@ function capitalize(word: string): string {
 
 function describeDowntime(downtime: Measurement): string[] {
   const down = listCostlyWork(downtime);
-  // A result of version 0.10 has only the overall value.
-  if (downtime.byWork === undefined && downtime.value > 0) down.push([downtime.of ?? "Work", downtime]);
   if (down.length === 0) return [`No work was down.${describeBlindSpot(downtime)}`];
   const alike = Map.groupBy(down.slice(0, DOWN_WORK_MAX), ([, part]) => describeOutage(part));
   const sentences = [...alike].map(([outage, own]) => {

@@ -21,12 +21,11 @@ export function findDamageMetric(rule: string): string | undefined {
   return Object.keys(DAMAGE_RULES).find((metric) => DAMAGE_RULES[metric] === rule);
 }
 
-/** A result of version 0.12 has a warning in place of the rule's verdict. */
 export function hasTwoLeaders({ verdicts, expects, warnings = [] }: RunResult): boolean {
   return (
     verdicts.some(({ checker, violation }) => checker === NO_SPLIT_BRAIN && violation !== undefined) ||
     expects.some(({ exceeded }) => exceeded === "overlap") ||
-    warnings.some(({ kind, rule }) => kind === "split-brain" || rule === NO_SPLIT_BRAIN)
+    warnings.some(({ rule }) => rule === NO_SPLIT_BRAIN)
   );
 }
 

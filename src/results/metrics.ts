@@ -130,7 +130,7 @@ export interface WorkMeasurement {
   readonly isRare?: true;
   /** True for a call that users feel only through other work: one that serves a request, or waits for a job. */
   readonly isInternal?: true;
-  /** For `unserved`: the place of the step among those of all workloads, from 1. Absent before version 0.13. */
+  /** For `unserved`: the place of the step among those of all workloads, from 1. */
   readonly step?: number;
   /** For `wait`: true if the client's own time limit has ended it, so that the service might have taken any time. */
   readonly hasGivenUp?: true;

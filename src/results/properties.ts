@@ -5,7 +5,19 @@
 export const ASSERTIONS_HOLD = "assertions-hold";
 
 /** `assert` is a `node:assert` or `console.assert`, of which only the failed ones are known. */
-export type PropertyKind = "always" | "sometimes" | "unreachable" | "agree" | "faultPoint" | "rarely" | "assert";
+export type PropertyKind =
+  | "always"
+  | "sometimes"
+  | "unreachable"
+  | "agree"
+  | "exclusive"
+  | "monotonic"
+  | "faultPoint"
+  | "rarely"
+  | "assert";
+
+/** The kinds that must be true whenever they run. */
+export const INVARIANT_KINDS: readonly PropertyKind[] = ["always", "agree", "exclusive", "monotonic"];
 
 /** Plain data. */
 export interface Property {
@@ -19,33 +31,58 @@ export interface Property {
   /** The number of runs that have evaluated it. For `sometimes` and `rarely`: in which it was true. */
   readonly reached: number;
   readonly broken: number;
+  /** The number of runs in which its condition or its value could not be read. Absent for 0. */
+  readonly unreadable?: number;
+  /** Set if only the source shows it, with `#` for the parts of a template. The messages of its line replace it. */
+  readonly isTemplate?: true;
+  /** Set if it holds by not being reached, as an `AlwaysOrUnreachable` of an SDK. */
+  readonly isOptional?: true;
+  /** Set if its program reports assertions only as they run, so that the program may have others. */
+  readonly isUndeclared?: true;
 }
 
-export type PropertyState = "held" | "broken" | "reached" | "never reached";
+export type PropertyState = "held" | "broken" | "inconclusive" | "reached" | "never reached";
 
-export function findPropertyState({ kind, reached, broken }: Property): PropertyState {
+export function findPropertyState({ kind, reached, broken, unreadable = 0, isOptional }: Property): PropertyState {
   if (broken > 0) return "broken";
-  if (kind === "unreachable") return "held";
+  if (unreadable > 0) return "inconclusive";
+  if (kind === "unreachable" || isOptional) return "held";
   if (reached === 0) return "never reached";
-  return kind === "always" || kind === "agree" ? "held" : "reached";
+  return INVARIANT_KINDS.includes(kind) ? "held" : "reached";
 }
+
+/** `broken in 3 runs` */
+export function describePropertyState(property: Property): string {
+  const state = findPropertyState(property);
+  const { broken, unreadable = 0, reached } = property;
+  const runs = state === "broken" ? broken : state === "inconclusive" ? unreadable : reached;
+  return runs === 0 ? state : `${state} in ${runs} ${runs === 1 ? "run" : "runs"}`;
+}
+
+/** For a table with such a property. */
+export const UNDECLARED_NOTE = "A command has not declared its assertions, so those that never ran are missing here";
 
 /** Adds up the properties of several runs, in the order of their files and lines. */
 export function sumProperties(lists: readonly (readonly Property[] | undefined)[]): Property[] {
+  const all = lists.flatMap((list) => list ?? []);
+  const nameLine = ({ kind, place = "" }: Property): string => `${kind} ${place}`;
+  const filled = new Set(all.flatMap((one) => (one.isTemplate ? [] : nameLine(one))));
   const groups = Map.groupBy(
-    lists.flatMap((list) => list ?? []),
-    ({ kind, name, place }) => `${kind} ${place ?? name}`,
+    all.filter((one) => !one.isTemplate || !filled.has(nameLine(one))),
+    ({ kind, name, place }) => `${kind} ${place ?? ""} ${name}`,
   );
   const sums = [...groups.values()].map((same) =>
-    same.reduce((sum, { reached, broken }) => ({
+    same.reduce((sum, { reached, broken, unreadable }) => ({
       ...sum,
+      ...(unreadable !== undefined && { unreadable: (sum.unreadable ?? 0) + unreadable }),
       reached: sum.reached + reached,
       broken: sum.broken + broken,
     })),
   );
   const toKey = ({ place = "", name, kind }: Property): string =>
     `${place.replace(/\d+$/, (line) => line.padStart(7, "0"))} ${kind} ${name}`;
-  return sums.sort((a, b) => (toKey(a) < toKey(b) ? -1 : 1));
+  const keyed = sums.map((sum) => ({ sum, key: toKey(sum) }));
+  return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ sum }) => sum);
 }
 
 /** True for an entry of the scenario's `sometimes`, which is in no code. */
@@ -55,7 +92,12 @@ export function isOfScenario({ place, isForeign }: Property): boolean {
 
 /** The same properties as those of one run. */
 export function countAsOneRun(properties: readonly Property[]): Property[] {
-  return properties.map((one) => ({ ...one, reached: Math.min(1, one.reached), broken: Math.min(1, one.broken) }));
+  return properties.map((one) => ({
+    ...one,
+    reached: Math.min(1, one.reached),
+    broken: Math.min(1, one.broken),
+    ...(one.unreadable !== undefined && { unreadable: 1 }),
+  }));
 }
 
 /** The project's own `sometimes` that no run has reached. */

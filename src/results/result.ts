@@ -34,7 +34,7 @@ export interface FaultOutcome {
   /** Number of its effects, as the fault kind counts them. 0 makes a fault inert unless it is `optional`. */
   readonly touched: number;
   readonly optional: boolean;
-  /** If it never started for lack of a target: why, as a clause. Absent before version 0.13. */
+  /** If it never started for lack of a target: why, as a clause. */
   readonly obstacle?: string;
 }
 
@@ -199,9 +199,9 @@ export interface RunResult {
     /** The costs of this timing that exceed the accepted ones by more than their margins, each with both figures. */
     readonly excess?: readonly string[];
   };
-  /** The assertions of its programs, and its `sometimes`. Absent without any, and before version 0.14. */
+  /** The assertions of its programs, and its `sometimes`. Absent without any. */
   readonly properties?: readonly Property[];
-  /** The main failure and what led to it, as all outputs show it. Absent if no rule failed, and before version 0.13. */
+  /** The main failure and what led to it, as all outputs show it. Absent if no rule failed. */
   readonly account?: RunAccount;
   /** The main failure in requests and lines of code; absent without an explaining run, or if no request bears on it. */
   readonly explanation?: Explanation;

@@ -32,6 +32,10 @@ export interface ViolationTraits {
   readonly isCutShort?: boolean;
   /** The rule saved time on its further runs, so a finding must be judged again in full. */
   readonly isProvisional?: boolean;
+  /** A table has chosen it as the main failure, because the others are known. */
+  readonly isFocus?: boolean;
+  /** It is the assertion of a package or of a component. */
+  readonly isForeign?: boolean;
   /** The auditor has found it in a run of its own, so this run has none of its records. */
   readonly isOfOtherRun?: boolean;
 }
@@ -46,7 +50,7 @@ export interface Violation {
   readonly nodes: readonly string[];
   /**
    * What tells it apart from other violations of its rule, such as a step or a check, in words that are the same in every run. A rule goes
-   * on after a violation that has one, and an accepted failure excuses only its own site.
+   * on after a violation that has one, and an accepted failure covers only its own site.
    */
   readonly site?: string;
   /** How bad it is: the number of lost writes or the like, or else of the seconds in which it happened. Default 1. */

@@ -30,6 +30,19 @@ export function listViolations({ verdicts }: Pick<RunResult, "verdicts">): Ident
   );
 }
 
+/** Makes one violation the main failure of its run, such as the new one beside a known one. */
+export function focusViolation(result: RunResult, identity: string): RunResult {
+  const sought = listViolations(result).find((own) => own.identity === identity);
+  if (sought === undefined || sought.violation.facts?.isOfOtherRun === true) return result;
+  const { rule, violation } = sought;
+  const focused = { ...violation, facts: { ...violation.facts, isFocus: true } };
+  const { account: _, ...rest } = result;
+  const verdicts = result.verdicts.map((verdict) =>
+    verdict.checker === rule ? withViolations(verdict, [focused, ...listViolationsOf(verdict)]) : verdict,
+  );
+  return { ...rest, verdicts };
+}
+
 /** Empty if the rule does not tell its violations apart. */
 export function findSite({ site, facts: { check, calls } = {}, anomaly }: Violation): string {
   if (site !== undefined) return site;
@@ -55,18 +68,4 @@ export function withViolations(
   const [violation, ...further] = [...Map.groupBy(violations, findSite).values()].flatMap(([first]) => first ?? []);
   if (violation === undefined) return old === undefined ? verdict : { ...rest, ...otherwise };
   return { ...rest, ...(headline !== undefined && { headline }), violation, ...(further.length > 0 && { further }) };
-}
-
-/** A word without the punctuation around it. */
-const WORD = /[^\s"'`()[\]{},;:=]+/g;
-/** `n1`, `order-17` or `/kv/k5`: a name and its number. */
-const NUMBERED = /^((?:\D*[^\da-z])?[a-z]?)\d+(\W*)$/i;
-
-/** Writes `#` for each number, id or other word with a digit. Mask secrets first, since the mask would miss what remains of one. */
-export function maskVariableWords(text: string): string {
-  return text.replace(WORD, (word) => {
-    if (!/\d/.test(word)) return word;
-    const [, name = "", ending = ""] = NUMBERED.exec(word) ?? [];
-    return `${name === "-" ? "" : name}#${ending}`;
-  });
 }

@@ -21,8 +21,6 @@ export const WARNING_KINDS = [
   "program",
   /** A cluster did not become idle after its load. */
   "endless-work",
-  /** Two nodes of a cluster with a leader acknowledged writes at the same time. Only results of version 0.12 have it. */
-  "split-brain",
   /** The run left a part of its purpose untested. */
   "coverage",
 ] as const;

@@ -4,11 +4,10 @@ import type { RunResult } from "./result.ts";
 import type { Verdict } from "./verdict.ts";
 import type { Warning } from "./warning-kinds.ts";
 
-type WarnedRun = Pick<RunResult, "verdicts"> & Partial<Pick<RunResult, "warnings" | "nodes">>;
+type WarnedRun = Pick<RunResult, "verdicts" | "warnings">;
 
-/** The warnings of a run. Results before version 0.8 have no such list, and only their rules could warn. */
 export function listWarnings(result: WarnedRun): readonly Warning[] {
-  return result.warnings ?? collectRuleWarnings(result.verdicts, result.nodes ?? []);
+  return result.warnings ?? [];
 }
 
 /** The warnings of verdicts, as entries of the list. Each is about the nodes that its text names. */

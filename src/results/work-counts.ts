@@ -5,7 +5,7 @@ export const WORK_METRICS: readonly string[] = ["lost", "repeated"];
 /** Work that a run has lost or repeated at one call. */
 export interface WorkCount {
   readonly metric: "lost" | "repeated";
-  /** Its name in the metric. Absent in a result of version 0.10. */
+  /** Its name in the metric. */
   readonly work?: string;
   /** Such as `36 of 44 accepted orders never reached pay POST /charges`. */
   readonly text: string;

@@ -136,6 +136,7 @@ export class SimWorld {
       assertions: this.assertions,
       onAside: (id, aside) => {
         if (aside.type === "handled-error") recordHandledError(world, id, aside);
+        if (aside.type === "assertion") this.node(id).author?.onAssertion(aside.assertion);
         for (const listener of this.asideListeners) listener(id, aside);
       },
       onListen: (id, port) => this.onListen?.(id, port),

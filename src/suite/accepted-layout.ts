@@ -21,6 +21,10 @@ import { PROMISES } from "../history/promises/names.ts";
 import { listMetricUnits } from "../results/metrics.ts";
 import { byCodeUnit } from "../data/plain.ts";
 import { formatDuration, parseDuration } from "../text/units.ts";
+import { FAULT_CLASSES } from "../examine/failure/fault-needs.ts";
+import { ALWAYS_JUDGED, CRASH_RULES } from "../results/findings.ts";
+import { ASSERTIONS_HOLD } from "../results/properties.ts";
+import { REVISION_OF_SITES } from "./revisions.ts";
 import { createRange } from "./ranges.ts";
 import type { Accepted, Cost, Range, Settings, WorkCost } from "./suite.ts";
 
@@ -49,6 +53,13 @@ const settings = {
   promises: z.array(z.enum(PROMISES)).or(z.literal(DEFAULT)).optional(),
   writers: z.record(z.string(), z.literal("one")).or(z.literal(DEFAULT)).optional(),
 };
+
+const failureSchema = z.strictObject({
+  id: z.string(),
+  timings: z.int().min(1).optional(),
+  under: z.array(z.enum(FAULT_CLASSES)).optional(),
+  amount: z.number().min(1).optional(),
+});
 
 export const version1Schema = z.strictObject({
   version: z.literal(1),
@@ -82,7 +93,7 @@ export const version2Schema = z.strictObject({
       ...settings,
       /** Of a row that an update of other rows has carried over from version 1. */
       version: z.literal(1).optional(),
-      fails: z.array(z.strictObject({ id: z.string(), timings: z.int().min(1).optional() })).default([]),
+      fails: z.array(failureSchema).default([]),
       unmeasured: z.union([z.array(z.string()), z.literal("all")]).default([]),
       metrics: rangesSchema.default({}),
       work: z.record(z.string(), rangesSchema).default({}),
@@ -93,11 +104,25 @@ export const version2Schema = z.strictObject({
 type File = z.output<typeof version2Schema>;
 
 export function readVersion1({ rows }: z.output<typeof version1Schema>): Accepted {
-  return new Map(Object.entries(rows).map(([name, row]) => [name, { ...row, metrics: parseRanges(row.metrics) }]));
+  return new Map(
+    Object.entries(rows).map(([name, row]) => [name, upgradeFailures({ ...row, metrics: parseRanges(row.metrics) })]),
+  );
 }
 
 export function readVersion2(file: File): Accepted {
-  return new Map(Object.entries(file.rows).map(([name, row]) => [name, readRow(row, file)]));
+  return new Map(Object.entries(file.rows).map(([name, row]) => [name, upgradeFailures(readRow(row, file))]));
+}
+
+/** A failure saved other rules their further runs, but these need none. */
+const EAGER_RULES = [...CRASH_RULES, ASSERTIONS_HOLD, "finally", "expect"];
+
+/** An older row has only the first violation of each rule, often without its site. */
+function upgradeFailures(cost: Cost): Cost {
+  if (cost.fails.length === 0 || (cost.revision ?? 0) >= REVISION_OF_SITES) return cost;
+  const rules = cost.fails.map((id) => id.replace(/: .*/s, ""));
+  // The exit of a handler of uncaught errors was no crash.
+  const hidden = rules.includes("no-failed-exit") ? [...rules, ALWAYS_JUDGED] : rules;
+  return { ...cost, rough: { rules: hidden, eagerRules: EAGER_RULES } };
 }
 
 function readRow(row: File["rows"][string], head: File): Cost {
@@ -124,6 +149,9 @@ function readRow(row: File["rows"][string], head: File): Cost {
   );
   const own = SETTINGS.map((key) => [key, row[key] === DEFAULT ? undefined : (row[key] ?? head[key])] as const);
   const counts = row.fails.flatMap(({ id, timings }) => (timings === undefined ? [] : [[id, timings] as const]));
+  const scopes = row.fails.flatMap(({ id, under, amount }) =>
+    (under ?? amount) === undefined ? [] : [[id, { under, amount }] as const],
+  );
   return {
     ...common,
     ...(omitAbsent(Object.fromEntries(own)) as Settings),
@@ -132,6 +160,7 @@ function readRow(row: File["rows"][string], head: File): Cost {
     ...(head.reached && { reached: head.reached }),
     byWork: Object.fromEntries(byWork),
     failedTimings: Object.fromEntries(counts),
+    ...(scopes.length > 0 && { failureScopes: Object.fromEntries(scopes) }),
   };
 }
 
@@ -190,12 +219,14 @@ export function layOutVersion2(accepted: Accepted): object {
 }
 
 function layOutRow(cost: Cost, head: { readonly shared: Settings; readonly slots: readonly Slot[] }): object {
-  const { load, faults, fails, failedTimings, metrics, byWork } = cost;
+  const { load, faults, fails, failedTimings, failureScopes, metrics, byWork } = cost;
   const common = {
     length: layOutLength(cost),
     load,
     faults,
-    fails: omitEmpty(fails.toSorted(byCodeUnit).map((id) => ({ id, timings: failedTimings?.[id] }))),
+    fails: omitEmpty(
+      fails.toSorted(byCodeUnit).map((id) => ({ id, timings: failedTimings?.[id], ...failureScopes?.[id] })),
+    ),
   };
   if (byWork === undefined) return { version: 1, ...common, metrics: formatRanges(Object.entries(metrics)) };
 

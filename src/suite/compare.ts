@@ -37,6 +37,10 @@ export interface Comparison {
 export interface CompareOptions {
   /** True if a timing has failed, or its outage has not ended. No cost of the row is then called better. */
   readonly isDoubtful?: boolean;
+  /** The known failures that go beyond what was accepted. */
+  readonly grown?: readonly { readonly id: string; readonly text: string }[];
+  /** Sentences about failures that the accepted results may or may not have had. */
+  readonly doubts?: readonly string[];
   /** The name of the row, which a release between the two sides may have changed. */
   readonly row?: string;
   /** Default: those of this release. */
@@ -62,7 +66,8 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const isRedefined = ({ metric }: Pick<Move, "metric">): boolean =>
     redefinition.isRowChanged || redefinition.metrics.includes(metric);
   const fresh = now.fails.filter((id) => !listKnownFailures(accepted).includes(id));
-  const spread = listSpreadFailures(accepted, now);
+  const { doubts = [] } = options;
+  const spread = [...listSpreadFailures(accepted, now), ...(options.grown ?? [])];
   const resolved = accepted.fails.filter((id) => !now.fails.includes(id)).map((id) => `no longer fails: ${id}`);
   const conditions = listChangedConditions(accepted, now);
 
@@ -94,6 +99,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const differences = [
     ...fresh.map((id) => `new failure: ${id}`),
     ...spread.map(({ text }) => text),
+    ...doubts,
     ...conditions,
     ...regressions.map(describeMove),
     ...(needsBase ? [UPGRADE_DOUBT] : []),
@@ -103,7 +109,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
   const decide = (): Comparison["change"] => {
     if (fresh.length > 0) return "worse";
     if (hasGrown) return conditions.length === 0 && !needsBase ? "worse" : "incomparable";
-    if (missing.length > 0) return "incomparable";
+    if (missing.length + doubts.length > 0) return "incomparable";
     return resolved.length > 0 || (lowered.length > 0 && conditions.length === 0) ? "better" : "same";
   };
   const notices = [
@@ -118,7 +124,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins, option
     ...work.rhythms,
     ...lacking.filter((pair) => !isDemanded(pair)).map(({ metric }) => `No longer measured: ${metric}.`),
   ];
-  const worseFailures = [...fresh, ...spread.map(({ id }) => id)];
+  const worseFailures = [...new Set([...fresh, ...spread.map(({ id }) => id)])];
   const uncompared = needsBase ? [...new Set(grown)] : [];
   return { change: decide(), differences, gains, hasNarrowGain, regressions, rare, uncompared, worseFailures, notices };
 }

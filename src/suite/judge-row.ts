@@ -7,6 +7,7 @@ import { plural } from "../text/words.ts";
 import { compareCosts, describeMove, type CompareOptions, type Comparison } from "./compare.ts";
 import { isAddedSince, precedesPromises, REVISION, type Revision } from "./revisions.ts";
 import { listKnownFailures } from "./known-failures.ts";
+import { countTimings, describeUncertain, hasOutgrown, sortFailures, type SortedFailures } from "./sort-failures.ts";
 import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
 import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import { findHighest, findWorst, readMove } from "./worst-timing.ts";
@@ -45,14 +46,6 @@ export interface RowContext {
 }
 
 type Verdict = Pick<RowResult, "verdict" | "reason">;
-
-/** The failures of a row, by what the accepted results say about them. */
-interface SortedFailures {
-  readonly all: readonly IdentifiedFailure[];
-  readonly fresh: readonly IdentifiedFailure[];
-  /** Those that only another row has accepted, and that only one timing has. */
-  readonly strays: readonly IdentifiedFailure[];
-}
 
 /** @param played  The timings so far, in their order. */
 export function judgeRow(row: PlannedRow, played: readonly TimingOutcome[], context: RowContext): RowResult {
@@ -96,7 +89,8 @@ function judgeTimings(row: PlannedRow, { played, timings }: Timings, context: Ro
   const further = all.slice(timings);
   const outcomes = all.slice(0, timings);
   const judged = decideVerdict(row, outcomes);
-  const failures = row.isStorm ? sortStormFailures(outcomes) : sortFailures(outcomes, old);
+  const failures = sortFailures(row, outcomes, accepted);
+  const unexcused = [...failures.fresh, ...failures.grown.map(({ failure }) => failure), ...failures.uncertain];
   const refusals = outcomes.flatMap(({ exitCode }) => exitCode ?? []);
   const isMeasured = outcomes.length === timings && isDecided(judged) && refusals.length === 0;
   const cost = isMeasured ? measureCost(row, outcomes.filter(isDecided), further.filter(isDecided)) : undefined;
@@ -125,14 +119,15 @@ function judgeTimings(row: PlannedRow, { played, timings }: Timings, context: Ro
 
   // The build is red whatever further timings show. A failure that any row has accepted is judged by its number of timings.
   const ofFault = outcomes.flatMap((outcome) => (outcome.isEarlyFailure ? [] : outcome.failures));
-  const hasNewFailure = refusals.length > 0 || ofFault.some(({ known }) => known.length === 0);
+  const hasNewFailure =
+    refusals.length > 0 || failures.fresh.some((own) => own.known.length === 0 && ofFault.includes(own));
   const mayEnd = hasNewFailure && outcomes.length < timings && !isUpdate && !isExcused;
   const endsEarly = mayEnd && !hasGrownCost(row, outcomes, context);
   // What the further timings cost counts, so a row that only costs more may be shown by one of them.
   const shown = judged.verdict === "failed" ? outcomes : [...outcomes, ...further];
   const worst = findWorst(regressions.length > 0 ? shown : outcomes, {
     verdict: judged.verdict,
-    fresh: failures.fresh,
+    fresh: unexcused,
     regressions,
     margins,
   });
@@ -158,7 +153,7 @@ function judgeTimings(row: PlannedRow, { played, timings }: Timings, context: Ro
     ...(worseFailures.length > 0 && { worseFailures }),
     ...(notices.length > 0 && { notices }),
     ...(warnings.length > 0 && { warnings }),
-    known: listIds(failures.all.filter((failure) => !failures.fresh.includes(failure))),
+    known: listIds(failures.all).filter((id) => !listIds(unexcused).includes(id)),
     exitCode: isExcused ? 0 : exitCode,
   };
 }
@@ -255,17 +250,19 @@ function compareRow(
   const old = accepted?.get(row.name);
   if (old === undefined) return accepted !== undefined && isDecided(judged) ? { change: "new" } : {};
   const added = listIds(failures.fresh);
+  const beyond = {
+    grown: failures.grown.map(({ failure: { id }, text }) => ({ id, text })),
+    doubts: describeUncertain(failures),
+  };
   if (cost === undefined) {
-    if (added.length > 0) return compareCosts(old, { ...old, fails: [...old.fails, ...added] }, margins);
+    if (added.length > 0) return compareCosts(old, { ...old, fails: [...old.fails, ...added] }, margins, beyond);
     const isGone = outcomes.length === row.timings && compareVerdicts(judged.verdict, "passed") < 0;
     return isGone ? { change: "gone" } : {};
   }
-  if (row.isStorm)
-    return compareCosts(
-      old,
-      { ...cost, fails: [...old.fails, ...added], failedTimings: old.failedTimings ?? {} },
-      margins,
-    );
+  if (row.isStorm) {
+    const now = { ...cost, fails: [...old.fails, ...added], failedTimings: old.failedTimings ?? {} };
+    return compareCosts(old, now, margins, { ...beyond, row: row.name, revisions });
+  }
   // A known failure goes by its accepted id, which may have had another name.
   const seen = old.fails.map((id) => [id, countTimings(outcomes, [id])] as const).filter(([, timings]) => timings > 0);
   const now = { ...cost, fails: [...seen.map(([id]) => id), ...added], failedTimings: Object.fromEntries(seen) };
@@ -273,9 +270,16 @@ function compareRow(
     ({ failures: own, metrics = {} }) =>
       own.some(({ id }) => !isDamage(id)) || Object.values(metrics).some((own) => own?.isOpen),
   );
-  const comparison = compareCosts(old, now, margins, { isDoubtful, definitions, row: row.name, revisions });
+  const comparison = compareCosts(old, now, margins, { ...beyond, isDoubtful, definitions, row: row.name, revisions });
   if (onBase === undefined || comparison.uncompared.length === 0) return comparison;
-  const withBase = compareCosts({ ...onBase, fails: now.fails }, now, margins, { isDoubtful: true, definitions });
+  // The base has its own amounts, which the accepted ones must not decide.
+  const grown = beyond.grown.filter(({ id }) => hasOutgrown(cost.failureScopes?.[id], onBase.failureScopes?.[id]));
+  const withBase = compareCosts({ ...onBase, fails: now.fails }, now, margins, {
+    ...beyond,
+    grown,
+    isDoubtful: true,
+    definitions,
+  });
   const notices = [`Another version of Faultline accepted these results, so their costs were compared with the base.`];
   return { ...withBase, notices };
 }
@@ -300,28 +304,6 @@ function decideVerdict({ obstacle, isUnused }: PlannedRow, outcomes: readonly Ti
     verdict: "warned",
     reason: `inconclusive at ${undecided.length} of ${outcomes.length} timings: ${first.reason ?? ""}`,
   };
-}
-
-/**
- * A bug that needs luck shows in other rows after any commit, so at one timing a failure that another row has accepted only warns. At
- * two timings it is no luck: a client that used to give up only in a long outage may have begun to do so at every reset.
- */
-function sortFailures(outcomes: readonly TimingOutcome[], old: Cost | undefined): SortedFailures {
-  const all = outcomes.flatMap(({ failures }) => failures);
-  const others = all.filter(({ known }) => !known.some((id) => listKnownFailures(old).includes(id)));
-  const strays = others.filter(({ known }) => old !== undefined && countTimings(outcomes, known) === 1);
-  return { all, strays, fresh: others.filter((failure) => !strays.includes(failure)) };
-}
-
-/** Any change of the code moves the events of a storm, so it is luck which of the known failures show, and how often. */
-function sortStormFailures(outcomes: readonly TimingOutcome[]): SortedFailures {
-  const all = outcomes.flatMap(({ failures }) => failures);
-  return { all, strays: [], fresh: all.filter(({ known }) => known.length === 0) };
-}
-
-/** The timings that have a failure with one of these accepted ids. */
-function countTimings(outcomes: readonly TimingOutcome[], ids: readonly string[]): number {
-  return outcomes.filter(({ failures }) => failures.some(({ known }) => known.some((id) => ids.includes(id)))).length;
 }
 
 /** Each kind of count once, as the first of these timings has it. */

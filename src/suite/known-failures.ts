@@ -2,7 +2,8 @@
 // version 0.12 stored only the cost, and a row stores the costs of more timings than its failures.
 import { PROMISES, type PromiseName } from "../history/promises/names.ts";
 import { DAMAGE_RULES } from "../results/damage.ts";
-import { formatFailureId } from "../examine/failure/failure-ids.ts";
+import { STORM_ROW } from "../lab/scenario/suite-schema.ts";
+import { formatFailureId, type KnownFailure } from "../examine/failure/failure-ids.ts";
 import type { Accepted, Cost } from "./suite.ts";
 
 export function listKnownFailures(cost: Cost | undefined): string[] {
@@ -15,9 +16,25 @@ export function listKnownFailures(cost: Cost | undefined): string[] {
   return [...new Set([...cost.fails, ...ofCosts])];
 }
 
-/** Those of any row. */
-export function listAllKnownFailures(accepted: Accepted | undefined): string[] {
-  return [...new Set([...(accepted?.values() ?? [])].flatMap(listKnownFailures))];
+/** Those of any row, each as far as all rows together excuse it. */
+export function listAllKnownFailures(accepted: Accepted | undefined): KnownFailure[] {
+  const entries = [...(accepted ?? [])].flatMap(([row, cost]) =>
+    listKnownFailures(cost).map((id) => ({ id, row, cost, scope: cost.failureScopes?.[id] })),
+  );
+  return [...Map.groupBy(entries, ({ id }) => id)].map(([id, own]): KnownFailure => {
+    const findMost = (isStorm: boolean): number | undefined =>
+      Math.max(0, ...own.map(({ row, scope }) => ((row === STORM_ROW) === isStorm && scope?.amount) || 0)) || undefined;
+    const hasScopes = own.every(({ scope }) => scope?.under !== undefined);
+    return {
+      id,
+      ...(hasScopes && {
+        under: [...new Set(own.flatMap(({ scope }) => scope?.under ?? []))],
+        amount: findMost(false),
+        stormAmount: findMost(true),
+      }),
+      ...(own.some(({ cost }) => cost.rough !== undefined && cost.fails.includes(id)) && { isRough: true }),
+    };
+  });
 }
 
 /** The promises that any row has stored. */

@@ -1,5 +1,6 @@
 // Recognises a renamed node by its rows: those of "cache" are gone, and "redis" has the same ones anew. Renamed work is
 // recognised by its name, its place and its rhythm.
+import { ASSERTIONS_HOLD } from "../results/properties.ts";
 import type { Accepted, Cost, PlannedRow, WorkCost } from "./suite.ts";
 
 const GAP_CHANGE_MAX = 1 / 4;
@@ -35,7 +36,10 @@ export function findRenames(
 
 export function applyRenames(accepted: Accepted, renames: Renames): Accepted {
   // After its rule, an id names one node or two. A key or a table may have a node's name too.
-  const renameId = (id: string): string => id.replace(/(?<=: )\S+(?: -> \S+)?/, (nodes) => renameWords(nodes, renames));
+  const renameId = (id: string): string =>
+    id.startsWith(`${ASSERTIONS_HOLD}:`)
+      ? id
+      : id.replace(/(?<=: )\S+(?: -> \S+)?/, (nodes) => renameWords(nodes, renames));
   return new Map(
     [...accepted].map(([name, cost]) => [
       cost.faults === undefined ? renameWords(name, renames) : name,
@@ -43,6 +47,7 @@ export function applyRenames(accepted: Accepted, renames: Renames): Accepted {
         ...cost,
         fails: cost.fails.map(renameId),
         ...(cost.failedTimings && { failedTimings: renameKeys(cost.failedTimings, renameId) }),
+        ...(cost.failureScopes && { failureScopes: renameKeys(cost.failureScopes, renameId) }),
       },
     ]),
   );

@@ -91,7 +91,12 @@ export const REVISIONS: readonly Revision[] = [
     ],
     addsPromises: true,
   },
+  // A run keeps each of its violations, and a failure is stored with its site, its kinds of fault and its amount.
+  { metrics: [], rows: [], incidents: [] },
 ];
+
+/** The first revision whose ids name every failure of a row, each by its site. */
+export const REVISION_OF_SITES = 7;
 
 export const REVISION = REVISIONS.length;
 

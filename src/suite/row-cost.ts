@@ -4,7 +4,9 @@ import type { Measurement, MetricUnit, WorkMeasurement } from "../results/metric
 import { createRange, findLimit, NOTABLE_US, varies, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
 import { REVISION } from "./revisions.ts";
-import type { Cost, Margins, PlannedRow, Range, TimingOutcome, WorkCost } from "./suite.ts";
+import { findAmountLimit } from "../examine/failure/failure-ids.ts";
+import { FAULT_CLASSES } from "../examine/failure/fault-needs.ts";
+import type { Cost, FailureScope, Margins, PlannedRow, Range, TimingOutcome, WorkCost } from "./suite.ts";
 import { listResizedGroups } from "./conditions.ts";
 import { hasNewGap } from "./compare.ts";
 
@@ -58,6 +60,7 @@ export function measureCost(
     metrics: sumUp(samples.get(undefined) ?? []),
     byWork: Object.fromEntries(byWork),
     failedTimings: Object.fromEntries(failedTimings),
+    ...(failures.length > 0 && { failureScopes: measureScopes(outcomes.flatMap((outcome) => outcome.failures)) }),
     faultline: toolVersion(),
     revision: REVISION,
     timings,
@@ -67,6 +70,15 @@ export function measureCost(
     ...(promises && { promises }),
     ...(writers && { writers }),
   };
+}
+
+function measureScopes(failures: TimingOutcome["failures"]): Record<string, FailureScope> {
+  const scopes = [...Map.groupBy(failures, ({ id }) => id)].map(([id, own]): [string, FailureScope] => {
+    const causes = own.flatMap(({ needs }) => needs?.causes.flat() ?? []);
+    const under = FAULT_CLASSES.filter((one) => causes.includes(one));
+    return [id, { ...(under.length > 0 && { under }), amount: Math.max(...own.map(({ amount = 1 }) => amount)) }];
+  });
+  return Object.fromEntries(scopes);
 }
 
 /** The deployment decides for how long the old and the new process of a single replica both work, so that is no cost of the code. */
@@ -158,8 +170,14 @@ export function updateCost(
     id,
     (old.timings === cost.timings ? old.failedTimings?.[id] : undefined) ?? count,
   ]);
+  const scopes = Object.entries(cost.failureScopes ?? {}).map(([id, scope]): [string, FailureScope] => {
+    const { amount } = old.failureScopes?.[id] ?? {};
+    const isLoose = amount === undefined || amount > findAmountLimit(scope.amount ?? 1);
+    return [id, isLoose ? scope : { ...scope, amount }];
+  });
   return {
     ...cost,
+    ...(scopes.length > 0 && { failureScopes: Object.fromEntries(scopes) }),
     faultline: old.faultline,
     metrics: keep(cost.metrics, old.metrics),
     byWork: Object.fromEntries(byWork),

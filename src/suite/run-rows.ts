@@ -1,5 +1,6 @@
 // Runs the timings of rows. The timings of one row follow each other and depend on no other row, so any number of workers,
 // any shard and any choice of rows give a row the same result.
+import type { KnownFailure } from "../examine/failure/failure-ids.ts";
 import type { Survey } from "../survey/survey.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, JobProgress, PlayedTiming } from "./suite-jobs.ts";
@@ -56,8 +57,8 @@ export class RowRun {
     return this.#settings;
   }
 
-  /** The ids of the failures that any row has accepted. */
-  get known(): string[] {
+  /** The failures that any row has accepted. */
+  get known(): KnownFailure[] {
     return listAllKnownFailures(this.#settings.accepted);
   }
 
@@ -97,6 +98,7 @@ export class RowRun {
       survey,
       known: this.known,
       promises: this.#declaredPromises,
+      isUpdate,
       isAccepted: accepted?.has(this.planned.name) === true,
       mayLackIds: !isUpdate && this.known.length === 0,
       confirmed: this.outcomes.flatMap(({ failures }) => failures),
@@ -147,7 +149,15 @@ export class RowRun {
     // The row of the table already says what has got worse.
     if (regression !== undefined && output === undefined) return;
     const about = change === "worse" ? `"${title}" is worse than accepted: ${differences.join("; ")}` : title;
-    const job = { written: { ...written, about }, seed: worst.seed, output, regression, check, isStorm: row.isStorm };
+    const job = {
+      written: { ...written, about },
+      seed: worst.seed,
+      output,
+      regression,
+      check,
+      isStorm: row.isStorm,
+      focus: worst.focus,
+    };
     const confirmedCounts = this.outcomes.flatMap(({ workCounts = [] }) => workCounts);
     this.explained = await this.#doJob("timeline", { ...job, confirmedCounts });
   }

@@ -2,7 +2,13 @@
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { STORM_ROW, WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
-import { nameFailedCalls, identifyFailures, type IdentifiedFailure } from "../examine/failure/failure-ids.ts";
+import {
+  nameFailedCalls,
+  identifyFailures,
+  type IdentifiedFailure,
+  type KnownFailure,
+} from "../examine/failure/failure-ids.ts";
+import { addFaultNeeds } from "../examine/failure/fault-needs.ts";
 import { recheck } from "../plans/generate-plan.ts";
 import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
 import { nearest } from "../text/nearest.ts";
@@ -46,8 +52,10 @@ export interface TimingJob {
   readonly survey: Survey | undefined;
   /** The answer of the job `baseline`. Without it, the worker makes those runs itself. */
   readonly sharedRuns?: string | undefined;
-  /** The ids of the accepted failures. */
-  readonly known: readonly string[];
+  /** The accepted failures. */
+  readonly known: readonly KnownFailure[];
+  /** True if its failures will be stored, with the kinds of fault that they need. */
+  readonly isUpdate?: boolean;
   /** See {@link IncidentBase.acceptedPromises}. */
   readonly promises?: PlannedRow["promises"];
   /** True if the row has an accepted result. A failure is then no reason to leave it out. */
@@ -262,9 +270,12 @@ async function runPart(
   if (isFirst && job.mayLackIds === true) watch.onFailed(finish({ failures: await identify(0) }));
 
   const failureKey = nameFailedCalls(result);
-  const failures =
+  const named =
     identified.find(({ key }) => key === failureKey)?.failures ??
     (await identify(job.mayLackIds === true ? EXPLANATION_CPU_MS : Infinity));
+  // Any other row has the faults under which it was accepted.
+  const trials = job.isUpdate === true ? "all" : row.isStorm ? "known" : "none";
+  const failures = await addFaultNeeds({ written, result }, named, { known, trials, signal });
   const failed = { ...finish({ failures }), failureKey };
   if (isFirst || failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return failed;
   if (result.verdicts.some(({ violation }) => violation?.facts?.isProvisional === true))

@@ -20,6 +20,7 @@ import { WRITTEN_ROW } from "../lab/scenario/suite-schema.ts";
 import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
+import type { FaultClass } from "../examine/failure/fault-needs.ts";
 import type { IncidentOutcome, IncidentVerdict, StormFacts } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";
@@ -52,7 +53,7 @@ export interface WorkCost {
   readonly gap?: Micros | undefined;
   /** For work that comes at random: by how much a gap may be longer. The accepted results do not store it. */
   readonly jitter?: Micros;
-  /** For a step of a workload: its place among all steps, from 1. Absent before version 0.13. */
+  /** For a step of a workload: its place among all steps, from 1. */
   readonly step?: number | undefined;
   readonly metrics: Readonly<Record<string, Range>>;
 }
@@ -60,7 +61,7 @@ export interface WorkCost {
 /** A cost that has left its accepted range. */
 export interface Move {
   readonly metric: string;
-  /** That metric in everyday words. Absent before version 0.12. */
+  /** That metric in everyday words. */
   readonly label?: string;
   /** Absent for the metric of a component, and for a sum over all work. */
   readonly work?: string;
@@ -68,7 +69,7 @@ export interface Move {
   readonly formerWork?: string;
   readonly before: Range;
   readonly after: Range;
-  /** The highest accepted value plus the margin. Absent before version 0.12. */
+  /** The highest accepted value plus the margin. */
   readonly limit?: number;
   /** True if a typical timing stays within that limit, so that a few unlucky timings may explain the move. */
   readonly isNarrow?: true;
@@ -103,6 +104,14 @@ export interface Conditions {
   readonly faults?: string | undefined;
 }
 
+/** How far an accepted failure is excused. */
+export interface FailureScope {
+  /** The kinds of fault that it has needed. */
+  readonly under?: readonly FaultClass[] | undefined;
+  /** The most that one timing had of it. */
+  readonly amount?: number | undefined;
+}
+
 /** A row as the accepted results store it. */
 export interface Cost extends Conditions, Settings {
   /** The `sometimes` that any row of its suite has reached. */
@@ -111,11 +120,18 @@ export interface Cost extends Conditions, Settings {
   readonly fails: readonly string[];
   /** By those ids: the number of timings with that failure. */
   readonly failedTimings?: Readonly<Record<string, number>>;
+  /** By those ids. */
+  readonly failureScopes?: Readonly<Record<string, FailureScope>>;
+  /**
+   * Present if its ids may lack their sites. They may then have hidden any further failure of `rules`, and in their own timings those of
+   * all other rules but `eagerRules`.
+   */
+  readonly rough?: { readonly rules: readonly string[]; readonly eagerRules: readonly string[] };
   /** The overall values. The accepted results have only those that `byWork` does not imply. */
   readonly metrics: Readonly<Record<string, Range>>;
   /** The metrics of components that are above 0 without faults. Only accepted results have them, and all their rows have the same. */
   readonly faultless?: Readonly<Record<string, Range>>;
-  /** By the name of the work. Absent in results of version 0.10. */
+  /** By the name of the work. */
   readonly byWork?: Readonly<Record<string, WorkCost>>;
 }
 
@@ -132,7 +148,7 @@ export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margi
   /** Why it cannot run, as a clause. */
   readonly obstacle?: string | undefined;
   readonly isUnused?: boolean | undefined;
-  /** Each timing is a storm. The row has no costs, and only a failure that no row has accepted makes it worse. */
+  /** Each timing is a storm. The row has no costs, and only a failure that no row has accepted, under its faults and in its amount, makes it worse. */
   readonly isStorm?: true;
   /** Its only timing is this control run. */
   readonly control?: ControlName;
@@ -212,8 +228,10 @@ export interface RowResult extends PlannedRow {
 export interface WorstTiming extends IncidentOutcome {
   /** From 1. */
   readonly timing: number;
-  /** The ids of its failures, if it has any. Absent in version 0.10. */
+  /** The ids of its failures, if it has any. */
   readonly failureIds?: readonly string[];
+  /** If it has known failures too: the identity of the violation that makes its row red. */
+  readonly focus?: string;
 }
 
 /** Rows that have got worse in the same way. */
@@ -228,7 +246,7 @@ export interface Cause {
 
 /** `suite.json` */
 export interface SuiteResult {
-  /** The assertions of its programs and its `sometimes`, over all timings. Absent without any, and before version 0.14. */
+  /** The assertions of its programs and its `sometimes`, over all timings. Absent without any. */
   readonly properties?: readonly Property[];
   readonly schema: typeof SUITE_VERSION;
   readonly kind: "suite";
@@ -241,12 +259,12 @@ export interface SuiteResult {
   readonly update?: "written" | "unchanged" | "in shards" | undefined;
   readonly margins: Margins;
   readonly rows: readonly RowResult[];
-  /** From the worst. Absent in version 0.10. */
+  /** From the worst. */
   readonly causes?: readonly Cause[];
   /** Reasons why it is inconclusive as a whole, in sentences. */
   readonly doubts: readonly string[];
   readonly notes: readonly string[];
-  /** The notices of all rows, each once. They weaken the comparison, so reporters show them first. Absent in version 0.10. */
+  /** The notices of all rows, each once. They weaken the comparison, so reporters show them first. */
   readonly notices?: readonly string[];
   /** The rules that have judged something. */
   readonly checked: readonly string[];

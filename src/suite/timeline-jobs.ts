@@ -9,6 +9,7 @@ import { writeRun } from "../report/write-run.ts";
 import { recheck } from "../plans/generate-plan.ts";
 import type { Regression, RunSketch } from "../results/regression.ts";
 import type { RunResult } from "../results/result.ts";
+import { focusViolation, listViolations } from "../results/violations.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import type { Trace } from "../trace/trace.ts";
 import { isLossProven, type WorkCount } from "../results/work-counts.ts";
@@ -49,6 +50,8 @@ export interface TimelineJob extends WrittenTiming {
     | undefined;
   readonly regression?: Regression | undefined;
   readonly isStorm?: true | undefined;
+  /** The identity of the violation to explain, where the main failure of the run may be a known one. */
+  readonly focus?: string | undefined;
   /** An entry of `checks` in YAML, which fails on the work that was lost or repeated. Its failure has the steps of one id. */
   readonly check?: string | undefined;
   /** The lost and repeated work that the timings of its row have shown. It needs no second proof. */
@@ -74,9 +77,13 @@ export async function writeTimeline(
   if (job.isStorm && output !== undefined) await mkdir(output.reports, { recursive: true });
   const shrunk =
     job.isStorm && (await shrinkStorm?.(checked, { origin: loaded, seed, folder: output?.reports, signal }));
-  const run = await (shrunk
-    ? explainRun(shrunk, detail)
-    : examine({ ...options, scenario: checked, confirmedRules }, "explanation"));
+  const { focus } = job;
+  const showsFocus = ({ result }: FinishedRun): boolean =>
+    focus === undefined || listViolations(result).some(({ identity }) => identity === focus);
+  const plain =
+    shrunk && showsFocus(shrunk) ? shrunk : await examine({ ...options, scenario: checked, confirmedRules });
+  const focused = focus === undefined ? plain : { ...plain, result: focusViolation(plain.result, focus) };
+  const run = await explainRun(focused, detail);
   const result = { ...run.result, ...(regression && { regression }) };
   // A replay of this seed compares nothing, and its page must not replace this one.
   const name = regression === undefined ? output?.name : `${output?.name ?? result.scenarioName}-worse`;

@@ -26,8 +26,11 @@ export function findWorst(outcomes: readonly TimingOutcome[], focus: Focus): Row
   const { failures, judged: _, exitCode: __, hits: ___, metrics, ...outcome } = worst;
   // A table has no room for the metrics of all components.
   const shown = [...Object.keys(margins.own), ...regressions.map(({ metric }) => metric)];
+  const isNew = (failure: IdentifiedFailure): boolean => focus.fresh.includes(failure);
+  const { identity, headline = "" } = (failures.every(isNew) ? undefined : failures.find(isNew)) ?? {};
   return {
     ...outcome,
+    ...(identity !== undefined && { focus: identity, reason: headline }),
     ...(metrics && { metrics: selectOutageMetrics(metrics, shown) }),
     timing: outcomes.indexOf(worst) + 1,
     ...(failures.length > 0 && { failureIds: [...new Set(failures.map(({ id }) => id))] }),

@@ -46,7 +46,7 @@ export interface OutagePeriods {
   readonly downtime: readonly Interval[];
   /** The name of the regular work that was down; absent for a step of a workload. */
   readonly work: string | undefined;
-  /** The outages of the other kinds of work that were down, from the longest downtime. Absent in a run of version 0.10. */
+  /** The outages of the other kinds of work that were down, from the longest downtime. */
   readonly others?: readonly (readonly Interval[])[];
 }
 

@@ -146,9 +146,9 @@ export interface Origins {
   readonly waits?: readonly WaitOrigin[];
   readonly leases?: readonly LeaseOrigin[];
   readonly clockReads?: readonly ClockRead[];
-  /** Of a run with a page or a failure. Absent before version 0.13. */
+  /** Of a run with a page or a failure. */
   readonly variables?: VariableLog;
-  /** Of a failure: what the steps of the code say about it, the most telling first. Absent before version 0.14. */
+  /** Of a failure: what the steps of the code say about it, the most telling first. */
   readonly facts?: readonly CodeFact[];
   /** The text of each file that a stack names. */
   readonly sources: Readonly<Record<string, string>>;

@@ -1,3 +1,4 @@
+import { collectRuleWarnings } from "../../src/results/warnings.ts";
 import { describe, expect, it } from "vitest";
 import { formatPage } from "../../src/output/html.ts";
 import { fromRun } from "../../src/output/results/from-run.ts";
@@ -38,7 +39,9 @@ describe("the page of many runs", () => {
     const faults = [{ ...fault, touched: 0, optional: false }];
     const inert = fromRun({ result: { ...fine, outcome: "inert-fault", exitCode: 5, faults } });
     const verdicts = fine.verdicts.slice(0, 1).map((verdict) => ({ ...verdict, warnings: ["n1 was late"] }));
-    const warned = fromRun({ result: { ...fine, seed: "8", verdicts } });
+    const warned = fromRun({
+      result: { ...fine, seed: "8", verdicts, warnings: collectRuleWarnings(verdicts, fine.nodes) },
+    });
     const page = formatPage({ tests: [inert, warned], planned: 2 }, { folder: "." });
     expect(page).toContain("1 run passed, 1 inconclusive</h1>");
     expect(page).toMatch(/1 run inconclusive.*had no effect\.[^]*1 run with a warning.*n1 was late/);

@@ -24,6 +24,8 @@ it("production code keeps no process-wide cache", () => {
     "src/live/process-watchdog.ts timer",
     "src/live/process-watchdog.ts until",
     "src/live/sqlite-owner.ts open",
+    // Belongs to each class, and ends with it.
+    "src/ports/content.ts hidingClasses",
     // Belongs to each transport, and ends with it.
     "src/programs/rpc/rpc.ts NAMES",
   ]);

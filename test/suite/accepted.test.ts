@@ -58,7 +58,8 @@ describe("the file of accepted results", () => {
         text,
         (name, id) => {
           const rows = new Map([[name, cost([1, 2], { fails: [id] })]]);
-          expect(parseAccepted(formatAccepted(rows), "a")).toEqual(rows);
+          const read = [...parseAccepted(formatAccepted(rows), "a")].map(([key, { rough: _, ...row }]) => [key, row]);
+          expect(read).toEqual([...rows]);
         },
       ),
       { seed: 1 },

@@ -416,7 +416,9 @@ describe("an upgrade", () => {
 
   it("fails a row that the older version had, whatever its name", () => {
     const revisions = [{ ...REVISIONS[0]!, incidents: ["* is down"] }];
-    expect(judge(eight(stalled([])), version1(ROW.name), { context: { revisions } }).exitCode).toBe(1);
+    const failures = [{ rule: "no-uncaught-exception", id: "no-uncaught-exception: w", known: [] }];
+    const crashed = eight(timing({}, { verdict: "failed", failures }));
+    expect(judge(crashed, version1(ROW.name), { context: { revisions } }).exitCode).toBe(1);
   });
 });
 

@@ -1,12 +1,13 @@
 // What only the author of a program knows: its invariants, its rare paths and its dangerous moments.
 //
-// The six functions belong in production code. There each costs a few nanoseconds, and none throws. A simulation listens to them: it fails
+// These functions belong in production code. There each costs a few nanoseconds, and none throws. A simulation listens to them: it fails
 // a run for a broken assertion, counts what was reached, and aims faults at the marked moments. The first three have the names of the
 // Antithesis SDK, and `rarely` is FoundationDB's BUGGIFY.
-import { ASSERTION_CHANNEL, EVENT_CHANNEL, type AssertionCall } from "../../ports/events.ts";
+import { EVENT_CHANNEL, type AssertionCall } from "../../ports/events.ts";
+import { openAssertionChannel } from "./assertion-file.ts";
 
 const channels = /* @__PURE__ */ process.getBuiltinModule("node:diagnostics_channel");
-const simulation = /* @__PURE__ */ channels.channel(ASSERTION_CHANNEL);
+const simulation = /* @__PURE__ */ openAssertionChannel();
 const events = /* @__PURE__ */ channels.channel(EVENT_CHANNEL);
 
 /** Values that help to understand a broken assertion, such as `{ commitIndex, length: log.length }`. */
@@ -30,7 +31,7 @@ function reportBroken(kind: "always" | "unreachable", message: string, details: 
  */
 export function always(condition: unknown, message: string, details?: AssertionDetails): void {
   if (simulation.hasSubscribers)
-    tell({ kind: "always", name: message, isTrue: Boolean(condition), value: details, callee: always });
+    tell({ kind: "always", name: message, isTrue: Boolean(condition), condition, value: details, callee: always });
   else if (!condition) reportBroken("always", message, details);
 }
 
@@ -42,7 +43,14 @@ export function always(condition: unknown, message: string, details?: AssertionD
  */
 export function sometimes(condition: unknown, message: string): void {
   if (simulation.hasSubscribers)
-    tell({ kind: "sometimes", name: message, isTrue: Boolean(condition), value: undefined, callee: sometimes });
+    tell({
+      kind: "sometimes",
+      name: message,
+      isTrue: Boolean(condition),
+      condition,
+      value: undefined,
+      callee: sometimes,
+    });
 }
 
 /** Marks a line that must never run. It is `always` with a false condition, except that it passes by not being reached. */
@@ -53,14 +61,37 @@ export function unreachable(message: string, details?: AssertionDetails): void {
 }
 
 /**
- * States an invariant across nodes: all that ever report one key must report the same value, also after a restart. Objects are compared by
- * their content at the time of the call. It does nothing in production, where no process sees the others' reports.
+ * States an invariant across nodes: all that ever report one key must report the same value, also after a restart. Values are compared by
+ * all their content at the time of the call, and not by their class. It does nothing in production, where no process sees the others' reports.
  *
  * @example
  * agree(`the leader of term ${term}`, id);
  */
 export function agree(key: string, value: unknown): void {
   if (simulation.hasSubscribers) tell({ kind: "agree", name: key, isTrue: true, value, callee: agree });
+}
+
+/**
+ * States that tenures take turns: once another tenure has acted on this key, on any node, an earlier one never acts again. Call it where
+ * a holder acts, after the check of its lease. It does nothing in production.
+ *
+ * @param tenure  Names one period of ownership, such as a fencing token or a term. The name of a node is none, since a node may hold twice.
+ * @example
+ * exclusive("the ledger", lock.token);
+ */
+export function exclusive(key: string, tenure: unknown): void {
+  if (simulation.hasSubscribers) tell({ kind: "exclusive", name: key, isTrue: true, value: tenure, callee: exclusive });
+}
+
+/**
+ * States that a number never falls: no report of this key is below an earlier one, on any node, also after a restart. For a number that
+ * each node has for itself, put `{node}` into the key. It does nothing in production.
+ *
+ * @example
+ * monotonic("the term of {node}", term);
+ */
+export function monotonic(key: string, number: number | bigint): void {
+  if (simulation.hasSubscribers) tell({ kind: "monotonic", name: key, isTrue: true, value: number, callee: monotonic });
 }
 
 /**

@@ -1,3 +1,5 @@
+import { COMPONENT_KEY } from "../../ports/assertion-values.ts";
+import { exclusive } from "../assertions/assertions.ts";
 import type { NodeEnv } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { Timer } from "../../ports/timers.ts";
@@ -38,6 +40,8 @@ export class GrantedLock implements HeldLock {
   readonly #abort = new AbortController();
   readonly #deadline: Timer;
   readonly #renewal: Timer;
+  /** Names this grant, also if its token is used again. Once it has said that it is over, it is never held again. */
+  readonly #assertionKey: string;
   #untilMs: number;
   #isOver = false;
   #releasing: Promise<ReleaseOutcome> | undefined;
@@ -48,6 +52,8 @@ export class GrantedLock implements HeldLock {
     this.token = options.token;
     this.fencing = options.fencing;
     this.#untilMs = options.untilMs;
+    const grant = `${options.key}/${options.token}/${options.fencing}/${options.untilMs}`;
+    this.#assertionKey = `${COMPONENT_KEY} lock: the grant ${grant} on {node}`;
     checkOnRead(this.#abort.signal, () => this.isHeld());
     this.#deadline = options.timers.create("lock deadline", () => {
       // Late after a pause, and void when an extension has moved the deadline since.
@@ -69,6 +75,7 @@ export class GrantedLock implements HeldLock {
 
   isHeld(): boolean {
     if (!this.#isOver && this.#options.clock.monotonic() >= this.#untilMs) this.#lose("expired");
+    exclusive(this.#assertionKey, this.#isOver ? "over" : "held");
     return !this.#isOver;
   }
 

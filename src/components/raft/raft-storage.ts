@@ -12,7 +12,8 @@ import { readFrames, type StoredFrame } from "./frame-reader.ts";
 import type { LogBase, LogEntry } from "./raft-log.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { foldFrames, NOTHING_STORED, type Frame, type StoredState } from "./stored-state.ts";
-import { faultPoint } from "../assertions/assertions.ts";
+import { COMPONENT_KEY } from "../../ports/assertion-values.ts";
+import { faultPoint, monotonic } from "../assertions/assertions.ts";
 
 /** Content of a rewritten file beside term and vote. */
 export interface LogImage {
@@ -60,6 +61,8 @@ export class RaftStorage {
   /** As last saved, and the name of this disk: a rewritten file has them too. */
   #vote = { term: 0, votedFor: "" };
   #name = "";
+  /** The term in the write that is under way, and the last one that was durable. */
+  readonly #terms = { writing: 0, durable: -1 };
   #syncSince: number | undefined;
   #lastWriteMs = 0;
   /** Length of the file that is durable for sure. */
@@ -219,6 +222,7 @@ export class RaftStorage {
       const round = this.#waiting;
       this.#waiting = [];
       this.#rewrite = undefined;
+      this.#terms.writing = this.#vote.term;
       const bytes = this.#buffer.lend();
       if (rewrite !== undefined) {
         void this.#flushAnew(rewrite, bytes, round);
@@ -251,6 +255,9 @@ export class RaftStorage {
   }
 
   #endRound(round: readonly (() => void)[]): void {
+    const terms = this.#terms;
+    if (terms.writing !== terms.durable)
+      monotonic(`${COMPONENT_KEY} Raft: the stored term of ${this.#id} on {node}`, (terms.durable = terms.writing));
     // Still "writing" while the callbacks run: what they save joins the next round.
     for (const then of round) then();
     this.#flush();

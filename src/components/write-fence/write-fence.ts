@@ -12,7 +12,8 @@ import { requireOwner } from "../raft/disk-owner.ts";
 import { epochOf, MarkerFolder, ownerOf, type Found } from "./marker-folder.ts";
 import { requireMarkerMount } from "./marker-mount.ts";
 import { isCertain } from "../../ports/port-answer.ts";
-import { always, faultPoint } from "../assertions/assertions.ts";
+import { COMPONENT_KEY } from "../../ports/assertion-values.ts";
+import { always, exclusive, faultPoint } from "../assertions/assertions.ts";
 
 const PRIMARY = ".primary";
 const BLOCKED = ".primary.blocked";
@@ -318,6 +319,7 @@ export class WriteFence implements ConflictResolutionPort {
       });
     faultPoint("after a fence has marked its primary, before its gate opens");
     always(epoch > this.#fenceEpoch, "a fence opens only above its fenced epoch");
+    exclusive(`${COMPONENT_KEY} fence ${this.name}: the gate on {node}`, epoch);
     const wasFenced = this.#isFenced;
     const { fenceEpoch } = this;
     this.#isFenced = false;

@@ -1,5 +1,6 @@
 // Matches the names of failures that any release has stored, in findings and in `sweep.json`.
 import { readFound } from "../../results/findings.ts";
+import { ASSERTIONS_HOLD } from "../../results/properties.ts";
 import type { RunResult } from "../../results/result.ts";
 import { isViolated, type Verdict, type ViolatedVerdict } from "../../results/verdict.ts";
 import { fitsMasked, MASK } from "../../text/secrets/masks.ts";
@@ -11,8 +12,8 @@ interface StoredItems {
 }
 
 /**
- * The rule or other item that the fingerprint of a stored failure names, or `""`. Before version 0.14 it did not always come first in
- * `what`.
+ * The rule or other item that the fingerprint of a stored failure names, or `""`. The run of a finding keeps that name, so it need
+ * not come first in `what`.
  */
 export function readMainItem({ what, also = [] }: StoredItems): string {
   return what.find((name) => also.every(({ rule }) => rule !== name)) ?? "";
@@ -35,7 +36,13 @@ export function keepsExpectation(result: RunResult): boolean {
  */
 export function isSameSignature(kept: string, now: string): boolean {
   if (now.includes(MASK) && fitsMasked(now, kept)) return true;
+  if (kept.startsWith(`${ASSERTIONS_HOLD}:`) && maskWords(kept) === maskWords(now)) return true;
   return kept === now || kept.replace(/: \d+ of \d+ did$/, "") === now.replace(/:undisturbed$/, "");
+}
+
+/** Version 0.14 wrote `#` for each run of digits in the message of an assertion. */
+function maskWords(fingerprint: string): string {
+  return fingerprint.replace(/[^\s:]*[\d#•][^\s:]*/g, "#");
 }
 
 /** True if a fingerprint is that of a violation of this rule. */

@@ -1,5 +1,5 @@
 // The second run of a scenario whose own checks could see the auditor's writes. It has the same seed and faults, and judges only the
-// promises. If it breaks one, it is the run that is shown. Otherwise its verdicts join those of the first run.
+// promises. If only it fails, it is the run that is shown. Otherwise its verdicts join those of the first run.
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { RunExtension, Steering } from "../../lab/run/extension.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
@@ -11,6 +11,9 @@ import { createAuditInput } from "../../plans/assumed-promises.ts";
 import { recheck } from "../../plans/generate-plan.ts";
 import { isPromiseRule } from "../../results/promises.ts";
 import type { RunResult } from "../../results/result.ts";
+import { isHopelessStart } from "../../results/findings.ts";
+import { isViolated, type Violation } from "../../results/verdict.ts";
+import { listViolationsOf, withViolations } from "../../results/violations.ts";
 import { listWarnings } from "../../results/warnings.ts";
 import type { RunOptions } from "../run-spec.ts";
 
@@ -32,7 +35,9 @@ export async function runAndAudit(
   const watchFaults: RunExtension = () => ({ connect: (own) => (steering = own) });
   const first = await simulate(loaded, { ...options, extensions: [...(options.extensions ?? []), watchFaults] });
   const { outcome, error, scenario } = first.result;
-  if (outcome === "violated" || outcome === "interrupted" || error !== undefined) return first;
+  // The failure of the first run may be a known one, which must not hide a broken promise.
+  const isOver = outcome === "violated" && (options.signal?.aborted === true || isHopelessStart(first.result));
+  if (isOver || outcome === "interrupted" || error !== undefined) return first;
 
   // A script has written its faults into the scenario already.
   const input = scenario as ScenarioInput;
@@ -46,8 +51,21 @@ export async function runAndAudit(
     seed,
     purpose: "audit",
   });
+  if (outcome === "violated") return { ...first, result: addViolations(first.result, audit.result) };
   if (audit.result.outcome === "violated" || audit.result.outcome === "interrupted") return audit;
   return { ...first, result: addVerdicts(first.result, audit.result) };
+}
+
+/** Their records are those of the other run. */
+function addViolations(own: RunResult, audit: RunResult): RunResult {
+  const detach = ({ related: _, steps: __, repeats: ___, ...violation }: Violation): Violation => ({
+    ...violation,
+    record: -1,
+    facts: { check: "", isOfOtherRun: true },
+  });
+  const broken = audit.verdicts.filter(isViolated);
+  const added = broken.map((verdict) => withViolations(verdict, listViolationsOf(verdict).map(detach)));
+  return { ...own, verdicts: [...own.verdicts, ...added] };
 }
 
 function addVerdicts(own: RunResult, audit: RunResult): RunResult {

@@ -12,6 +12,7 @@ import { DISK_MARK, NodeDisk } from "../node-disk.ts";
 import { CHUNK, readCallHash, readTurnCpuMs, type Request, type Reply } from "../process/channel.ts";
 import { createForkRequest, BOOT_US, LOG_LEVEL, printLog, decodeLog, toMicros } from "../process/turns.ts";
 import { failForShortage } from "../shortage.ts";
+import { ASSERTION_STREAM, AssertionFile } from "./assertion-file.ts";
 import type { Box } from "./box.ts";
 import { describeCall, nameSocketOption } from "./constant-names.ts";
 import { describeExcess, OutputMeter } from "./excess.ts";
@@ -68,6 +69,7 @@ export class Guest implements RunningProgram {
   readonly #outputMeter = new OutputMeter();
   readonly #lastWords = new LastWords();
   readonly #writtenPaths = new Set<string>();
+  readonly #assertions = new AssertionFile((assertion) => this.#options.machine.noteAside?.({ type: "assertion", assertion }));
   #requests: Request[];
   /** `running` means that real processes exist. */
   #phase: "new" | "running" | "ended" = "new";
@@ -232,7 +234,7 @@ export class Guest implements RunningProgram {
       case "exited":
         return this.#exit(a >> 8);
       case "logs":
-        return this.#print(STREAMS[id], bytes);
+        return id === ASSERTION_STREAM ? this.#assert(a, bytes) : this.#print(STREAMS[id], bytes);
       case "writes":
         return this.#showChange(FILE_STEPS[a], decodeLog(bytes));
       case "uses-volume":
@@ -285,6 +287,11 @@ export class Guest implements RunningProgram {
       this.#env.observer.point(stream, { text: truncate(text, LINE_MAX) });
       this.#options.onLine?.(stream, line, this.#env);
     }
+  }
+
+  #assert(opened: number, bytes: string): void {
+    const problem = this.#assertions.write(opened, bytes);
+    if (problem !== undefined) this.#failSetUp(problem);
   }
 
   /** Of the writes to a file, only the first is a step. */

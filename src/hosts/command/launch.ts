@@ -1,6 +1,6 @@
 // Turns the entry of a group into what each of its members boots with: a program, arguments, variables and files.
 import { hash } from "node:crypto";
-import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
+import { closeSync, lstatSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { CommandSpec } from "../../lab/pack/program.ts";
 import { readEnvFile } from "../../lab/scenario/env-file.ts";
@@ -26,7 +26,8 @@ import { COMMAND_DEFAULTS, type CommandConfig } from "./config.ts";
 import { findSocketOption } from "./constant-names.ts";
 import type { ExecWords } from "./exec.ts";
 import { TextFiles } from "./text-files.ts";
-import type { RootEntry, Setting } from "./root-files.ts";
+import { ASSERTION_FILE_VARIABLE } from "../../ports/assertion-values.ts";
+import { ASSERTION_FILE, type RootEntry, type Setting } from "./root-files.ts";
 import { APP, createCommandError, isBelow, isFile, readGiven, SystemView, type View } from "./view.ts";
 
 /** native/command takes chances in this many parts. */
@@ -40,6 +41,8 @@ const MOUNTS_MAX = 120;
 const CONTAINER_PID = 100;
 /** Leaves room for further processes and threads below the machine's `pid_max` of 4,194,304. */
 const PIDS = { least: 1_000, count: 3_000_000 };
+
+export const SDK_LIBRARY = "/usr/lib/libvoidstar.so";
 
 /** Hashes by path and status. A program has tens of megabytes, and every run asks for it. */
 const hashes = new Map<string, string>();
@@ -180,7 +183,31 @@ export class Launch {
     for (const [path, entry] of ofVolumes)
       if (entry === undefined) given.delete(path);
       else given.set(path, entry);
+    for (const path of this.#listAssertionFiles(member)) given.set(path, { kind: "link", target: ASSERTION_FILE });
     return this.#view.listRootEntries({ name, address, cpus }, given);
+  }
+
+  /** The other paths at which the scenario or the image tells a program to write its assertions. */
+  #listAssertionFiles(member: Member): string[] {
+    const { folder, variables } = this.describeStart(member);
+    const read = (name: string): string[] =>
+      variables.flatMap((variable) => (variable.startsWith(`${name}=`) && variable.slice(name.length + 1)) || []);
+    const paths = [
+      ...read(ASSERTION_FILE_VARIABLE),
+      ...read("ANTITHESIS_OUTPUT_DIR").map((own) => join(own, "sdk.jsonl")),
+    ];
+    return paths.map((path) => resolve(folder, path)).filter((path) => !isBelow(path, "/dev"));
+  }
+
+  /** True if it has the library to which an SDK of Antithesis sends its assertions in place of the file. */
+  get hidesAssertions(): boolean {
+    const { image } = this;
+    const real = image === undefined ? this.#view.findReal(SDK_LIBRARY) : join(image.root, SDK_LIBRARY);
+    return (
+      this.#given.has(SDK_LIBRARY) ||
+      this.mounts.has(SDK_LIBRARY) ||
+      (real !== undefined && lstatSync(real, { throwIfNoEntry: false }) !== undefined)
+    );
   }
 
   /**
@@ -211,6 +238,7 @@ export class Launch {
       HOSTNAME: this.#config.hostname ?? env.id,
       // Python keeps what it prints to a pipe until its buffer is full, and no pattern would see it.
       PYTHONUNBUFFERED: "1",
+      [ASSERTION_FILE_VARIABLE]: ASSERTION_FILE,
       ...this.#fileVariables,
       ...Object.fromEntries(Object.entries(this.#spec.env ?? {}).map(([key, value]) => [key, fill(value)])),
     };

@@ -15,6 +15,8 @@ export type RootEntry = { readonly owner?: Ownership; readonly sourceMode?: numb
 export const DATA_FOLDER = "/simdata";
 /** Shared memory, which no boot finds again. */
 export const MEMORY_FOLDER = "/shm";
+/** native/command passes on what is written to it. */
+export const ASSERTION_FILE = "/dev/assertions";
 const FOLDERS = [DATA_FOLDER, MEMORY_FOLDER, "/tmp", "/run", "/var/lib", "/var/log", "/var/tmp", "/proc/self/fd"];
 const LINKS = {
   "/var/run": "/run",
@@ -52,6 +54,7 @@ function describeMachine({ name, address, cpus }: MachineFacts): Record<string, 
   const numbers = Array.from({ length: cpus }, (_, i) => i);
   const range = cpus === 1 ? "0\n" : `0-${cpus - 1}\n`;
   return {
+    [ASSERTION_FILE]: "",
     "/etc/hosts": `127.0.0.1 localhost\n${address} ${name}\n`,
     "/etc/resolv.conf": `nameserver ${NAME_SERVER}\n`,
     "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",

@@ -131,7 +131,7 @@ export interface RunFacts {
   /** @internal The times at which each node has opened a port, which no record has. The lists grow during the run. */
   readonly listenTimes?: ReadonlyMap<string, readonly Micros[]>;
   /** @internal Masks the secrets that the scenario and its programs have so far. */
-  readonly mask?: (text: string) => string;
+  readonly mask?: ((text: string) => string) | undefined;
   /** @internal The frames of the uncaught error that a record is about, which no record has. */
   readonly findErrorFrames?: (record: number) => readonly string[] | undefined;
   /** Nodes with a special part in the stack. */

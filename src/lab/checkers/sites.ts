@@ -1,5 +1,5 @@
 // Words for the site of a violation, which must be the same in every run with that bug.
-import { maskVariableWords } from "../../results/violations.ts";
+import { maskVariableWords } from "../../text/variable-words.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import type { RunFacts } from "./facts.ts";
 import { findGroup } from "./views/calls-view.ts";

@@ -107,3 +107,18 @@ export function watchAdvice(): RunHooks {
 export function listScenarioNotes({ notes = [] }: Pick<RunResult, "notes">, { judgesData = false } = {}): string[] {
   return notes.filter((note) => note.startsWith(HEAVY_READS) || (note.startsWith(ADVICE) && !judgesData));
 }
+
+export function watchUnjudged(): RunHooks {
+  const nodesByText = new Map<string, Set<string>>();
+  return {
+    connect: ({ cluster }) =>
+      cluster.asideListeners.push((node, aside) => {
+        if (aside.type === "unjudged") nodesByText.getOrInsertComputed(aside.text, () => new Set()).add(node);
+      }),
+    review: (findings) =>
+      addWarnings(
+        findings,
+        [...nodesByText].map(([text, nodes]) => ({ kind: "coverage", text, nodes: [...nodes] })),
+      ),
+  };
+}

@@ -16,7 +16,7 @@ import { writeBackAfterSetUp } from "./write-back.ts";
 import { RestartLoops } from "./restart-loops.ts";
 import type { Warning } from "../../results/warning-kinds.ts";
 import { listWords, plural } from "../../text/words.ts";
-import { StandIns, watchAdvice, watchHeavyReads } from "./asides.ts";
+import { StandIns, watchAdvice, watchHeavyReads, watchUnjudged } from "./asides.ts";
 import { PropertyWatch } from "./properties.ts";
 
 /** The hooks of every run, in the order in which they review its findings. */
@@ -33,6 +33,7 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
     new Notes(scenario),
     new StandIns(),
     watchHeavyReads(),
+    watchUnjudged(),
     // The advice leads to rules about data, which promises already give.
     ...(scenario.promises === undefined ? [watchAdvice()] : []),
     new SeparateClusters(scenario),

@@ -127,7 +127,7 @@ export function listUnaskedRules(scenario: Scenario): Checker[] {
   const damageRules = catalog.analysis.damageRules.filter(({ name }) => !replaced.includes(name));
   return [
     catalog.analysis.errorRule,
-    ...catalog.unaskedRules,
+    ...catalog.unaskedRules.filter(({ name }) => !skipChecks.includes(name)),
     ...damageRules,
     ...listWorkloadRules(scenario),
     ...catalog.analysis.createPromiseRules(scenario),

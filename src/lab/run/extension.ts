@@ -112,6 +112,8 @@ export interface EndedRun {
   readonly cluster: SimWorld;
   /** The hashes of the files that its programs have loaded, by their paths. */
   readonly files: Readonly<Record<string, string>>;
+  /** Masks its secrets. */
+  readonly mask?: ((text: string) => string) | undefined;
   /** When the faults were stopped for the final checks, if they were. */
   readonly settledAt?: Micros | undefined;
 }

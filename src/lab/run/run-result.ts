@@ -107,7 +107,7 @@ function collectFindings(
     warnings: run.stack.listWarnings(),
     notes: [],
   };
-  const ended = { loaded, kernel, cluster, files: run.files.all, settledAt: run.stack.settledAt };
+  const ended = { loaded, kernel, cluster, files: run.files.all, mask: run.facts.mask, settledAt: run.stack.settledAt };
   for (const hook of run.hooks) findings = hook.review?.(findings, ended) ?? findings;
   // A stack that never started explains everything else that is missing.
   const unfinished = run.stack.describeUnfinished();

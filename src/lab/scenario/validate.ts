@@ -1,3 +1,4 @@
+import { ASSERTIONS_HOLD } from "../../results/properties.ts";
 import type { z } from "zod";
 import { util } from "zod/v4/core";
 import type { Observe } from "../../sim/node/loader/observe.ts";
@@ -373,7 +374,7 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
     ...checkEntries(input.checks, checks),
     ...checkSkipped(
       input,
-      [...scenario.catalog.checkers, ...scenario.catalog.analysis.damageRules].map(({ name }) => name),
+      [...scenario.catalog.checkers, ...scenario.catalog.analysis.damageRules].map(({ name }) => name).concat(ASSERTIONS_HOLD),
     ),
   ];
 }

@@ -1,6 +1,6 @@
 // What the page says of a suite beside its rows: its rules, its assertions and its storms.
 import { listFailedRules, type SuiteFact, type SuiteIncident } from "../../report/suite/suite-model.ts";
-import { findPropertyState, type Property, type PropertyState } from "../../results/properties.ts";
+import { describePropertyState, findPropertyState, UNDECLARED_NOTE, type Property, type PropertyState } from "../../results/properties.ts";
 import { runLine } from "../../results/replay-line.ts";
 import { nameTimingSeed } from "../../suite/incidents/timings.ts";
 import type { SuiteResult } from "../../suite/suite.ts";
@@ -10,6 +10,7 @@ const PROPERTY_STATES: Readonly<Record<PropertyState, SuiteFact["state"]>> = {
   held: "passed",
   reached: "passed",
   broken: "failed",
+  inconclusive: "untested",
   "never reached": "untested",
 };
 
@@ -28,20 +29,15 @@ export function listRowRules(rows: readonly SuiteIncident[], checked: readonly s
 
 /** As on the console, those of packages and components show only if they are broken. */
 export function listPropertyFacts(properties: readonly Property[] = []): SuiteFact[] {
-  return properties
+  const facts = properties
     .filter(({ isForeign, broken }) => !isForeign || broken > 0)
-    .map((property) => {
-      const { kind, name, place, broken, reached } = property;
-      const state = findPropertyState(property);
-      const runs = state === "broken" ? broken : reached;
-      const outcome = runs === 0 ? state : `${state} in ${plural(runs, "run")}`;
-      return {
-        kind,
-        name,
-        text: place === undefined ? outcome : `${outcome} · ${place}`,
-        state: PROPERTY_STATES[state],
-      };
+    .map((property): SuiteFact => {
+      const { kind, name, place } = property;
+      const text = [describePropertyState(property), place ?? []].flat().join(" · ");
+      return { kind, name, text, state: PROPERTY_STATES[findPropertyState(property)] };
     });
+  const isPartial = properties.some(({ isUndeclared }) => isUndeclared);
+  return isPartial ? [...facts, { name: UNDECLARED_NOTE, text: "unknown", state: "untested" }] : facts;
 }
 
 export function listStorms({ rows, path, flags }: SuiteResult): SuiteFact[] {

@@ -39,6 +39,14 @@ export const durableReadsField = z
     "For `set` and `log`: an element that a read has returned must stay, even if its write was never acknowledged. By default that holds once the system has settled.",
   );
 
+/** Of the kind `bank`. */
+export const atomicField = z
+  .boolean()
+  .optional()
+  .describe(
+    "For `bank`: a transfer changes both accounts at once. With `false`, money may be on its way, as with an outbox, and only the final balances are judged. Default true.",
+  );
+
 /** Of the kind `register`, also over `http` steps. */
 export const writeOnceKeysField = z
   .boolean()
@@ -54,6 +62,7 @@ export interface Fields {
   readonly staleReads?: boolean;
   readonly exactlyOnce?: boolean;
   readonly durableReads?: boolean;
+  readonly atomic?: boolean;
   readonly writeOnceKeys?: boolean;
   readonly consistency?: IsolationLevel;
 }

@@ -179,7 +179,7 @@ export interface OutageChart {
   readonly served: readonly number[];
   /** They add up to the failed requests of the timing. */
   readonly failed: readonly number[];
-  /** The periods of its downtime, as `faults`. Absent before version 0.13. */
+  /** The periods of its downtime, as `faults`. */
   readonly outages?: readonly (readonly [number, number])[];
 }
 

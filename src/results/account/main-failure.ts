@@ -13,6 +13,8 @@ export const FAILURE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-f
  * failed request or check is a symptom. Next comes a violation between two nodes, such as two primaries.
  */
 export function findMainVerdict(result: RunResult): ViolatedVerdict | undefined {
+  const focus = result.verdicts.filter(isViolated).find(({ violation }) => violation.facts?.isFocus);
+  if (focus !== undefined) return focus;
   const isCrash = ({ violation }: ViolatedVerdict): number => Number(findCrash(result, violation) !== undefined);
   // A broken rule about data says more than the crash beside it.
   const verdicts = listPrimaryVerdicts(result).sort(
@@ -34,7 +36,10 @@ export function findMainVerdict(result: RunResult): ViolatedVerdict | undefined 
 
 /** The violations that a run is about, without the failed requests and stalls that came after a crash. */
 function listPrimaryVerdicts(result: RunResult): ViolatedVerdict[] {
-  const verdicts = listOwnVerdicts(result).filter(isViolated);
+  const all = listOwnVerdicts(result).filter(isViolated);
+  // The rules about a component say more than its own assertions.
+  const explained = all.filter(({ violation: { facts } }) => facts?.isOfOtherRun !== true && facts?.isForeign !== true);
+  const verdicts = explained.length > 0 ? explained : all;
   const crashes = verdicts.flatMap(({ checker, violation }) =>
     CRASH_RULES.includes(checker) && violation.nodes.every((id) => isMember(result, id)) ? violation.time : [],
   );

@@ -47,7 +47,7 @@ export interface IncidentCost {
   readonly normalAfter?: Micros;
   /** If it was not back: the time for which the run waited. */
   readonly abnormalFor?: Micros;
-  /** And what was not back, as clauses. Absent before version 0.13. */
+  /** And what was not back, as clauses. */
   readonly abnormal?: readonly string[];
   /** Absent in a search of an earlier version. */
   readonly metrics?: Metrics;
@@ -64,7 +64,7 @@ export interface IncidentOutcome extends IncidentCost {
   /** For a failure or a warning: the usual remedy, and the way to leave the incident out. */
   readonly advice?: readonly string[];
   readonly seed: string;
-  /** In a search, whose `seed` stands for several runs: the number of the timing. Absent before version 0.10. */
+  /** In a search, whose `seed` stands for several runs: the number of the timing. */
   readonly timing?: number;
   /** True if the run had failed before its fault began. It then says nothing about the incident. */
   readonly isEarlyFailure?: true;

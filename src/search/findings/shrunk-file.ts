@@ -29,7 +29,7 @@ export type FindingOrigin = {
   readonly recurs?: string | undefined;
   /** The number of seeds that `corpus` runs besides its own. */
   readonly newSeeds?: number | undefined;
-  /** The rule that must check something once the case is fixed. Absent for a crash, and in cases from before version 0.8. */
+  /** The rule that must check something once the case is fixed. Absent for a crash. */
   readonly exercises?: string | undefined;
   /** Whether a holder lost its lock or fence, for a rule that is about that. */
   readonly losesLock?: boolean | undefined;

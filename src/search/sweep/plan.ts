@@ -1,3 +1,4 @@
+import type { KnownFailure } from "../../examine/failure/failure-ids.ts";
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../data/plain.ts";
 import { describeSoftware } from "../../lab/pack/lookups.ts";
@@ -19,7 +20,7 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly path: string;
   /** Hash of everything that decides its runs, as far as this package can see it. */
   readonly hash: string;
-  /** Hash of the project's modules that the scenario imports or uses; absent if there are none, and before version 0.8. */
+  /** Hash of the project's modules that the scenario imports or uses; absent if there are none. */
   readonly code?: string;
   /** Rules asked for in place of the file's own, as `--checks` writes them. */
   readonly checks?: string;
@@ -40,7 +41,7 @@ export interface SweptScenario extends SearchSpaceFacts {
   /** In the search of a service: the rows of its table. */
   readonly incidents?: readonly PlannedIncident[];
   /** In a search: the ids of the failures that are no findings. */
-  readonly known?: readonly string[];
+  readonly known?: readonly KnownFailure[];
   /** In a search: the number of runs after which each tactic has had one. */
   readonly openingRuns?: number;
 }

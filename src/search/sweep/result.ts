@@ -26,6 +26,7 @@ import { groupFailures, isInGroup, type FailureGroup } from "../findings/groups.
 import { isInconclusive } from "../../results/findings.ts";
 import { plural } from "../../text/words.ts";
 import { listRows, type SweepRow } from "./rows.ts";
+import { upgradeSweep } from "./upgrade-sweep.ts";
 import { listUnreached } from "../../results/properties.ts";
 
 /** Version of `sweep.json`. */
@@ -50,7 +51,7 @@ export interface SweepResult {
   readonly tallies: readonly RunStatistics[];
   readonly failures: readonly Failure[];
   readonly groups: readonly FailureGroup[];
-  /** Outside a search: the verdicts and metrics of each scenario, variant or drawn value. Absent before version 0.10. */
+  /** Outside a search: the verdicts and metrics of each scenario, variant or drawn value. */
   readonly rows?: readonly SweepRow[];
   /** In a search: the runs that a generated fault left undecided, each with its reason as its fingerprint. */
   readonly undecided?: readonly Failure[];
@@ -142,7 +143,7 @@ export function describeNotedRuns({ note, runs, seed }: NotedRuns): string {
 export interface UndecidedGroup {
   readonly reason: string;
   readonly count: number;
-  /** Empty in the results of version 0.3. */
+  /** Empty if the result has only counted them. */
   readonly runs: readonly Failure[];
 }
 
@@ -212,7 +213,7 @@ export function parseSweep(text: string, file: string): SweepResult {
   if (kind !== "sweep") throw notASweep(file, "The file is not the result of a sweep.");
   if (schema !== SWEEP_VERSION)
     throw notASweep(file, `The result has format ${JSON.stringify(schema)}; this version supports ${SWEEP_VERSION}.`);
-  return value as unknown as SweepResult;
+  return upgradeSweep(value as unknown as SweepResult);
 }
 
 function notASweep(file: string, message: string, cause?: unknown): ScenarioError {

@@ -34,7 +34,7 @@ export interface RunStatistics {
   readonly probes: Counts;
   /** The same of what the scenario says should happen sometimes. */
   readonly sometimes: Counts;
-  /** The assertions of its programs. Absent without any, and before version 0.14. */
+  /** The assertions of its programs. Absent without any. */
   readonly properties?: readonly Property[];
   /** In a search: the runs of each family with each outcome. */
   readonly families?: Rows;
@@ -46,7 +46,7 @@ export interface RunStatistics {
   readonly tacticEffects?: Counts;
   /** In a search: the passing runs in which the cluster did not come to rest, and the note of the first. */
   readonly endless?: NotedRuns;
-  /** In a search: the runs that kept the written workload, because a varied one fails without faults. Absent before version 0.13. */
+  /** In a search: the runs that kept the written workload, because a varied one fails without faults. */
   readonly unvaried?: NotedRuns;
   /** The number of runs with a warning; absent if there are none. */
   readonly warned?: number;
@@ -64,7 +64,7 @@ export interface RunStatistics {
   readonly incidents?: Readonly<Record<string, IncidentOutcome & { readonly place: RunNumber }>>;
   /** In a search: the runs with each known failure, by its id. */
   readonly known?: Counts;
-  /** SHA-256 of the files that the nodes ran, by path; `changed` for one that differed between runs. Absent before version 0.8. */
+  /** SHA-256 of the files that the nodes ran, by path; `changed` for one that differed between runs. */
   readonly files?: Readonly<Record<string, string>>;
   /** Outside a search: the values of each metric. */
   readonly metrics?: Distributions;

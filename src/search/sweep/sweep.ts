@@ -1,3 +1,4 @@
+import type { KnownFailure } from "../../examine/failure/failure-ids.ts";
 import { assumePromises } from "../../plans/assumed-promises.ts";
 import { toLoadedScenario } from "../../examine/run-spec.ts";
 import { surveyScenario } from "../../examine/discovery.ts";
@@ -54,7 +55,7 @@ export interface SweepOptions extends SweepScenarioOptions, Pick<SweepSource, "l
   /** @internal For each scenario, a hash of the modules that it imports. */
   readonly code?: readonly (string | undefined)[];
   /** @internal For each scenario of a search, what its accepted results and open cases say. */
-  readonly accepted?: readonly { readonly known: readonly string[]; readonly lengths: Lengths }[] | undefined;
+  readonly accepted?: readonly { readonly known: readonly KnownFailure[]; readonly lengths: Lengths }[] | undefined;
   /** Resumes from the journal. */
   readonly resume?: boolean;
   /** Number of failed runs after which no new batch starts; 0 for no limit. */

@@ -151,10 +151,8 @@ function listRecordingDoubts(result: SweepResult): Doubt[] {
   return paired.length > 0 ? [] : [{ scenario, reason: "no pair of the recorded requests was checked", nextStep }];
 }
 
-function listIdleRules({ requiredRules, list }: SweptScenario, { checkers, pairs = {} }: RunStatistics): string[] {
-  // Results of version 0.4 name no required rules.
-  const required = requiredRules ?? (list === undefined ? [] : Object.keys(checkers).filter(isJudgedBySearch));
-  return required.filter((rule) => {
+function listIdleRules({ requiredRules = [], list }: SweptScenario, { checkers, pairs = {} }: RunStatistics): string[] {
+  return requiredRules.filter((rule) => {
     if (list?.recording !== undefined && rule === "serializable") return false;
     if (list !== undefined && isJudgedBySearch(rule))
       return !Object.values(pairs).some((report) => report.rule === rule && isJudged(report));

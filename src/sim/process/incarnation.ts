@@ -6,7 +6,7 @@ import type { SimDisk } from "../disk/sim-disk.ts";
 import type { VolumeDisk } from "../disk/volume.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
-import type { RecordId } from "../../trace/record.ts";
+import type { Micros, RecordId } from "../../trace/record.ts";
 import { BusyTime, type BusyHost } from "./busy-time.ts";
 import { SimObserver } from "./sim-observer.ts";
 import { SimTimers, type TimerHost } from "./sim-timers.ts";
@@ -91,6 +91,10 @@ export class Incarnation implements AuthorListener, Caller {
 
   get isOpen(): boolean {
     return this.#isOpen;
+  }
+
+  get now(): Micros {
+    return this.env.scheduler?.now() ?? 0;
   }
 
   onAssertion(call: object): void {

@@ -76,7 +76,8 @@ export class BlameSearch {
     this.#options = options;
     const confirmed = run.outcomes.flatMap(({ failures }) => failures);
     // With their ids among the known ones, the failures are recognised under a route's old name too.
-    const known = [...new Set([...run.known, ...confirmed.map(({ id }) => id)])];
+    const added = new Set(confirmed.map(({ id }) => id)).difference(new Set(run.known.map(({ id }) => id)));
+    const known = [...run.known, ...[...added].map((id) => ({ id }))];
     const confirmedCounts = run.outcomes.flatMap(({ workCounts = [] }) => workCounts);
     this.#job = { row: run.planned, known, confirmed, confirmedCounts };
     this.#branch = new VersionRow(options.jobsIn(process.cwd()), this.#job, { plan: options.plan, played: run.played });
@@ -236,7 +237,7 @@ export class BlameSearch {
         ...outcome,
         failures: outcome.failures.map((failure) => ({
           ...failure,
-          known: failure.known.filter((id) => known.includes(id)),
+          known: failure.known.filter((id) => known.some((own) => own.id === id)),
         })),
       }));
     return judgeRow(planned, await play(countNeededTimings(planned, await play(planned.timings), context)), context);

@@ -23,6 +23,10 @@ import { keepFeltWork } from "./felt-work.ts";
 import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
 import { blameClients, hasAnomaly } from "../../examine/without.ts";
+import { CRASH_RULES } from "../../results/findings.ts";
+import { describeViolation } from "../../results/headline.ts";
+import { ASSERTIONS_HOLD } from "../../results/properties.ts";
+import { listViolations } from "../../results/violations.ts";
 import { mayFailByLoad } from "./load-control.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
@@ -124,11 +128,23 @@ function withDoubt({ verdict, reason }: Judged, text: string): Judged {
   return { verdict, reason: `${reason?.replace(/\.$/, "") ?? ""}; ${text}` };
 }
 
+/** A crash or a broken assertion is no symptom of the main failure, so the row names one too. */
+function withOwnWords(reason: string, result: RunResult): string {
+  const main = readAccount(result)?.main;
+  const other = listViolations(result).find(
+    ({ rule, violation }) => [...CRASH_RULES, ASSERTIONS_HOLD].includes(rule) && violation !== main?.violation,
+  );
+  const verdict = result.verdicts.find(({ checker }) => checker === other?.rule);
+  if (other === undefined || verdict === undefined) return reason;
+  return `${reason.replace(/\.$/, "")}. Also: ${describeViolation({ ...verdict, violation: other.violation }, result)}`;
+}
+
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */
 export function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judged {
   const { message, headline = message, rule } = findReason(result);
   // The headline of a broken promise does not name the write.
-  if (showsBug(result)) return { verdict: "failed", reason: maskSecrets(isPromiseRule(rule) ? message : headline) };
+  const reason = isPromiseRule(rule) ? message : headline;
+  if (showsBug(result)) return { verdict: "failed", reason: maskSecrets(withOwnWords(reason, result)) };
   // In a strict run, a warning alone gives such an exit code.
   if (result.exitCode !== 0 && !rule.startsWith("warning "))
     return { verdict: "inconclusive", reason: maskSecrets(message) };

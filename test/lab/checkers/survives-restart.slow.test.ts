@@ -11,10 +11,10 @@ if (!fs.existsSync("started")) {
 }
 setInterval(() => {}, 1000);`;
 
-async function judge(kind: string, until: string, forgets: string) {
+async function judge(kind: string, until: string, forgets: string, at = "510ms") {
   const yaml = `nodes: [{ name: app, run: ./voter.cjs, env: { FORGETS: "${forgets}" }, observe: { vote: "^vote (\\\\w+)" } }]
 faults:
-  - { kind: ${kind}, node: app, at: 510ms, until: ${until}, optional: true }
+  - { kind: ${kind}, node: app, at: ${at}, until: ${until}, optional: true }
   - { kind: kill, node: app, at: 2s, for: 100ms }
 checks: [{ survives-restart: vote }]
 duration: 4s`;
@@ -29,3 +29,14 @@ it.each(["pause", "disk-stuck"])(
     expect(await judge(kind, "2050ms", "no")).not.toBe("violated");
   },
 );
+
+it.each([
+  ["a sync that was a little slower", "disk-slow, syncBy: 1ms", "100ms"],
+  ["a pause that began after the write", "pause", "1500ms"],
+])("does not take %s for the reason of a loss", async (_, kind, at) => {
+  expect(await judge(kind, "2050ms", "yes", at)).toBe("violated");
+});
+
+it("tolerates the loss of a write that a slow disk kept pending", async () => {
+  expect(await judge("disk-slow, opBy: 2s", "2050ms", "no", "400ms")).not.toBe("violated");
+});

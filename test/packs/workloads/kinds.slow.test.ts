@@ -83,6 +83,13 @@ describe("the rule isolation", () => {
   });
 });
 
+it("judges only the final balances of a bank whose transfers are not atomic", async () => {
+  const keys = "until: 2s, settle: 2s, atomic: false";
+  expect((await runStore("bank", { env: "IS_TORN: 1", keys })).outcome).toBe("holds");
+  const dropping = await runStore("bank", { bug: "drops-transfers", keys: `${keys}, keys: 2, rate: 300/s` });
+  expect(findAnomaly(dropping, "bank-balances")?.kind).toBe("lost-write");
+});
+
 it("does not call a transfer lost that the client may have skipped in silence", async () => {
   const ran = await runStore("bank", { env: "IS_SILENT: 1", keys: "until: 2s, keys: 2, rate: 300/s" });
   expect(ran.outcome).toBe("inconclusive");

@@ -4,11 +4,12 @@
 // and loses its power. Both 4 and 5 are then right. And if it writes first, it may wake up with a 5 that it has never recorded.
 import { NO_VALUE } from "../../../data/state-data.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
-import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../text/units.ts";
 import { shorten } from "../../../text/words.ts";
 import type { Assumption, Exposure } from "../assumption.ts";
 import type { CheckerContext } from "../checker.ts";
+import { faultLog, type FaultLog } from "../faults/fault-log.ts";
 import type { Deadline } from "../views/deadlines.ts";
 import type { StateRule } from "./state-rule.ts";
 import { KEEPS_DISK, VALUE_MAX, ValueRule } from "./values.ts";
@@ -18,10 +19,19 @@ const SAVING: Micros = 100_000;
 /** Without `within`, a state that has not been recorded for so long after the start is lost. */
 const PATIENCE: Micros = 1_000_000;
 
+/** What a disk records if it has not done its job. */
+const MISHAPS = ["error", "damage", "rot"];
+/** These hold back whatever a process has begun, until they end. */
+const HOLDING_KINDS = ["pause", "suspend", "disk-stuck"];
+/** A careful save opens, writes, syncs, closes and renames a file, and syncs its folder. It may wait for one such save. */
+const SAVE = { syncs: 2, operations: 6, queued: 2 };
+
 const SAVES_IN_TIME: Assumption = {
-  text: `A write reaches the disk within ${formatDuration(SAVING)}.`,
+  text: `A write reaches the disk within ${formatDuration(SAVING)}. A fault explains a lost state only if it has failed or damaged a write, or kept it pending until the process ended.`,
   brokenBy: ["disk-fault", "pause"],
 };
+
+type Slowness = Readonly<Partial<Record<"syncBy" | "opBy", Micros>>>;
 
 /** One state of one node. */
 interface Track {
@@ -37,29 +47,34 @@ interface Debt {
   readonly end: StateRecord;
   readonly allowed: readonly string[];
   readonly wasWriting: boolean;
+  readonly wasPending: boolean;
   /** The latest other value since the restart. */
   found?: StateRecord;
   dueAt?: Micros | undefined;
 }
 
 export class SurvivesRestart extends ValueRule {
-  static readonly triggers = ["point:disk.write"];
+  static readonly triggers = ["write", "sync", "rename", ...MISHAPS].map((name) => `point:disk.${name}`);
   static readonly assumptions = [KEEPS_DISK, SAVES_IN_TIME];
   readonly #within: Micros | undefined;
   /** By node and key. */
   readonly #tracks = new Map<string, Map<string, Track>>();
   readonly #writtenAt = new Map<string, Micros>();
+  /** By node: its disk's last record, the time that its last sync took, and its last failure. */
+  readonly #disks = new Map<string, { activeAt: Micros; syncUs: Micros; failedAt: Micros }>();
+  readonly #faults: FaultLog;
   readonly #deadline: Deadline;
   #hasJudged = false;
 
   constructor(context: CheckerContext, rule: StateRule) {
     super(context, rule);
     this.#within = rule.within;
+    this.#faults = context.views.of(faultLog);
     this.#deadline = context.views.timetable().create((due) => this.#onDeadline(due));
   }
 
   override on(record: TraceRecord): void {
-    if (record.kind === "point") this.#writtenAt.set(record.node, record.time);
+    if (record.kind === "point") this.#onDisk(record);
     else if (isProcessRecord(record)) this.#onProcess(record);
     else super.on(record);
   }
@@ -84,6 +99,31 @@ export class SurvivesRestart extends ValueRule {
     track.recent = [...listCurrent(track.recent, time), record];
   }
 
+  #onDisk({ node, name, time, fields }: PointRecord): void {
+    const disk = this.#disks.getOrInsertComputed(node, () => ({ activeAt: time, syncUs: 0, failedAt: -Infinity }));
+    disk.activeAt = time;
+    if (name === "disk.write") this.#writtenAt.set(node, time);
+    else if (name === "disk.sync") disk.syncUs = Number(fields["tookUs"] ?? 0);
+    else if (name !== "disk.rename") disk.failedAt = time;
+  }
+
+  /** True if faults may have kept the write of a state under way until now. */
+  #isPending({ node, time: changedAt }: StateRecord, now: Micros): boolean {
+    const faults = this.#faults.started.filter((fault) => fault.isOnNode(node) && fault.to >= changedAt - SAVING);
+    const slow = faults.flatMap(({ facts }) => (facts?.kind === "disk-slow" ? (facts.spec as Slowness) : []));
+    const slowness = slow.reduce(
+      (sum, { syncBy = 0, opBy = 0 }) => sum + SAVE.syncs * syncBy + SAVE.operations * opBy,
+      0,
+    );
+    const { activeAt = 0, syncUs = 0 } = this.#disks.get(node) ?? {};
+    // A disk that has been quiet for longer than one save has finished.
+    const busyUntil = Math.min(changedAt + SAVE.queued * slowness + syncUs, Math.max(changedAt, activeAt) + slowness);
+    let dueAt = (slowness === 0 ? changedAt : busyUntil) + SAVING;
+    for (const { facts, from, to } of faults)
+      if (HOLDING_KINDS.includes(facts?.kind ?? "") && from <= dueAt) dueAt = Math.max(dueAt, to + slowness + SAVING);
+    return dueAt >= now;
+  }
+
   #onProcess(record: StateRecord): void {
     const { node, time, value } = record;
     const wasWriting = time - (this.#writtenAt.get(node) ?? -Infinity) <= SAVING;
@@ -93,7 +133,13 @@ export class SurvivesRestart extends ValueRule {
         const allowed = listCurrent(track.recent, time).map((state) => state.value);
         // A state that is new, or gone already, may be absent after the restart too.
         const isNew = track.seen.size === 1 && time - last.time <= SAVING;
-        track.debt = { last, end: record, allowed: isNew ? [...allowed, NO_VALUE] : allowed, wasWriting };
+        track.debt = {
+          last,
+          end: record,
+          allowed: isNew ? [...allowed, NO_VALUE] : allowed,
+          wasWriting,
+          wasPending: this.#isPending(last, time),
+        };
         track.recent = [];
       }
       if (track.debt !== undefined) track.debt.dueAt = value === "up" ? time + (this.#within ?? PATIENCE) : undefined;
@@ -120,7 +166,7 @@ export class SurvivesRestart extends ValueRule {
 
   /** @param lostAt  Absent if the value is back. */
   #settle(track: Track, lostAt: Micros | undefined): void {
-    const { last, end, found } = track.debt as Debt;
+    const { last, end, found, wasPending } = track.debt as Debt;
     track.debt = undefined;
     this.#hasJudged = true;
     if (lostAt === undefined) return;
@@ -135,14 +181,17 @@ export class SurvivesRestart extends ValueRule {
       expected: before,
       observed: after,
       related: [last.id, end.id],
+      site: key.replace(/>.*/s, ""),
       facts: { key },
     };
-    // What a pause or a stuck disk has held back goes on at its end. Other faults may lose a write, or delay it beyond their end.
-    const isStuck = (id = ""): boolean => this.context.run.faults.find((one) => one.id === id)?.kind === "disk-stuck";
-    const canCause: Exposure["canCause"] = ({ kind, fault, until = Infinity }) =>
-      until >= end.time - SAVING || (kind !== "pause" && !isStuck(fault));
-    const exposures = SurvivesRestart.assumptions.map((assumption) => ({ assumption, from: last.time, canCause }));
-    this.context.violated(violation, ...exposures);
+    const hasDiskFailed = (this.#disks.get(node)?.failedAt ?? -Infinity) >= last.time - SAVING;
+    const canCause: Exposure["canCause"] = ({ kind }) => wasPending || (kind === "disk-fault" && hasDiskFailed);
+    const from = last.time - SAVING;
+    this.context.violated(
+      violation,
+      { assumption: KEEPS_DISK, from: last.time },
+      { assumption: SAVES_IN_TIME, from, canCause },
+    );
   }
 }
 

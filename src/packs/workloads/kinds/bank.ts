@@ -1,6 +1,8 @@
 import type { HistoryVerdict } from "../../../history/anomaly.ts";
 import { checkBank } from "../../../history/models/bank.ts";
 import type { RecordedOperation } from "../../../lab/checkers/history/recorded-operations.ts";
+import { lastFinalReads } from "../../../history/client-operation.ts";
+import { atomicField } from "../fields.ts";
 import { chance, hasFailedToWrite, OK, REFUSED } from "../kind.ts";
 import type { Caller, Generator, GeneratorOptions, Kind, Request, Turn } from "../kind.ts";
 import { isResponse, refuseResult, toScalar } from "../results.ts";
@@ -19,7 +21,8 @@ const bankBalances = defineHistoryRule("bank-balances", {
   rule: "Each read of all accounts shows the same total, and the final balances include each acknowledged transfer.",
   models: ["bank"],
   needsFinalReads: true,
-  check: ({ history }) => judgeBank(history),
+  details: ["With `atomic: false`, only the final reads are judged."],
+  check: ({ history, fields }) => judgeBank(fields.atomic === false ? omitEarlyReads(history) : history),
 });
 
 export const bank: Kind = {
@@ -29,6 +32,7 @@ export const bank: Kind = {
     { name: "read", parameters: [] },
   ],
   keys: 5,
+  fields: { atomic: atomicField },
   rule: bankBalances,
   toReplicaReads: (history) => history,
   createGenerator: (options) => new BankGenerator(options),
@@ -46,7 +50,11 @@ class BankGenerator implements Generator {
   readonly setupArguments: readonly unknown[];
   #accounts: readonly (number | string)[] = [];
 
-  constructor({ keys }: GeneratorOptions) {
+  readonly #isAtomic: boolean;
+  #totals = { first: 0, last: 0 };
+
+  constructor({ keys, fields }: GeneratorOptions) {
+    this.#isAtomic = fields.atomic !== false;
     this.setupArguments = [Array.from({ length: keys }, (_, i) => i), BALANCE];
   }
 
@@ -58,7 +66,13 @@ class BankGenerator implements Generator {
       return "read returned fewer than two accounts; create them in setup(accounts, balance)";
     const { value, error } = await caller.perform(READ);
     this.#accounts = Object.keys(value ?? {}).map((account) => toScalar(account) as number | string);
+    this.#totals = { first: sumBalances(value), last: sumBalances(value) };
     return error === undefined ? undefined : `read failed: ${error}`;
+  }
+
+  /** Money that is on its way gets the whole time of the final reads to arrive. */
+  isWaiting(): boolean {
+    return !this.#isAtomic && this.#totals.last !== this.#totals.first;
   }
 
   next({ random, last }: Turn): Request {
@@ -78,8 +92,13 @@ class BankGenerator implements Generator {
 
   async readAll(caller: Caller): Promise<string | undefined> {
     const { outcome, value } = await caller.perform(READ);
+    if (outcome === "ok") this.#totals.last = sumBalances(value);
     return outcome === "ok" ? JSON.stringify(Object.entries(value as Balances).sort()) : undefined;
   }
+}
+
+function sumBalances(balances: unknown): number {
+  return Object.values((balances ?? {}) as Balances).reduce((sum, balance) => sum + balance, 0);
 }
 
 function parseBalances(returned: unknown): Balances {
@@ -103,6 +122,13 @@ function splitRow(item: unknown): readonly [account: unknown, balance: unknown] 
   if (typeof item !== "object" || item === null || !("balance" in item)) return [undefined, item];
   const { id, _id, account } = item as Readonly<Record<string, unknown>>;
   return [account ?? id ?? _id, item.balance];
+}
+
+/** The first read states the opening balances. */
+function omitEarlyReads(history: readonly RecordedOperation[]): RecordedOperation[] {
+  const first = history.find(({ f, outcome }) => f === "read" && outcome === "ok");
+  const kept = new Set([first, ...lastFinalReads(history)]);
+  return history.filter((operation) => operation.f !== "read" || kept.has(operation));
 }
 
 function judgeBank(history: readonly RecordedOperation[]): HistoryVerdict | undefined {

@@ -7,7 +7,7 @@ import type { Assertion } from "../../process/assertion-log.ts";
 import { outsideNodes, sandbox } from "../patches/sandbox.ts";
 import { captureFrames } from "./caller-file.ts";
 
-type Callee = Assertion["callee"];
+type Callee = NonNullable<Assertion["callee"]>;
 
 /** Enough to find `assert.throws` around the code that it expects to fail. */
 const FRAMES_MAX = 50;
@@ -20,7 +20,7 @@ export function watchOwnAssertions(console: Console): void {
   sandbox.onAssertionError = onAssertionError;
   const original = console.assert.bind(console);
   console.assert = function assert(condition?: unknown, ...message: unknown[]): void {
-    if (!condition && isOfProject(assert)) report(format(...message) || "Assertion failed", undefined, assert);
+    if (!condition && isOfProject(assert)) report({ name: format(...message) || "Assertion failed", isGenerated: message.length === 0, callee: assert });
     original(condition, ...(message as string[]));
   };
 }
@@ -33,13 +33,13 @@ function onAssertionError(
   // A generated message has the values already.
   const hasValues = !generatedMessage && operator !== "==" && operator !== "fail";
   // Of `assert(x)`, Node.js says only later that it has generated the message.
-  const [own = ""] =
-    generatedMessage || message.startsWith("The expression evaluated") ? [message] : message.split("\n\n");
-  report(own.replace(/\s+/g, " ").trim(), hasValues ? { actual, expected } : undefined, callee);
+  const isGenerated = generatedMessage || message.startsWith("The expression evaluated");
+  const [own = ""] = isGenerated ? [message] : message.split("\n\n");
+  report({ name: own.replace(/\s+/g, " ").trim(), isGenerated, callee }, hasValues ? { actual, expected } : undefined);
 }
 
-function report(name: string, value: unknown, callee: Callee): void {
-  const call: Assertion = { kind: "assert", name, isTrue: false, value, callee };
+function report(failed: Pick<Assertion, "name" | "isGenerated" | "callee">, value?: unknown): void {
+  const call: Assertion = { ...failed, kind: "assert", isTrue: false, value };
   sandbox.author?.onAssertion(call);
 }
 

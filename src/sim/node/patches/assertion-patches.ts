@@ -1,4 +1,4 @@
-// Brings the assertions of a program to the node that is running: the six functions of the components, and `node:assert`.
+// Brings the assertions of a program to the node that is running: the functions of the components, and `node:assert`.
 import { AssertionError } from "node:assert";
 import { channel } from "node:diagnostics_channel";
 
