@@ -61,9 +61,13 @@ workload:
 incidents: { only: ${JSON.stringify(ROWS)}, timings: 2 }
 `;
 
+let tables = 0;
+
 async function runTable(bugs, { change = (text) => text, isUpdate = false, rows = ROWS }) {
-  writeFileSync("store.mjs", change(SOURCE));
-  writeFileSync("store.yaml", change(scenarioOf(bugs)));
+  // A process reads the source of each path only once.
+  const file = `store-${++tables}.mjs`;
+  writeFileSync(file, change(SOURCE));
+  writeFileSync("store.yaml", change(scenarioOf(bugs)).replace("store.mjs", file));
   const [loaded] = await loadFile("store.yaml");
   const suite = await openSuite(loaded, { isUpdate, output: undefined });
   if (suite.isBroken) throw new Error(`${bugs.join()} fails without faults.`);

@@ -150,6 +150,11 @@ describe("an uncaught error", () => {
 
   it.each([
     ["exits", listen("process.exit(1);"), PLAIN],
+    [
+      "waits for the disk and exits",
+      listen(`process.getBuiltinModule("fs").writeFileSync("a", "", { flush: true }); process.exit(1);`),
+      PLAIN,
+    ],
     ["exits with 0", listen("process.exit(0);"), PLAIN],
     ["exits a little later", listen("setTimeout(() => process.exit(1), 3000);"), PLAIN],
     ["listens to the exit", listen("process.exit(0);", "exit"), PLAIN],

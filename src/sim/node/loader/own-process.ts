@@ -228,7 +228,7 @@ export class OwnProcess {
   #end(code: number | string | undefined): never {
     this.#recordOffered();
     if (!this.#hasEnded && !this.#isThread && this.#env.clock.monotonic() <= this.#crashesUntilMs)
-      this.#env.observer.point("uncaught.exit");
+      this.#env.scheduler?.inTurn(() => this.#env.observer.point("uncaught.exit"));
     this.#hasEnded = true;
     this.#onExit(toExitCode(code));
     const exit = new ProcessExit(toExitCode(code));
