@@ -112,6 +112,8 @@ class Recovers implements CheckerFold {
   #usual: UsualCalls | undefined;
   #course: Course<Failures> = UNKNOWN;
   #hasOtherFailure = false;
+  /** True once a call has failed for good. The failed requests of that outage are then left to `clients-succeed`. */
+  #hasStalled = false;
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -148,7 +150,7 @@ class Recovers implements CheckerFold {
     this.#hasOtherFailure = hasFailed && this.consults() === "last";
     if (this.#hasOtherFailure) return;
     await this.#followCalls(runs, endTime);
-    if (!("failures" in this.#course)) await this.#requests?.consult(runs, endTime);
+    if (!("failures" in this.#course) && !this.#hasStalled) await this.#requests?.consult(runs, endTime);
   }
 
   async #followCalls(runs: OtherRuns, endTime: Micros): Promise<void> {
@@ -193,7 +195,7 @@ class Recovers implements CheckerFold {
         this.#context.violated({ ...seen, message, facts, expected: "a success, as without faults" });
       else this.#context.warn(message);
     }
-    this.#requests?.report(this.#context, endTime);
+    if (!this.#hasStalled) this.#requests?.report(this.#context, endTime);
     if (course.type === "unknown") this.#reportOpen();
     else this.#context.judged();
   }
@@ -370,6 +372,7 @@ class Recovers implements CheckerFold {
     if (this.#inquiry !== undefined) kind.overdue = violation;
     else
       this.#report(kind, () => {
+        this.#hasStalled = true;
         this.#context.judged();
         this.#context.violated(violation);
       });
