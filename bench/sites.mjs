@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SiteSearch } from "../dist/search/strategies/sites/site-search.js";
+import { DrawnRuns } from "../dist/search/strategies/drawn-runs.js";
 import { trySeed } from "../dist/search/strategies/seed.js";
 import { toLoadedScenario } from "../dist/examine/run-spec.js";
 import { surveyScenario } from "../dist/examine/discovery.js";
@@ -18,7 +18,7 @@ async function prepare(sites) {
   const steps = Array.from({ length: REQUESTS }, (_, i) => ({ request: `POST /${name(i % sites)}`, retries: 5 }));
   const workload = [{ kind: "http", target: "http://api", rate: "100/s", until: "1s", steps }];
   const loaded = toLoadedScenario({ name: "sites", nodes: [{ name: "api", run }], workload });
-  return new SiteSearch(loaded, (await surveyScenario(loaded)).survey);
+  return new DrawnRuns(loaded, (await surveyScenario(loaded)).survey);
 }
 
 const searches = [await prepare(20), await prepare(200)];

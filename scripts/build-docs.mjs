@@ -379,7 +379,7 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
   Object.assign(pages, page("kernel", { calls: formatSystemCalls(root, nameSystemCall) }));
   const { formatComponentOptions } = await import("./reference/component-options.mjs");
   Object.assign(pages, page("options", { sections: formatComponentOptions(root) }));
-  Object.assign(pages, page("search", await (await import("./reference/tactics.mjs")).formatTactics()));
+  Object.assign(pages, page("search", await (await import("./reference/recipes.mjs")).formatRecipes()));
   const { apiPages } = await import("./reference/api.mjs");
   Object.assign(pages, await apiPages(root, faultKinds.all));
   mkdirSync(resolve(root, "docs/reference/api"), { recursive: true });

@@ -61,6 +61,8 @@ function written(value) {
 const NAMED_VALUES = {
   Latency: "latency",
   FaultStart: "duration, [duration, duration] or call",
+  FaultEnd: "duration, moment or call",
+  FaultOrigin: "word, moment or duration",
   FaultLength: "duration or [duration, duration]",
   FaultState: "state",
 };

@@ -2,7 +2,7 @@ import "../catalog/all-packs.ts";
 import { findRecordedFlows } from "../adopt/adopt.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import { scenarioFiles } from "./scenario-files.ts";
-import { findSearchProblem } from "../search/strategies/sites/site-search.ts";
+import { findSearchProblem } from "../search/strategies/search-problem.ts";
 import { withoutWrittenFaults } from "../plans/generate-plan.ts";
 import { SURVEY_SEED } from "../survey/survey.ts";
 import { surveyScenario } from "../examine/discovery.ts";

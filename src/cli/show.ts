@@ -1,3 +1,4 @@
+import { stringify } from "yaml";
 import "../catalog/all-packs.ts";
 import { generatePlan } from "../examine/draw-faults.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
@@ -54,9 +55,10 @@ function scenarioText({ scenario, input }: LoadedScenario): string {
 interface WrittenFault {
   readonly id?: string;
   readonly kind?: string;
-  readonly at?: string | readonly string[];
+  readonly at?: string | readonly string[] | object;
   readonly for?: string;
-  readonly until?: string;
+  readonly until?: string | object;
+  readonly since?: string;
   readonly optional?: boolean;
 }
 
@@ -68,13 +70,14 @@ function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "inpu
     isServer: servers.includes(id),
   }));
   return scenario.faults.flatMap((fault, i) => {
-    const { id, kind, at, for: length, until, optional: _, ...rest } = (input.faults?.[i] ?? {}) as WrittenFault;
+    const { id, kind, at, for: length, until, since, optional: _, ...rest } = (input.faults?.[i] ?? {}) as WrittenFault;
     const when = [
-      Array.isArray(at) ? `between ${at.join(" and ")}` : `at ${String(at)}`,
+      ...(at === undefined ? [] : [Array.isArray(at) ? `between ${at.join(" and ")}` : `at ${formatValue(at)}`]),
+      ...(since === undefined ? [] : [`since ${since}`]),
       ...(length === undefined ? [] : [`for ${[length].flat().join(" to ")}`]),
-      ...(until === undefined ? [] : [`until ${until}`]),
+      ...(until === undefined ? [] : [`until ${formatValue(until)}`]),
     ];
-    const details = Object.entries(rest).map(([key, value]) => `${key}: ${JSON.stringify(value).replaceAll('"', "")}`);
+    const details = Object.entries(rest).map(([key, value]) => `${key}: ${formatValue(value)}`);
     const head = `  ${pc.bold(String(id))}  ${String(kind)} ${when.join(" ")}  ${pc.dim(details.join(", "))}`.trimEnd();
     const hearing = describeConnectivity(fault, members);
     if (hearing === undefined) return ["", head];
@@ -86,4 +89,8 @@ function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "inpu
       ...(roles.length === 0 ? [] : [pc.dim(`      for example: ${roles.join(", ")}`)]),
     ];
   });
+}
+
+function formatValue(value: unknown): string {
+  return stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim();
 }

@@ -20,7 +20,7 @@ export async function surveyHere(loaded: LoadedScenario): Promise<TimedSurvey> {
 /** The parent would load and optimize all code once more for the probes. */
 export async function surveyAndProbe(loaded: LoadedScenario): Promise<TimedSurvey> {
   const surveyed = await surveyHere(loaded);
-  const { findSearchProblem } = await import("../search/strategies/sites/site-search.ts");
+  const { findSearchProblem } = await import("../search/strategies/search-problem.ts");
   if (findSearchProblem(loaded, surveyed) !== undefined) return surveyed;
   const { probeSurvey } = await import("../search/strategies/probed-survey.ts");
   return { ...surveyed, probed: await probeSurvey(loaded, surveyed.survey) };

@@ -56,10 +56,7 @@ async function surveyAllWork(template: LoadedScenario, watch: SurveyWatch = {}):
 }
 
 async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Promise<Surveyed> {
-  const [{ Surveyor }, { withShortClusterWindow }] = await Promise.all([
-    import("../survey/surveyor.ts"),
-    import("../survey/cluster-window.ts"),
-  ]);
+  const { Surveyor } = await import("../survey/surveyor.ts");
   let surveyor: Surveyor | undefined;
   let assertions: AssertionLog | undefined;
   const connect = (steering: Steering): void => {
@@ -84,18 +81,25 @@ async function runSurvey(template: LoadedScenario, watch: SurveyWatch = {}): Pro
     createOtherRuns: (run) => createOtherRuns({ ...run, assume: undefined }),
   });
   const points = listPoints(result, assertions as AssertionLog);
-  const seen = { ...(surveyor as Surveyor).finish(result), ...(points.length > 0 && { points }) };
-  const survey = withShortClusterWindow(seen, template);
+  const survey = { ...(surveyor as Surveyor).finish(result), ...(points.length > 0 && { points }) };
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };
 }
 
+/** The calls that were made have their true names. The source adds the literal names of those that only a fault leads to. */
 function listPoints({ properties = [] }: RunResult, { sites }: AssertionLog): MarkedPoint[] {
-  return properties.flatMap(({ kind, name }) => {
-    if (kind !== "faultPoint" && kind !== "rarely") return [];
-    const { nodes = [] } = sites.find((site) => site.kind === kind && site.name === name) ?? {};
-    return { kind, name, nodes: [...nodes].sort() };
-  });
+  const points = new Map<string, MarkedPoint>();
+  for (const { kind, name: given, nodes = [] } of [
+    ...sites,
+    ...properties.map(({ kind, name }) => ({ kind, name, nodes: undefined })),
+  ]) {
+    if (kind !== "faultPoint" && kind !== "rarely") continue;
+    // A fault point may count in its name, and the table of properties has `#` for each variable part.
+    const name = kind === "faultPoint" ? given.replace(/\d+|#/g, "*") : given;
+    const known = points.get(`${kind} ${name}`)?.nodes ?? [];
+    points.set(`${kind} ${name}`, { kind, name, nodes: [...new Set([...known, ...nodes])].sort() });
+  }
+  return [...points.values()];
 }
 
 /** The requests of an auditor are no work of the programs, and no place for a fault. */

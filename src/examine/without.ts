@@ -42,7 +42,7 @@ export async function failsWithout(
   ids: readonly string[] | "all",
   options: ControlOptions = {},
 ): Promise<Necessity> {
-  const control = withoutFaults(failed.written, ids);
+  const control = withoutFaults(failed.written, ids, failed.result);
   if (control === undefined) return "unknown";
   const purpose = ids === "all" ? "control" : "trial without a fault";
   const other = await judgeControl(control, failed, { purpose, ...options });
@@ -57,7 +57,7 @@ export async function listViolationsWithout(
   ids: readonly string[],
   options: ControlOptions,
 ): Promise<string[]> {
-  const control = withoutFaults(failed.written, ids);
+  const control = withoutFaults(failed.written, ids, failed.result);
   const other = control && (await judgeControl(control, failed, { purpose: "trial without a fault", ...options }));
   return other === undefined ? [] : listViolations(other).map(({ identity }) => identity);
 }
@@ -75,7 +75,7 @@ export async function recordWithoutFaults(
   failed: FailedScenario,
   { signal, cache = openControlCache(failed, signal) }: ControlOptions,
 ): Promise<FinishedRun | undefined> {
-  const control = withoutFaults(failed.written, "all");
+  const control = withoutFaults(failed.written, "all", failed.result);
   if (control === undefined) return undefined;
   const detail = { purpose: "trial without a fault", keepTrace: true, notesOrigins: true } as const;
   const run = await startRun(control, { ...describeControl(failed, signal), ...detail });

@@ -30,15 +30,22 @@ export interface ClusterSurvey extends Leadership {
   readonly operations: "history" | "requests" | "none";
   /** True if operations succeeded at every peer, and not only at a leader. */
   readonly doAllServe?: boolean;
-  /** From the first success of a client to the end of the load that the nemesis gets by default. */
+  /** The time by which each peer had served a client, or else by which the first one had. */
+  readonly formedAt?: Micros;
+  /** From the first success of a client to the end of the load. */
   readonly window: readonly [Micros, Micros];
 }
+
+/** The longest wait for the other members, after the first one has served a client. */
+export const JOIN_WAIT: Micros = 10_000_000;
 
 /** Notes where the operations of clients have succeeded. */
 export class Successes {
   readonly triggers = ["invoke", "complete:ok"];
   readonly nodes = new Set<string>();
   firstAt: Micros | undefined;
+  /** When the last of those nodes had its first success. */
+  lastNewAt: Micros = 0;
   /** The node of each client's latest operation. */
   readonly #asked = new Map<string, string | undefined>();
 
@@ -47,7 +54,9 @@ export class Successes {
     if (record.kind !== "complete") return;
     this.firstAt ??= record.time;
     const node = this.#asked.get(record.node) ?? readFacts(record).node;
-    if (node !== undefined) this.nodes.add(node);
+    if (node === undefined || this.nodes.has(node)) return;
+    this.nodes.add(node);
+    this.lastNewAt = record.time;
   }
 }
 
@@ -126,10 +135,12 @@ export class ClusterSurveyor {
     const hasScripts = this.#scenario.workload.some(({ run }) => run !== undefined);
     const to = hasScripts ? window[1] : Math.min(window[1], this.#lastOperation ?? Infinity);
     const peers = talking.filter((id) => !gateways.includes(id));
+    const doAllServe = peers.every((id) => this.#successes.nodes.has(id));
     return {
       standing,
       peers,
-      doAllServe: peers.every((id) => this.#successes.nodes.has(id)),
+      doAllServe,
+      formedAt: doAllServe ? Math.max(from, Math.min(from + JOIN_WAIT, this.#successes.lastNewAt)) : from,
       gateways,
       durable: members.filter((id) => this.#writing.has(id) || !this.#isOwn(id)),
       hasDatagrams: this.#hasDatagrams,

@@ -3,7 +3,6 @@ import type { PairReport } from "../races/pair-model.ts";
 import type { SuiteFact, SuiteScenario } from "../report/suite/suite-model.ts";
 import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../text/words.ts";
-import { describeTactic, listTacticNames } from "../search/strategies/nemesis/tactics.ts";
 import { listCoverage } from "../search/sweep/coverage.ts";
 import type { SweptScenario } from "../search/sweep/plan.ts";
 import { listPairReports, sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
@@ -95,23 +94,22 @@ function listPairs(tally: RunStatistics): SuiteFact[] {
   });
 }
 
-/** Of a cluster's search. The variants of a tactic share its name and its counts. */
+/** Of a cluster's search. */
 function listTactics({ tactics, tacticEffects = {} }: RunStatistics): SuiteFact[] {
   if (tactics === undefined) return [];
-  return listTacticNames(Object.keys({ ...tactics, ...tacticEffects })).map((key) => {
-    const name = describeTactic(key);
-    const episodes = tactics[key] ?? 0;
-    if (episodes === 0) return { kind: "tactic", name, text: "not tried", state: "untested" };
+  return Object.keys({ ...tacticEffects, ...tactics }).map((name) => {
+    const episodes = tactics[name] ?? 0;
+    if (episodes === 0) return { kind: "recipe", name, text: "not tried", state: "untested" };
     const tried = `tried ${episodes === 1 ? "once" : plural(episodes, "time")}`;
-    return tacticEffects[key] === 0
-      ? { kind: "tactic", name, text: `${tried}, without effect`, state: "untested" }
-      : { kind: "tactic", name, text: tried, state: "passed" };
+    return tacticEffects[name] === 0
+      ? { kind: "recipe", name, text: `${tried}, without effect`, state: "untested" }
+      : { kind: "recipe", name, text: tried, state: "passed" };
   });
 }
 
 /** Of a search: the faults that started at each site, and the traffic that was not tested. */
 function listSites(swept: SweptScenario, tally: RunStatistics): SuiteFact[] {
-  const never = tally.tactics === undefined ? "never reached" : "no fault outside the tactics";
+  const never = tally.tactics === undefined ? "never reached" : "no fault outside the recipes";
   const sites = listCoverage(swept, tally).map(({ site, actions }): SuiteFact => {
     const tried = actions.filter(({ faults }) => faults > 0).map(({ name, faults }) => `${name} ${faults}×`);
     if (tried.length === 0) return { kind: SITE, name: site, text: never, state: "untested" };

@@ -1,3 +1,4 @@
+import { countMinority } from "../sim/faults/targets.ts";
 import type { Micros } from "../trace/record.ts";
 import type { Cost } from "../lab/pack/incident.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
@@ -21,7 +22,7 @@ export function countVoters(scenario: Scenario): number {
 
 /** Never more than a minority down; the quorum is back for 10 s in every 30 s. */
 export function minorityBudget(nodes: number): Budget {
-  return { downMax: Math.floor((nodes - 1) / 2), quorum: { for: 10_000_000, every: 30_000_000 } };
+  return { downMax: countMinority(nodes), quorum: { for: 10_000_000, every: 30_000_000 } };
 }
 
 /** The budget that a scenario's plan names, for so many nodes. */

@@ -1,11 +1,11 @@
-// Changes to a scenario that come with the nemesis: a longer load, and other numbers of clients, operations and keys.
+// Changes to a scenario that come with a storm: a longer load, and other numbers of clients, operations and keys.
 import { hasDataToJudge } from "../model/audit.ts";
 import type { ClusterSurvey } from "../model/clusters.ts";
 import type { RngStream } from "../sim/kernel/rng.ts";
 import type { Micros } from "../trace/record.ts";
 import { formatDuration } from "../text/units.ts";
 import { findWorkload } from "../lab/pack/lookups.ts";
-import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../lab/scenario/model.ts";
+import type { LoadedScenario, Scenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { chooseAuditedLoads } from "../lab/run/audited-load.ts";
 import type { WorkloadSpec } from "../lab/scenario/nodes.ts";
 import {
@@ -16,8 +16,7 @@ import {
   workloadUntil,
 } from "../lab/scenario/timeline.ts";
 import { withAuditor } from "./assumed-promises.ts";
-import { recheck, withoutPlan } from "./generate-plan.ts";
-import { measureDisruption, withTimeToSettle } from "./settling.ts";
+import { withTimeToSettle } from "./settling.ts";
 import type { Survey } from "../survey/survey.ts";
 import { pick } from "./pick.ts";
 import { withSettledDisks, withWindow } from "./variations.ts";
@@ -71,20 +70,6 @@ export function withMoreLoad(
 export function withUsualBaseline(input: ScenarioInput, scenario: Scenario): ScenarioInput {
   const baseline = formatDuration(scenario.isOpenEnded ? workloadsEnd(scenario) : scenario.duration);
   return { ...input, explore: { baseline, ...input.explore } };
-}
-
-export function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): ScenarioInput {
-  return { ...input, faults: [...(input.faults ?? []), ...faults] };
-}
-
-/** The faults of an earlier run, with clients that go on for longer than in the survey. */
-export function withFaultsAndMoreLoad(
-  base: LoadedScenario,
-  survey: Survey,
-  { faults, more }: { readonly faults: readonly FaultInput[]; readonly more: Micros },
-): LoadedScenario {
-  const { outage } = measureDisruption(faults, base.scenario.catalog);
-  return withoutPlan(recheck(base, withFaults(withMoreLoad(base, survey, { more, outage }), faults)));
 }
 
 /**

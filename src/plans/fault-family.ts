@@ -1,7 +1,8 @@
-import type { FaultInput } from "../lab/scenario/model.ts";
 import type { SearchFamily } from "../sim/faults/actions.ts";
+import type { FamilyName } from "../sim/faults/families.ts";
 import type { FaultKinds } from "../sim/faults/registry.ts";
 
+/** The kinds whose family is not that of the part which they affect, and the values of `how`. */
 const FAMILY_OF_KIND: Readonly<Record<string, SearchFamily>> = {
   hold: "delays",
   delay: "delays",
@@ -20,30 +21,41 @@ const FAMILY_OF_KIND: Readonly<Record<string, SearchFamily>> = {
   flap: "partitions",
   refuse: "losses",
   "idle-drop": "losses",
-  skew: "clocks",
   exec: "deployments",
   join: "deployments",
   leave: "deployments",
-  step: "clocks",
-  drift: "clocks",
   stop: "deployments",
-  kill: "kills",
   crash: "power-loss",
+  wipe: "power-loss",
   "disk-torn-write": "power-loss",
-  "disk-full": "errors",
-  "disk-fsync-fails": "errors",
-  "bit-rot": "errors",
-  damage: "errors",
+  "disk-lose-unsynced": "power-loss",
+  /** The operator starts a member that has stopped because of its disk. */
+  start: "errors",
+  slow: "pauses",
 };
 
+const OF_PART: Readonly<Record<FamilyName, SearchFamily>> = {
+  network: "losses",
+  clocks: "clocks",
+  processes: "kills",
+  disks: "errors",
+  services: "errors",
+};
+
+/** These change the load, and disturb nothing by themselves. */
+const OF_LOAD = ["write-burst", "lull"];
+
 /** The family that has all these faults. */
-export function findFamily(faults: readonly FaultInput[], kinds: FaultKinds): SearchFamily {
-  const familyOf = (fault: FaultInput): SearchFamily => {
+export function findFamily(
+  faults: readonly { readonly kind: string; readonly how?: unknown }[],
+  kinds: FaultKinds,
+): SearchFamily {
+  const familyOf = ({ kind, how }: (typeof faults)[number]): SearchFamily => {
+    const { family = "services", actions, harm } = kinds.find(kind) ?? {};
     // A restart belongs to the family of the way in which it ends the process.
-    const kind = "how" in fault && fault.kind !== "damage" ? String(fault.how) : fault.kind;
-    return FAMILY_OF_KIND[kind] ?? kinds.find(fault.kind)?.actions?.[0]?.family ?? "mixed";
+    const way = typeof how === "string" && kind !== "damage" ? how : kind;
+    return FAMILY_OF_KIND[way] ?? actions?.[0]?.family ?? (harm === "delays" ? "delays" : OF_PART[family]);
   };
-  // A burst is load, and disturbs nothing by itself.
-  const families = new Set(faults.filter(({ kind }) => kind !== "write-burst").map(familyOf));
+  const families = new Set(faults.filter(({ kind }) => !OF_LOAD.includes(kind)).map(familyOf));
   return families.size > 1 ? "mixed" : ([...families][0] ?? "no-faults");
 }

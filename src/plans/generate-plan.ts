@@ -72,8 +72,7 @@ function runsCommand({ command, image }: ScenarioInput["nodes"][number]): boolea
 export function addValidFaults(loaded: LoadedScenario, drafts: readonly Draft[]): LoadedScenario {
   const { input, scenario } = loaded;
   const written = input.faults ?? [];
-  const taken = written.map(({ id, kind }) => id ?? kind);
-  let drawn = withIds(drafts, taken);
+  let drawn = drafts as readonly FaultInput[];
   for (;;) {
     const { loaded: valid, problems } = checkScenario({ ...input, faults: [...written, ...drawn] }, scenario.catalog);
     if (valid !== undefined) return withSource(loaded, valid);
@@ -83,16 +82,4 @@ export function addValidFaults(loaded: LoadedScenario, drafts: readonly Draft[])
     const dropped = blamed.some((index) => index >= 0) ? blamed : [drawn.length - 1];
     drawn = drawn.filter((_, index) => !dropped.includes(index));
   }
-}
-
-/** `crash-1`, `crash-2` …; names that others have are left out. */
-function withIds(drafts: readonly Draft[], taken: readonly string[]): FaultInput[] {
-  const used = new Set(taken);
-  return drafts.map((draft) => {
-    let number = 1;
-    while (used.has(`${draft.kind}-${number}`)) number++;
-    const id = `${draft.kind}-${number}`;
-    used.add(id);
-    return { id, ...draft } as unknown as FaultInput;
-  });
 }

@@ -22,9 +22,10 @@ export function findHarshness({ faults = [], explore }: ScenarioInput): Harshnes
 /** The scenario with a kill in place of each power loss; `undefined` if it has none. */
 export function withoutPowerLoss(input: ScenarioInput): ScenarioInput | undefined {
   if (input.faults?.some(isPowerLoss) !== true) return undefined;
+  const named = JSON.stringify(input.faults);
   const faults = input.faults.map((fault) => {
     if (!isPowerLoss(fault)) return fault;
-    const id = fault.id?.replace(/^crash/, "killed");
+    const id = named.includes(`${fault.id ?? ""}.`) ? fault.id : fault.id?.replace(/^crash/, "killed");
     const { loses: _, ...rest } = fault as typeof fault & { loses?: unknown };
     return "how" in fault ? { ...fault, how: "kill" } : { ...rest, kind: "kill", ...(id && { id }) };
   });

@@ -54,7 +54,7 @@ function writeObject(value: object, writePart: (part: unknown) => string): strin
   if (types.isDate(value)) return writePart(value.toJSON());
   if (types.isRegExp(value)) return String(value);
   if (types.isBoxedPrimitive(value)) return writePart(value.valueOf());
-  if (types.isNativeError(value)) {
+  if (Error.isError(value)) {
     const { name, message, cause } = value;
     return writeFields({ ...(value as object), name, message, cause }, writePart);
   }
@@ -87,7 +87,11 @@ function enclose(open: string, parts: readonly string[], close: string): string 
 function hidesState(value: object): boolean {
   if (Symbol.toStringTag in value) return true;
   let prototype = Reflect.getPrototypeOf(value);
-  for (; prototype !== null && Reflect.getPrototypeOf(prototype) !== null; prototype = Reflect.getPrototypeOf(prototype)) {
+  for (
+    ;
+    prototype !== null && Reflect.getPrototypeOf(prototype) !== null;
+    prototype = Reflect.getPrototypeOf(prototype)
+  ) {
     if (hidingClasses.getOrInsertComputed(prototype, hasPrivateFields)) return true;
     if (Reflect.ownKeys(prototype).length > 1 && Object.keys(value).length === 0) return true;
   }

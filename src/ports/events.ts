@@ -9,7 +9,16 @@ export const INSTANCE_CHANNEL = "faultline.instance";
 /** The channel of {@link AssertionCall}s. Only a simulation, or the writer of a file of assertions, subscribes to it. */
 export const ASSERTION_CHANNEL = "faultline.assertion";
 
-export const ASSERTION_KINDS = ["always", "sometimes", "unreachable", "agree", "exclusive", "monotonic", "faultPoint", "rarely"] as const;
+export const ASSERTION_KINDS = [
+  "always",
+  "sometimes",
+  "unreachable",
+  "agree",
+  "exclusive",
+  "monotonic",
+  "faultPoint",
+  "rarely",
+] as const;
 export type AssertionKind = (typeof ASSERTION_KINDS)[number];
 
 /** One call of `always` or its siblings. */

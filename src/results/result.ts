@@ -27,6 +27,8 @@ export interface FaultOutcome {
   readonly startedAt: Micros;
   /** −1 when it had not ended when the run did. */
   readonly stoppedAt: Micros;
+  /** The time from which its `at` counted. Absent for the start of the run, and before version 0.15. */
+  readonly origin?: Micros;
   /** Groups of nodes the targets meant when it started (one group for most kinds). */
   readonly groups: readonly (readonly string[])[];
   /** Nodes meant by each role in the targets: `leader` → `n1`. */

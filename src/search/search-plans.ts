@@ -3,9 +3,8 @@
 // An example. `faultline explore` gets a shop that must never charge an order twice:
 //
 // 1. `survey` makes one run without faults. It lists the *sites* for a fault, such as `api -> pay POST /charges`.
-// 2. `strategies/search-table.ts` gives each seed to a *strategy*, and `strategies/seed.ts` makes a *trial* with that. In `sites`, the seed
-//    chooses a *family*, such as kills, and an *action* for a few sites: kill the caller after its second charge.
-//    `strategies/shares.ts` has every share and probability.
+// 2. `strategies/search-table.ts` gives each seed to a *strategy*, and `strategies/seed.ts` makes a *trial* with that. Most seeds get their
+//    faults from `../plans/generators.ts`: kill the caller after its second charge.
 // 3. A *judge* names the trial's failures. Those with the same *signature* are one *finding*.
 // 4. `shrink` removes faults, clients and requests for as long as the signature stays. The finding is then an ordinary scenario.
 //
@@ -82,7 +81,7 @@ const RUNS = 100;
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
   const [{ findSearchProblem }, { chooseFinding, shrinkRun }, { listOpeningRuns }, { withIncidentSurvey }] =
     await Promise.all([
-      import("./strategies/sites/site-search.ts"),
+      import("./strategies/search-problem.ts"),
       import("./sweep/shrink-failures.ts"),
       import("./strategies/incidents/incident-seeds.ts"),
       import("../suite/incidents/incident-base.ts"),

@@ -29,6 +29,12 @@ export class Clusters implements TraceListener {
     return this.#list.all.some((ids) => ids.some((id) => this.#hadRole.has(id)));
   }
 
+  /** The other members of the clusters of these nodes. */
+  listPeers(nodes: readonly string[]): string[] {
+    const own = this.#list.all.filter((ids) => ids.some((id) => nodes.includes(id)));
+    return own.flat().filter((id) => !nodes.includes(id));
+  }
+
   /**
    * The members of the named cluster, or else of the first one whose nodes record a `role`.
    *

@@ -13,7 +13,7 @@ type Entry = Readonly<Record<string, unknown>>;
 /** Further faults are only counted. */
 const NAMED_MAX = 2;
 /** The keys whose texts are our own words, or stand in no sentence about the effect. */
-const HARMLESS_KEYS = ["kind", "shape", "id", "at", "when", "until"];
+const HARMLESS_KEYS = ["kind", "shape", "id", "at", "when", "since", "until"];
 
 export function describeWrittenFaults({ input, scenario }: LoadedScenario): string {
   const texts = listTestedFaults(input).flatMap((fault) => describeFault(fault, scenario));

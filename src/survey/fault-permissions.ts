@@ -47,12 +47,13 @@ const UNTOUCHED: FaultPermissions = {
 /** Returns the permissions of each machine. Devices, one-off nodes and the entries of `finally` are never touched. */
 export type FindPermissions = (node: string) => FaultPermissions;
 
-export function createPermissions(scenario: Scenario, survey: Survey): FindPermissions {
+/** @param survey  Absent for the plans of Faultline's own programs. */
+export function createPermissions(scenario: Scenario, survey: Survey | undefined): FindPermissions {
   const { allow = [], spare = [] } = scenario.explore ?? {};
   const list = scenario.nodeList;
   const spared = new Set(spare.flatMap((name) => list.findMembers(name)));
-  const stores = [...findStores(scenario), ...(survey.sessions?.onlyCopies ?? [])];
-  const seen = new Map<string, NodeSurvey>(survey.nodes.map((node) => [node.id, node]));
+  const stores = [...findStores(scenario), ...(survey?.sessions?.onlyCopies ?? [])];
+  const seen = new Map<string, NodeSurvey>(survey?.nodes.map((node) => [node.id, node]));
   const permissions = new Map<string, FaultPermissions>();
   for (const { spec, ids } of list.workloads) {
     const mayReset = spec.run === undefined || allow.includes("client-resets");
@@ -69,7 +70,7 @@ export function createPermissions(scenario: Scenario, survey: Survey): FindPermi
       const forgets = atEnd === "forgets" || atEnd === "saves-at-stop" || stores.includes(id);
       const mayEnd = mayStall && atEnd !== "is-outside" && (!forgets || allow.includes("data-loss"));
       const refuses = listRefusals(definition).flatMap(({ kinds }) => kinds);
-      const isOnlyCopy = survey.sessions?.onlyCopies.includes(id) === true;
+      const isOnlyCopy = survey?.sessions?.onlyCopies.includes(id) === true;
       const mayStepClock = (mayEnd || (mayStall && isOnlyCopy)) && (gaps === undefined || gaps.clock !== undefined);
       permissions.set(id, {
         group: ids,

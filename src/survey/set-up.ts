@@ -1,12 +1,8 @@
 // The window of a survey begins after the set-up, such as migrations. At another seed the set-up can take longer, and no fault may hit it then either.
-import { Successes } from "../model/clusters.ts";
+import { JOIN_WAIT, Successes } from "../model/clusters.ts";
 import type { SimWorld } from "../sim/world.ts";
-import type { Micros } from "../trace/record.ts";
 import type { Survey } from "./survey.ts";
 import type { Steering } from "../lab/run/extension.ts";
-
-/** The longest wait for the other members, after the first one has served a client. */
-const JOIN_WAIT: Micros = 10_000_000;
 
 /** @returns a function that is true once the cluster has formed, and every job has exited that in the survey had ended before the window. */
 export function watchSetUp(

@@ -32,6 +32,8 @@ export interface Site {
   readonly mayWait?: true;
   /** True if each of its senders made it only within a few seconds, early in the window. */
   readonly isOfStartUp?: true;
+  /** True if it had steps before the window too. */
+  readonly hasEarlierSteps?: true;
   /** True if a rule of the scenario names its calls. */
   readonly isChecked?: true;
   /** True for a call that must not simply be made again: a request that changes another service, an insert or an increment. */
@@ -119,6 +121,8 @@ export type SurveyWithCluster = Survey & { readonly cluster: ClusterSurvey };
 export interface Survey {
   /** Faults start between these times. */
   readonly window: readonly [Micros, Micros];
+  /** The time of the first acknowledged write. Absent if the clients record none. */
+  readonly servedAt?: Micros;
   /** The time by which all faults must have ended; absent if the run can wait for them. */
   readonly healedBy?: Micros;
   /** True if a longer run would not move that time. */

@@ -10,6 +10,7 @@ import { StepLog } from "./step-log.ts";
 import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import type { Steering } from "../lab/run/extension.ts";
+import { watchServedWrites } from "../lab/run/served-writes.ts";
 import { findWindow, type ClientAction } from "./survey-window.ts";
 import type { RunResult } from "../results/result.ts";
 import { createImportance } from "./importance.ts";
@@ -89,6 +90,7 @@ export class Surveyor {
   /** The records before the last first start of a node, or the end of the last setup. */
   #startUpRecords = 0;
   #hasFiniteScript = false;
+  #servedAt: Micros | undefined;
 
   constructor(scenario: Scenario, { cluster, faults, readView, isFounded }: Steering) {
     const { workloads, members, memberIds } = scenario.nodeList;
@@ -111,6 +113,7 @@ export class Surveyor {
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
     cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
     cluster.trace.listen(this.#cluster);
+    watchServedWrites(scenario, cluster.trace, () => void (this.#servedAt ??= cluster.kernel.now));
     cluster.asideListeners.push((id, aside) => {
       if (aside.type === "own-address" && aside.to !== id)
         this.#addressUsers.getOrInsertComputed(aside.to, () => new Set()).add(id);
@@ -168,6 +171,7 @@ export class Surveyor {
         ...(isOfOneNode && ({ isOfOneNode } as const)),
         ...(step.request?.mayWait === true && ({ mayWait: true } as const)),
         ...(isOfStartUp && ({ isOfStartUp } as const)),
+        ...((times[0] as Micros) < from && ({ hasEarlierSteps: true } as const)),
         ...describeImportance(step),
         ...(isContested && ({ contested: access } as const)),
         ...(permitMs !== undefined && { permitMs }),
@@ -185,6 +189,7 @@ export class Surveyor {
     const service = this.#services.finish(result, new Set(this.#oneOffs.keys()), this.#startUpRecords);
     return {
       ...timing,
+      ...(this.#servedAt !== undefined && { servedAt: this.#servedAt }),
       ...(service && { service }),
       ...(this.#hasFiniteScript && ({ hasFiniteScript: true } as const)),
       ...(cluster && { cluster }),

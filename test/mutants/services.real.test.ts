@@ -1,4 +1,4 @@
-// The tactics for locks and leaders, each against the mutant that it was made for.
+// The recipes for locks and leaders, each against the mutant that it was made for.
 import { expect, it } from "vitest";
 import { SEARCH_FAMILIES } from "../../src/sim/faults/actions.ts";
 import { explore, listSources, mutants } from "./services.mjs";

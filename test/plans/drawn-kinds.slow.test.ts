@@ -29,7 +29,7 @@ describe("kinds of faults that plans draw", () => {
       ["idle-drop", "The idle time that matters depends on the program's pools and keepalives."],
       ["join", "It needs the group's own command, so the search of a cluster makes it."],
       ["leave", "It needs the group's own command, so the search of a cluster makes it."],
-      ["lull", "It breaks nothing by itself, and only prepares an `idle-drop`."],
+      ["lull", "It breaks nothing by itself. Recipes use it while a timeout runs out."],
       ["no-answer", "Only a client with a timeout survives it. The incidents of a service include it."],
       ["rare-path", "Storms take its names from the programs."],
       ["reads-only", "It breaks nothing by itself, and only goes with a partition."],

@@ -96,7 +96,7 @@ describe("a random plan", () => {
         .filter(({ kind }) => ["crash", "kill", "restart-loop", "slow", "pause", "disk-slow"].includes(kind));
       for (const one of down) {
         const at = one.at as number;
-        const others = down.filter((two) => two !== one && (two.at as number) <= at && at < (two.until ?? 0));
+        const others = down.filter((two) => two !== one && (two.at as number) <= at && at < Number(two.until ?? 0));
         expect(others).toEqual([]);
       }
     }

@@ -93,7 +93,7 @@ describe("the plan of a scenario", () => {
           return Math.max(
             ...crashes.map(({ at: start }) => {
               const now = start as number;
-              return crashes.filter((other) => (other.at as number) <= now && now < (other.until ?? 0)).length;
+              return crashes.filter((other) => (other.at as number) <= now && now < Number(other.until ?? 0)).length;
             }),
           );
         }),

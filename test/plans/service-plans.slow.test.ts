@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { isAtCall, readAtCall } from "../../src/sim/faults/trigger.ts";
 import { generatePlan } from "../../src/examine/draw-faults.ts";
 import { runScenario } from "../../src/examine/examine.ts";
 import { createProject, PAY } from "../search/services.ts";
@@ -33,7 +34,11 @@ describe("a plan for programs without roles", () => {
       plan: { kinds: [kill, crash, restart] }`);
     const faults = [];
     for (let seed = 1; seed <= 30; seed++) faults.push(...((await generatePlan(loaded, `${seed}`)).input.faults ?? []));
-    expect(new Set(faults.map((fault) => "node" in fault && fault.node))).toEqual(new Set(["api"]));
+    const findVictim = ({ node = "caller", at }: { node?: unknown; at?: unknown }) => {
+      const [caller, callee] = isAtCall(at) ? readAtCall(at).text.split(/ -> | /) : [];
+      return { caller, callee }[node as string] ?? node;
+    };
+    expect(new Set(faults.map(findVictim))).toEqual(new Set(["api"]));
   });
 
   it.each(["{ run: ./idle.mjs, count: 3 }", "{ program: ha-node, count: 3 }"])(

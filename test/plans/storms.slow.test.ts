@@ -3,10 +3,8 @@ import { describe, expect, it } from "vitest";
 import { surveyScenario } from "../../src/examine/discovery.ts";
 import { measureScale } from "../../src/examine/reactions.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
-import { drawPlan } from "../../src/plans/random-plan.ts";
-import type { Strategy, Trial } from "../../src/runner/failures/trial.ts";
-import { isUnguessedStorm, RUNS_BEFORE_STORMS, skipStorms } from "../../src/search/strategies/shares.ts";
-import { createStrategy } from "../../src/search/strategies/strategies.ts";
+import { drawPlan, openSubject } from "../../src/plans/random-plan.ts";
+import { dealSeed, DENSE } from "../../src/plans/generators.ts";
 import { project } from "../lab/stack/project.ts";
 import { isAtCall } from "../../src/sim/faults/trigger.ts";
 import { parseDuration } from "../../src/text/units.ts";
@@ -57,8 +55,12 @@ async function openCluster(rest: string, { timeoutMs = 2_500, files = "yes" } = 
 }
 
 async function drawStorms(plan: string, options?: { files: string }): Promise<(readonly Fault[])[]> {
-  const { draw } = await openCluster(`plan: ${plan}\nduration: 60s`, options);
-  return Array.from({ length: 100 }, (_, i) => draw(i + 1));
+  const { loaded, survey, draw } = await openCluster(`plan: ${plan}\nduration: 60s`, options);
+  const subject = openSubject(loaded, { survey, isSearch: false });
+  const seeds = Array.from({ length: 400 }, (_, i) => i + 1).filter(
+    (seed) => dealSeed(subject, String(seed)).generator === DENSE,
+  );
+  return seeds.slice(0, 100).map(draw);
 }
 
 const listNodes = (fault: Fault): string[] => {
@@ -67,11 +69,12 @@ const listNodes = (fault: Fault): string[] => {
 };
 
 function countDownAtOnce(faults: readonly Fault[]): number {
-  const listDown = (time: number) => faults.filter(({ at, until = 0 }) => findStart(at) <= time && time < until);
+  const listDown = (time: number) =>
+    faults.filter(({ at, until = 0 }) => findStart(at) <= time && time < Number(until));
   return Math.max(...faults.map(({ at }) => listDown(findStart(at)).flatMap(listNodes).length));
 }
 
-describe("a storm", () => {
+describe("a dense storm", () => {
   it("has the same faults for the same seed, also after a new survey, and others for another seed", async () => {
     const first = await openCluster("plan: {}\nduration: 60s");
     const second = await openCluster("plan: {}\nduration: 60s");
@@ -116,7 +119,7 @@ describe("a storm", () => {
   it("keeps to `window`", async () => {
     const faults = (await drawStorms("{ window: [5s, 20s] }")).flat();
     expect(Math.min(...faults.map(({ at }) => findStart(at)))).toBe(5 * SECOND);
-    expect(Math.max(...faults.map(({ until = 0 }) => until))).toBe(20 * SECOND);
+    expect(Math.max(...faults.map(({ until = 0 }) => Number(until)))).toBe(20 * SECOND);
   });
 
   it.each([
@@ -144,44 +147,14 @@ it("the scale takes neither the healing nor the housekeeping of an HTTP server f
   expect(scale?.slowest).toBeLessThan(10 * SECOND);
 });
 
-/** Runs the first few seeds that a search gives to storms, until one has many faults that wait for no call. */
-async function findDenseRun(strategy: Strategy, isStorm: (run: number) => boolean): Promise<Trial | undefined> {
-  const runs = Array.from({ length: 200 }, (_, index) => index + 1).filter(isStorm);
-  for (const run of runs.slice(0, 5)) {
-    const trial = await strategy.run({ seed: String(run) });
-    const timed = trial.result.faults.filter(({ spec }) => !/"(before|after|answered)":/.test(JSON.stringify(spec)));
-    if (timed.filter(({ touched }) => touched > 0).length > 5) return trial;
-  }
-  return undefined;
-}
-
-it("gives some later runs of a search to storms, if several own nodes were not taken for a cluster", async () => {
-  const search = async (nodes: string) => {
-    const loaded = await load(
-      `nodes: [${nodes}, { name: app, run: ./caller.mjs, env: { PEERS: api } }]\nduration: 20s`,
-    );
-    const { survey } = await surveyScenario(loaded);
-    expect(survey.cluster).toBeUndefined();
-    return findDenseRun(await createStrategy(loaded, { plans: "search", survey }), isUnguessedStorm);
-  };
-  const storm = await search("{ name: api, run: ./api.mjs }");
-  expect(storm?.result.exitCode).toBe(0);
-  const alone = await search('{ name: api, program: http-stub, config: { routes: { "GET /*": { status: 200 } } } }');
-  expect(alone).toBeUndefined();
-});
-
-describe("a search of a cluster", () => {
-  it("gives every second run to a storm after its first ones, and numbers the others without a gap", () => {
-    const numbers = [0, 1, 2, 3, 4].map((later) => skipStorms(RUNS_BEFORE_STORMS + later));
-    expect(numbers).toEqual([10, undefined, 11, undefined, 12]);
-  });
-
-  it("runs a storm in place of a tactic there", async () => {
-    const { loaded, survey } = await openCluster("duration: 15s");
-    const strategy = await createStrategy(loaded, { plans: "search", survey });
-    const storm = await findDenseRun(strategy, (run) => skipStorms(run) === undefined);
-    expect(storm?.result.exitCode).toBe(0);
-    expect(storm?.tactics).toBeUndefined();
-    expect((await strategy.run({ seed: "1" })).tactics).not.toHaveLength(0);
-  });
+it.each([
+  ["a plan", false],
+  ["a search", true],
+])("%s of a cluster deals its seeds to episodes, dense storms and aimed faults", async (_, isSearch) => {
+  const { loaded, survey } = await openCluster("plan: {}\nduration: 15s");
+  const subject = openSubject(loaded, { survey, isSearch });
+  const turns = Array.from({ length: 60 }, (_, i) => dealSeed(subject, String(i + 1)));
+  const byName = Object.groupBy(turns, ({ generator }) => generator.name);
+  expect(Object.keys(byName)).toEqual(["episodes", "dense", "aimed"]);
+  for (const own of Object.values(byName)) expect(own!.map(({ turn }) => turn)).toEqual(own!.map((_, i) => i));
 });

@@ -130,7 +130,7 @@ it("says what the trials without each fault have shown", () => {
 
 it("does not say that services which call each other form a cluster", () => {
   const swept = { survey: { cluster: { standing: "part", peers: ["w1", "ledger"] } } } as unknown as SweptScenario;
-  expect(describeCluster(swept).join()).toContain("Some runs try the tactics for a cluster on w1 and ledger.");
+  expect(describeCluster(swept).join()).toContain("Some runs try the recipes for a cluster on w1 and ledger.");
 });
 
 it("leaves the time of shrinking out of the time that a search has left", () => {

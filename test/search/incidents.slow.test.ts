@@ -4,7 +4,7 @@ import { sweepHtml, sweepText } from "../../src/output/sweep-reporters.ts";
 import { runScenario } from "../../src/examine/examine.ts";
 import { surveyScenario } from "../../src/examine/discovery.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
-import { IncidentSearch } from "../../src/search/strategies/incidents/incident-search.ts";
+import { IncidentRuns } from "../../src/search/strategies/incidents/incident-runs.ts";
 import { listOpeningRuns, planIncidents } from "../../src/search/strategies/incidents/incident-seeds.ts";
 import { findIncidentBase } from "../../src/suite/incidents/incident-base.ts";
 import { IncidentPlayer } from "../../src/suite/incidents/player.ts";
@@ -121,7 +121,7 @@ async function search(yaml: string, seeds = "incidents-1") {
 }
 
 it("does not keep the programs of a run in memory for as long as its result", async () => {
-  const strategy = new IncidentSearch(await prepare(worker()));
+  const strategy = new IncidentRuns(await prepare(worker()));
   const trials = [];
   for (let i = 0; i < 3; i++) trials.push(await strategy.run({ seed: "incident.redis-restarts.1" }));
   expect(queryObjects(IncidentPlayer, { format: "count" })).toBeLessThanOrEqual(1);
@@ -214,7 +214,7 @@ describe("the incidents of a service", () => {
     ["only a duration", worker()],
     ["only final checks", worker("{}", "finally: [{ run: ./true.mjs, wait: 2s }]")],
   ])("size a run with %s, which repeats from its written form", async (_, yaml) => {
-    const strategy = new IncidentSearch(await prepare(yaml));
+    const strategy = new IncidentRuns(await prepare(yaml));
     const { result, written } = await strategy.run({ seed: strategy.listRuns("incidents-1")[0]! });
     const again = await runScenario(written(), { seed: result.seed });
     expect([result.outcome, result.warnings]).toEqual(["holds", undefined]);

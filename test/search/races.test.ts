@@ -1,13 +1,17 @@
 import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { SiteSearch } from "../../src/search/strategies/sites/site-search.ts";
+import { findSearchSpace } from "../../src/plans/aimed/search-space.ts";
+import { openSubject } from "../../src/plans/random-plan.ts";
+import { CALL_RECIPES } from "../../src/plans/recipes/calls.ts";
 import { shrink } from "../../src/search/shrink/shrink.ts";
 import { surveyScenario } from "../../src/examine/discovery.ts";
 import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
 
 it("lets writes overtake the calls whose ids another call writes, and no session look-up", async () => {
   const loaded = (await loadFile("test/search/services/stale-fill.yaml"))[0]!;
-  const { races } = new SiteSearch(loaded, (await surveyScenario(loaded)).survey).space;
+  const space = findSearchSpace(openSubject(loaded, { survey: (await surveyScenario(loaded)).survey, isSearch: true }));
+  const { fits } = CALL_RECIPES.find(({ name }) => name.includes("overtake"))!;
+  const races = space.targets.filter((target) => fits(target, space));
   expect(races.map(({ action, site }) => `${action.phase} ${site.name}`).sort()).toEqual([
     "after api -> cache GET cache:*",
     "after api -> outside GET /rows/*",

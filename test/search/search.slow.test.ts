@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { listCoverage } from "../../src/search/sweep/coverage.ts";
-import { findSearchProblem, SiteSearch } from "../../src/search/strategies/sites/site-search.ts";
+import { DrawnRuns } from "../../src/search/strategies/drawn-runs.ts";
+import { findSearchProblem } from "../../src/search/strategies/search-problem.ts";
+import { findSearchSpace } from "../../src/plans/aimed/search-space.ts";
 import { trySeed } from "../../src/search/strategies/seed.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
@@ -16,7 +18,7 @@ const { load } = createProject();
 
 async function searchOf(yaml: string) {
   const loaded = await load(yaml);
-  return new SiteSearch(loaded, (await surveyScenario(loaded)).survey);
+  return new DrawnRuns(loaded, (await surveyScenario(loaded)).survey);
 }
 
 async function runsOf(yaml: string, count: number) {
@@ -41,7 +43,7 @@ describe("a search", () => {
     const families = runs.map(({ family }) => family);
     expect(families.slice(0, 2)).toEqual(["collisions", "delays"]);
     expect(SEARCH_FAMILIES.filter((family) => !families.includes(family))).toEqual(["no-faults"]);
-    expect(runs.filter(({ hits }) => hits.length > 0).length).toBeGreaterThanOrEqual(8);
+    expect(runs.filter(({ hits = [] }) => hits.length > 0).length).toBeGreaterThanOrEqual(8);
     expect(runs.filter(({ result }) => result.outcome !== "holds").length).toBeLessThanOrEqual(1);
     for (const { result, written } of runs) {
       expect(["holds", "inconclusive"]).toContain(result.outcome);
@@ -111,7 +113,7 @@ describe("the faults of a search", () => {
     workload: [{ run: ./buyer.mjs, after: api }]
     finally: [{ run: ./buyer.mjs }]`;
   const aimsOf = async (yaml: string) =>
-    (await searchOf(yaml)).space.targets.map(({ site, action }) => `${action.name}: ${site.name}`);
+    findSearchSpace((await searchOf(yaml)).subject).targets.map(({ site, action }) => `${action.name}: ${site.name}`);
 
   it("spare clients, their connections, one-off nodes, stubs and a store's data", async () => {
     const aims = await aimsOf(STACK);

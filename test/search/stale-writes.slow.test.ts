@@ -6,7 +6,7 @@ import { runScenario } from "../../src/examine/examine.ts";
 import { toLoadedScenario } from "../../src/examine/run-spec.ts";
 import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/results/result.ts";
-import { SiteSearch } from "../../src/search/strategies/sites/site-search.ts";
+import { DrawnRuns } from "../../src/search/strategies/drawn-runs.ts";
 
 const PROGRAMS = join(import.meta.dirname, "../verdicts/metamorphic/programs");
 const ACCEPTED = "store accepted a write with a stale fencing token";
@@ -68,7 +68,7 @@ describe.each(BUGS)("a resource that $title", ({ bug, scale, faults }) => {
 
   it(`is found within ${SEARCH_RUNS_MAX} runs`, async () => {
     const loaded = toLoadedScenario(createScenario(bug, scale));
-    const search = new SiteSearch(loaded, (await surveyScenario(loaded)).survey);
+    const search = new DrawnRuns(loaded, (await surveyScenario(loaded)).survey);
     let headline: string | undefined;
     for (let seed = 1; seed <= SEARCH_RUNS_MAX && headline === undefined; seed++) {
       const { result } = await search.run({ seed: String(seed) }, { isVaried: true });

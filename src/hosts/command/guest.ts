@@ -69,7 +69,9 @@ export class Guest implements RunningProgram {
   readonly #outputMeter = new OutputMeter();
   readonly #lastWords = new LastWords();
   readonly #writtenPaths = new Set<string>();
-  readonly #assertions = new AssertionFile((assertion) => this.#options.machine.noteAside?.({ type: "assertion", assertion }));
+  readonly #assertions = new AssertionFile((assertion) =>
+    this.#options.machine.noteAside?.({ type: "assertion", assertion }),
+  );
   #requests: Request[];
   /** `running` means that real processes exist. */
   #phase: "new" | "running" | "ended" = "new";

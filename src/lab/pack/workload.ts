@@ -166,6 +166,8 @@ export interface Workload {
   readonly rules?: readonly Checker[];
   /** A rule with a bound, by which its clients must succeed again. A search lists it to judge a cluster that seems stuck. */
   readonly recoveryRule?: string;
+  /** True if the name of an operation shows that it changes nothing, although no history calls it a read. */
+  readonly isReadOnly?: (operation: string) => boolean;
 }
 
 export const ms = (): z.ZodInt => z.int().min(1);

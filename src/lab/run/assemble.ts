@@ -4,6 +4,8 @@ import type { Micros } from "../../trace/record.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
+import { awaitsSign } from "../../sim/faults/trigger.ts";
+import type { CallOptions } from "../../sim/faults/triggers.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import type { Checker } from "../checkers/checker.ts";
@@ -19,6 +21,7 @@ import { runsSharedCode, sharesRecordsWithProject } from "../pack/lookups.ts";
 import { RunFiles } from "./files-of-run.ts";
 import { createStory, type Story } from "./story.ts";
 import { loadMachines, type Machines } from "./machines.ts";
+import { hasTail } from "../scenario/timeline.ts";
 import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { createBuiltInHooks } from "./built-in-extensions.ts";
@@ -91,6 +94,10 @@ export async function assemble(
   const extending: RunHooks[] = [];
   for (const extend of options.extensions ?? []) extending.push(await extend(scenario));
   const own: RunHooks[] = [...createBuiltInHooks(scenario), analysis];
+  if (hasTail(scenario)) own.push((await import("./load-tail.ts")).endLoadAfterFaults(scenario));
+  // It needs the models of all histories.
+  const writes =
+    scenario.script !== undefined || scenario.faults.some(awaitsSign) ? await import("./served-writes.ts") : undefined;
   const hooks = [...own, ...extending];
   for (const hook of hooks) machines = hook.changeMachines?.(machines) ?? machines;
   const { specs, nodes, devices } = machines;
@@ -149,11 +156,22 @@ export async function assemble(
   if (snapshot !== undefined) restoreStores(cluster, machines, snapshot);
   for (const effect of effects) effect.connect(cluster);
 
-  const calls = { decoders: catalog.decoders, names: createNodeNames(scenario), onFaultStep: code?.onFaultStep };
+  const calls: CallOptions = {
+    decoders: catalog.decoders,
+    names: createNodeNames(scenario),
+    onFaultStep: code?.onFaultStep,
+    watchWrites: (listener) => writes?.watchServedWrites(scenario, trace, listener),
+  };
   const hidesEnds = scenario.script !== undefined;
   const schedule = (): FaultRun =>
     scheduleFaults({ cluster, faults: scenario.faults, kinds: catalog.faultKinds, calls, hidesEnds });
-  const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
+  const stack = new Stack({
+    scenario,
+    plan: machines,
+    cluster,
+    tellsReadiness: mayAddFaults,
+    scheduleFaults: schedule,
+  });
   noteListenTimes(cluster, listenTimes);
   cluster.asideListeners.push((_, aside) => {
     if (aside.type === "real-read") files.addRead(aside.file);

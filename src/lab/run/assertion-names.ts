@@ -26,7 +26,10 @@ export interface NamedAssertions {
 
 export function nameAssertions({ cluster, files, mask }: EndedRun): NamedAssertions {
   const sites = cluster.assertions.sites.map((site) => ({ site, place: findPlace(site) }));
-  const sources = readSources(files, sites.flatMap(({ place }) => place ?? []));
+  const sources = readSources(
+    files,
+    sites.flatMap(({ place }) => place ?? []),
+  );
   const declared = [...sources.values()].flatMap(({ properties }) => properties);
   const literals = new Set(declared.map(({ name }) => name));
   const isLiteral = (name: string): boolean =>
@@ -36,7 +39,8 @@ export function nameAssertions({ cluster, files, mask }: EndedRun): NamedAsserti
     const { kind, isGenerated, isVarying, cases, written } = site;
     const message = maskSecrets(mask?.(site.name) ?? site.name);
     const isCase = (cases?.size ?? 0) > 1;
-    const isWhole = isCase || written?.isConstant === true || kind === "faultPoint" || kind === "rarely" || !/\d/.test(message);
+    const isWhole =
+      isCase || written?.isConstant === true || kind === "faultPoint" || kind === "rarely" || !/\d/.test(message);
     const isConstant = isWhole || (!isVarying && isLiteral(site.name));
     const name = isGenerated === true || !isConstant ? maskVariableWords(message) : message;
     const isUndeclared = written !== undefined && written.isDeclaration !== true && !sources.has(findFile(place));

@@ -49,7 +49,16 @@ export function findDeclarations(path: string, source: string): Omit<Declaration
     const name = literal.replace(/\$\{[^}]*\}/g, "#").replace(/\\(.)/g, (_, own: string) => ESCAPES[own] ?? own);
     line += code.slice(counted, index).split("\n").length - 1;
     counted = index;
-    return [{ kind, name, place: `${path}:${line}`, reached: 0, broken: 0, ...(literal.includes("${") && { isTemplate: true }) }];
+    return [
+      {
+        kind,
+        name,
+        place: `${path}:${line}`,
+        reached: 0,
+        broken: 0,
+        ...(literal.includes("${") && { isTemplate: true }),
+      },
+    ];
   });
   return { properties, states };
 }

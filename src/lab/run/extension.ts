@@ -49,7 +49,7 @@ export interface RunHooks {
   /** Called before the first event. */
   connect?(steering: Steering): void;
   /** Called after the last event, if it has decided the length of the run. @returns the scenario with that length. */
-  rewrite?(endTime: Micros): LoadedScenario;
+  rewrite?(endTime: Micros, loaded: LoadedScenario): LoadedScenario;
   /** Called after the last event. Each extension receives the findings of the one before it. */
   review?(findings: RunFindings, run: EndedRun): RunFindings;
   /** Called with the finished result, if the run kept its records. */
@@ -71,7 +71,10 @@ export interface Steering {
   /** The real files that the run has used so far. */
   readonly files: Pick<RunFiles, "data" | "all">;
   readonly cluster: SimWorld;
-  readonly faults: Pick<FaultRun, "observe" | "areOver" | "areStopped" | "startNoMore" | "expectMore" | "expectCalls">;
+  readonly faults: Pick<
+    FaultRun,
+    "observe" | "areOver" | "arePlayed" | "areStopped" | "startNoMore" | "stopAll" | "expectMore" | "expectCalls"
+  >;
   /** {@link FaultRun.add}, and the rules learn of the fault. @param written  The same fault as a scenario would have it. */
   readonly addFault: (spec: Parameters<FaultRun["add"]>[0], written?: FaultInput) => ReturnType<FaultRun["add"]>;
   /** @internal The written forms that {@link addFault} has been given. */
@@ -84,7 +87,6 @@ export interface Steering {
   readonly readView: CheckerSet["read"];
   /** True once each group with an operator has had its `setup`. */
   readonly isFounded: () => boolean;
-  /** For a scenario with the key `script`. */
   readonly readiness: Readiness;
   /** Present if the scenario has the key `script`. */
   readonly script?: ScriptPlayer | undefined;

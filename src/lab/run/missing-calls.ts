@@ -16,7 +16,14 @@ export function explainMissingCalls(findings: RunFindings, run: EndedRun): RunFi
   const faults = findings.faults.map((outcome, i) => {
     const spec = specs[i];
     const at = spec?.at;
-    if (spec === undefined || outcome.optional || outcome.startedAt >= 0 || !isAtCall(at)) return outcome;
+    if (
+      spec === undefined ||
+      outcome.optional ||
+      outcome.startedAt >= 0 ||
+      !isAtCall(at) ||
+      outcome.obstacle !== undefined
+    )
+      return outcome;
     const { nth = 1 } = at;
     const cutOff = describeCutOff(run, spec);
     const never = cutOff === "" ? "was never made" : "was not made";

@@ -52,8 +52,12 @@ export class PropertyWatch implements RunHooks {
       verdict.checker === ASSERTIONS_HOLD ? completeVerdict(verdict, named) : this.#admitSilence(verdict, named.states),
     );
     // A failed `node:assert` that does not count, such as that of a client, is no property.
-    const broken = verdicts.flatMap(listViolationsOf).map(({ facts }) => `${facts?.["check"] as string} ${facts?.["place"] as string}`);
-    const counted = named.properties.filter(({ kind, name, place }) => kind !== "assert" || broken.includes(`${name} ${place}`));
+    const broken = verdicts
+      .flatMap(listViolationsOf)
+      .map(({ facts }) => `${facts?.["check"] as string} ${facts?.["place"] as string}`);
+    const counted = named.properties.filter(
+      ({ kind, name, place }) => kind !== "assert" || broken.includes(`${name} ${place}`),
+    );
     return { ...findings, verdicts, properties: [...listed, ...counted] };
   }
 
@@ -81,8 +85,15 @@ function completeVerdict(verdict: Verdict, { properties, broken }: NamedAssertio
     const { name: check, place, isForeign } = property;
     const named = { ...own, site, facts: { ...own.facts, check, ...(isForeign && { isForeign }) } };
     if (place === undefined) return named;
-    const steps = own.steps?.map((step) => (step.isBad ? { ...step, text: `${step.text.slice(0, -1)}, at ${place}.` } : step));
-    return { ...named, message: `${own.message}, at ${place}`, facts: { ...named.facts, place }, ...(steps && { steps }) };
+    const steps = own.steps?.map((step) =>
+      step.isBad ? { ...step, text: `${step.text.slice(0, -1)}, at ${place}.` } : step,
+    );
+    return {
+      ...named,
+      message: `${own.message}, at ${place}`,
+      facts: { ...named.facts, place },
+      ...(steps && { steps }),
+    };
   });
   return [{ ...withViolations(verdict, located), judged: Math.max(1, judged) }];
 }

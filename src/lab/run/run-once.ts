@@ -92,7 +92,7 @@ async function simulateAndJudge(loaded: LoadedScenario, options: RunOnceOptions,
   try {
     const error = await runToEnd(run, { duration: scenario.duration, analysis, signal, guard });
     tally.endTime = run.kernel.now;
-    const sized = run.hooks.find((hook) => "rewrite" in hook)?.rewrite?.(run.kernel.now) ?? loaded;
+    const sized = run.hooks.find((hook) => "rewrite" in hook)?.rewrite?.(run.kernel.now, loaded) ?? loaded;
     const timing = { startedAt: startedAt.toISOString(), wallMs: Date.now() - startedAt.getTime() };
     if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
     const conclusion = await analysis.conclude(sized, error);

@@ -1,3 +1,4 @@
+import { parseReference } from "../../sim/faults/relations.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { createNodeMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
 import { leadsRulesOf, onceRulesOf, rhythmRulesOf } from "./check-schema.ts";
@@ -19,12 +20,14 @@ export function createNodeNames(scenario: Scenario): NodeNames {
 
 /** Finds patterns of calls that name no node. */
 export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): Problem[] {
+  const isReference = (name: string, [key]: Path): boolean =>
+    key === "faults" && scenario.faults.some(({ id, kind }) => (id ?? kind) === parseReference(name)?.fault);
   const checkPattern = (text: string | undefined, path: Path): Problem[] => {
     const pattern = text === undefined ? undefined : parseCallPattern(text);
     if (pattern === undefined) return [];
     const names = createNodeNames(scenario);
     return [pattern.from, pattern.to]
-      .filter((name) => !ids.some(createNodeMatcher(name, names)))
+      .filter((name) => !ids.some(createNodeMatcher(name, names)) && !isReference(name, path))
       .map((name) => {
         const message = `The call "${text ?? ""}" refers to node "${name}", which is not in the cluster. A call is "[FROM ->] TO OPERATION".`;
         return unknownName("SCENARIO_UNKNOWN_NODE", path, message, name, [...new Set(ids.flatMap(names))], []);
@@ -38,8 +41,10 @@ export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): P
   };
   const checks = scenario.checks === "all" ? [] : scenario.checks;
   return [
-    ...scenario.faults.flatMap(({ at }, i) =>
-      isAtCall(at) ? checkPattern(readAtCall(at).text, ["faults", i, "at", readAtCall(at).phase]) : [],
+    ...scenario.faults.flatMap(({ at, until }, i) =>
+      Object.entries({ at, until }).flatMap(([key, step]) =>
+        isAtCall(step) ? checkPattern(readAtCall(step).text, ["faults", i, key, readAtCall(step).phase]) : [],
+      ),
     ),
     ...(scenario.protectedCalls ?? []).flatMap(({ call }, i) => checkPattern(call, ["protectedCalls", i, "call"])),
     ...checks.flatMap((entry, i) =>

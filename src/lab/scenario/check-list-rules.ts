@@ -1,4 +1,5 @@
 // The place of `serializable` and `atomic` in a scenario, and what contradicts them.
+import { findClock } from "../../sim/faults/fault.ts";
 import { isLateStart } from "../../results/why/world-log.ts";
 import { findComparedStep, findStepRule, isListRule, type ListRuleName, type ListRuleOptions } from "./list-rules.ts";
 import type { LoadedScenario, Scenario } from "./model.ts";
@@ -45,7 +46,8 @@ export function checkListRules(scenario: Scenario): Problem[] {
   );
   const subject = "A scenario with overlap or interrupt is compared with other runs of the same steps";
   const fault = scenario.faults.findIndex(
-    ({ kind, at, since }) => since === "ready" || !isLateStart(kind, typeof at === "number" ? at : undefined),
+    ({ kind, at, since }) =>
+      findClock({ since }) !== "start" || !isLateStart(kind, typeof at === "number" ? at : undefined),
   );
   const { rounds = 1, collide } = spec.fields;
   if (compared[1] !== undefined) return contradiction(compared[1], `${subject}.`, "only one such step");

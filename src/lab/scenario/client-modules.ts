@@ -1,5 +1,6 @@
 // Entries of `workload` with a `client`: their validation, and the defaults that follow from the rest of the scenario.
-import { fixedEnd, lengthRange, startRange } from "../../sim/faults/fault.ts";
+import { listLatestTimes } from "../../sim/faults/fault.ts";
+import { findFollowed } from "../../sim/faults/relations.ts";
 import { isTriggered } from "../../sim/faults/trigger.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { ParsedScenario, ScenarioInput } from "./model.ts";
@@ -111,8 +112,11 @@ export function withClientDefaults<Data extends Parsed>(data: Data, input: Scena
 
 /** The load outlasts the faults that have a time. A run with a `duration` keeps its end for the final reads. */
 function findLoadEnd({ faults, duration }: Parsed, from: Micros): Micros {
-  const timed = faults.filter((fault) => !isTriggered(fault));
-  const ends = timed.map((fault) => fixedEnd(fault) ?? startRange(fault)[1] + (lengthRange(fault)?.[1] ?? afterFaults));
+  const ends = listLatestTimes(faults).flatMap(({ stop }, i) => {
+    const fault = faults[i] as Parsed["faults"][number];
+    if (isTriggered(fault) && findFollowed(fault) === undefined) return [];
+    return (fault.for ?? fault.until) === undefined ? stop + afterFaults : stop;
+  });
   const lastEnd = Math.max(0, ...ends.filter(Number.isFinite));
   if (duration === undefined) return Math.max(from + UNTIL, lastEnd + afterFaults);
   const usual = duration - Math.min(HEALING_MAX, Math.floor(duration / 3));

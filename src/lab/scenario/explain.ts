@@ -12,6 +12,8 @@ type Issue = z.core.$ZodIssue;
 
 /** Our key for a key of Compose or Kubernetes that looks nothing like it. */
 const KEYS_OF_OTHER_TOOLS: ReadonlyMap<string, string> = new Map([
+  ["from", "links"],
+  ["to", "links"],
   ["replicas", "count"],
   ["instances", "count"],
   ["scale", "count"],

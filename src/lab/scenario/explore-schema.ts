@@ -25,6 +25,11 @@ export const exploreSchema = z.strictObject({
   settle: durationSchema()
     .optional()
     .describe("Extra time for recovery. It is added to each `wait` of `finally`, and to a run without `duration`."),
+  tail: windowSchema
+    .optional()
+    .describe(
+      "Ends the load before its `until`, once the faults are over: the first time after a write was acknowledged again. If none is for the second time without any fault, the later faults are left out too. Storms set it.",
+    ),
   baseline: durationSchema()
     .optional()
     .describe(

@@ -1,5 +1,6 @@
 import { startRange } from "../../sim/faults/fault.ts";
 import { parseRole, mayBeRole } from "../../sim/faults/targets.ts";
+import { parseReference } from "../../sim/faults/relations.ts";
 import { isTriggered } from "../../sim/faults/trigger.ts";
 import { checkCallPatterns } from "./check-calls.ts";
 import { checkExpect } from "./expect-references.ts";
@@ -49,12 +50,18 @@ function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly str
   scenario.faults.forEach((fault, i) => {
     const base: Path = ["faults", i];
     const name = fault.id ?? fault.kind;
+    const earlier = scenario.faults.slice(0, i).map(({ id, kind }) => id ?? kind);
     for (const target of new Set(targetsOf(fault, scenario.catalog.faultKinds).flat())) {
       const path = [...base, ...(pathOf(input.faults?.[i], target) ?? [])];
       const { cluster } = parseRole(target);
       if (cluster !== undefined && !clusters.includes(cluster)) {
         const message = `Fault "${name}" refers to cluster "${cluster}", which is not in the scenario.`;
         problems.push(unknownName("SCENARIO_UNKNOWN_NODE", path, message, cluster, clusters, []));
+      }
+      const { fault: other } = (!ids.includes(target) && parseReference(target)) || {};
+      if (other !== undefined && !earlier.includes(other)) {
+        const message = `Fault "${name}" refers to "${target}", but no earlier fault has the id "${other}".`;
+        problems.push(unknownName("SCENARIO_UNKNOWN_NODE", path, message, other, earlier, []));
       }
       if (ids.includes(target) || mayBeRole(target)) continue;
       const message = `Fault "${name}" refers to node "${target}", which is not in the cluster.`;

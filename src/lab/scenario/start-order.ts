@@ -1,10 +1,11 @@
 import { parseDuration } from "../../text/units.ts";
 import { isLateStart } from "../../results/why/world-log.ts";
+import { findClock } from "../../sim/faults/fault.ts";
 import type { FaultInput } from "./model.ts";
 
 /** True for a fault that only makes nodes start later. Without it they would do something else. */
 export function isStartOrder({ kind, at, until, for: length, since }: FaultInput): boolean {
-  if (since === "ready") return false;
+  if (findClock({ since }) !== "start") return false;
   return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
 }
 

@@ -374,7 +374,9 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
     ...checkEntries(input.checks, checks),
     ...checkSkipped(
       input,
-      [...scenario.catalog.checkers, ...scenario.catalog.analysis.damageRules].map(({ name }) => name).concat(ASSERTIONS_HOLD),
+      [...scenario.catalog.checkers, ...scenario.catalog.analysis.damageRules]
+        .map(({ name }) => name)
+        .concat(ASSERTIONS_HOLD),
     ),
   ];
 }

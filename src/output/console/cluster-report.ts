@@ -1,8 +1,7 @@
-// The console's lines about the cluster of a search: what the survey found, and what the nemesis tried.
+// The console's lines about the cluster of a search: what the survey found, and which recipes ran.
 import type { ClusterSurvey } from "../../model/clusters.ts";
 import type { LeaderEvidence } from "../../topology/leadership.ts";
 import { formatCount, listWords, plural, shortSeconds } from "../../text/words.ts";
-import { describeTactic, listTacticNames } from "../../search/strategies/nemesis/tactics.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
 import type { RunStatistics } from "../../search/sweep/statistics.ts";
 import { list } from "../../sim/faults/words.ts";
@@ -27,12 +26,11 @@ export function describeCluster({ survey }: SweptScenario): string[] {
       : `After its loss, clients were served again within ${shortSeconds(failover)}.`;
   let leader = evidence === undefined ? NO_LEADER : `${LEADERS[evidence]} ${replaced}`;
   // The middle of a chain has the most messages too.
-  if (evidence === "messages" && takeover === undefined)
-    leader = `${NO_LEADER} Tactics for a leader aim at the node with the most messages.`;
-  // Services that call each other get a share of the same tactics, but are no cluster.
+  if (evidence === "messages" && takeover === undefined) leader = `${NO_LEADER} Each has its turn as the victim.`;
+  // Services that call each other get a share of the same recipes, but are no cluster.
   const subject =
     standing === "part"
-      ? `Some runs try the tactics for a cluster on ${nameNodes(peers)}.`
+      ? `Some runs try the recipes for a cluster on ${nameNodes(peers)}.`
       : `${nameNodes(peers)} form a cluster.`;
   return [pc.dim(`  ${subject} ${leader}`)];
 }
@@ -49,12 +47,12 @@ export function describeSessions({ survey }: SweptScenario): string[] {
   return lines.map((line) => `  ${pc.dim(line)}`);
 }
 
-/** The episodes of each tactic, the tactics that tested nothing, and the faults that the nemesis held back. */
+/** The episodes of each recipe, the recipes that tested nothing, and the faults that the search held back. */
 export function formatTactics(
   { survey }: SweptScenario,
   { tactics = {}, tacticEffects = {} }: RunStatistics,
 ): string[] {
-  const names = listTacticNames(Object.keys({ ...tactics, ...tacticEffects }));
+  const names = Object.keys({ ...tacticEffects, ...tactics });
   const tried = names.filter((name) => Object.hasOwn(tactics, name));
   const idle = names.filter((name) => tacticEffects[name] === 0);
   if (survey?.cluster === undefined || tried.length + idle.length === 0) return [];
@@ -62,10 +60,10 @@ export function formatTactics(
   const list = (title: string, listed: readonly string[]): string[] =>
     listed.length === 0
       ? []
-      : [`  ${pc.yellow("!")} ${plural(listed.length, "tactic")} ${title}: ${listed.map(describeTactic).join("; ")}.`];
+      : [`  ${pc.yellow("!")} ${plural(listed.length, "recipe")} ${title}: ${listed.join("; ")}.`];
   return [
-    ...(tried.length === 0 ? [] : [pc.dim(`  ${head}  tactic`)]),
-    ...tried.map((name) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${describeTactic(name)}`),
+    ...(tried.length === 0 ? [] : [pc.dim(`  ${head}  recipe`)]),
+    ...tried.map((name) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${name}`),
     ...list(
       "never took effect",
       idle.filter((name) => tried.includes(name)),
@@ -81,7 +79,7 @@ export function formatTactics(
 function describeMemory({ peers, durable }: ClusterSurvey): string[] {
   const forgetful = peers.filter((node) => !durable.includes(node));
   if (forgetful.length < 2) return [];
-  const limit = "The search never kills a majority of them at once, unless explore.allow has data-loss.";
+  const limit = "The search ends only one of them at a time, unless explore.allow has data-loss.";
   return [`  ${pc.yellow("!")} ${nameNodes(forgetful)} wrote no file. ${limit}`];
 }
 

@@ -3,7 +3,6 @@ import { stringify } from "yaml";
 import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { needsRecording } from "../../adopt/record/recording-folder.ts";
 import { isReached, listCoverage, type SiteCoverage } from "../../search/sweep/coverage.ts";
-import { FAMILY_WORDS } from "../../search/strategies/sites/families.ts";
 import { findHarshness } from "../../plans/harshness.ts";
 import { listMildestFirst } from "../../search/sweep/shrink-failures.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
@@ -46,6 +45,22 @@ import { describeChecked, listSearchedRules } from "./checked.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
 import { formatProperties } from "./property-lines.ts";
 
+const FAMILY_WORDS: Readonly<Record<SearchFamily, string>> = {
+  "no-faults": "no fault",
+  collisions: "concurrent requests",
+  timers: "timers that fire after the clients have stopped",
+  delays: "delays",
+  losses: "lost requests and answers",
+  errors: "errors of disks or other services",
+  pauses: "pauses",
+  partitions: "partitions",
+  clocks: "clock steps",
+  deployments: "deployments",
+  kills: "kills",
+  "power-loss": "a power loss",
+  mixed: "several kinds of faults together",
+};
+
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
 const GROUPS_SHOWN = 20;
@@ -79,7 +94,7 @@ export function exploreReport(report: ReportedSweep): string {
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
       if (groups.length > 0 || !hasFaults) return [head, pairs, hasFaults ? incidents : []];
-      // The first runs of a cluster's search all go to its tactics, and those of a service to its incidents, whose faults no site counts.
+      // The first runs of a cluster's search all go to its recipes, and those of a service to its incidents, whose faults no site counts.
       const hasOnlyTactics =
         (tally.tactics ?? tally.incidents) !== undefined && Object.keys(tally.sites ?? {}).length === 0;
       return [

@@ -1,5 +1,11 @@
 // The table of properties, which tables of incidents, sweeps and searches print alike.
-import { describePropertyState, findPropertyState, UNDECLARED_NOTE, type Property, type PropertyState } from "../../results/properties.ts";
+import {
+  describePropertyState,
+  findPropertyState,
+  UNDECLARED_NOTE,
+  type Property,
+  type PropertyState,
+} from "../../results/properties.ts";
 import { plural } from "../../text/words.ts";
 import { pc } from "./output.ts";
 

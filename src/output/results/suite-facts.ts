@@ -1,6 +1,12 @@
 // What the page says of a suite beside its rows: its rules, its assertions and its storms.
 import { listFailedRules, type SuiteFact, type SuiteIncident } from "../../report/suite/suite-model.ts";
-import { describePropertyState, findPropertyState, UNDECLARED_NOTE, type Property, type PropertyState } from "../../results/properties.ts";
+import {
+  describePropertyState,
+  findPropertyState,
+  UNDECLARED_NOTE,
+  type Property,
+  type PropertyState,
+} from "../../results/properties.ts";
 import { runLine } from "../../results/replay-line.ts";
 import { nameTimingSeed } from "../../suite/incidents/timings.ts";
 import type { SuiteResult } from "../../suite/suite.ts";

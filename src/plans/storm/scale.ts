@@ -2,9 +2,7 @@
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Scale } from "../../survey/survey.ts";
 import type { Micros } from "../../trace/record.ts";
-
-export const MS: Micros = 1_000;
-const SECOND: Micros = 1_000_000;
+import { MS, SECOND } from "../draw.ts";
 
 /** For Faultline's own programs, whose elections and leases take between these times. */
 export const BUILT_IN_SCALE: Scale = { quickest: 500 * MS, slowest: 4 * SECOND };

@@ -1,24 +1,23 @@
 // The kinds of fault that a storm may use, and the nodes that each may hit. Nothing here depends on what a node was seen to do, apart from
 // the data that it may lose.
-import { listForgetful } from "../../model/storage.ts";
 import type { Effect } from "../../sim/faults/drawing.ts";
-import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
 import { unknownName } from "../../lab/scenario/unknown-name.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { GeneratedKind } from "../../sim/faults/fault.ts";
 import { isRole } from "../../sim/faults/targets.ts";
 import type { RngStream } from "../../sim/kernel/rng.ts";
-import { createPermissions, findStores, isServiceStack } from "../../survey/fault-permissions.ts";
+import { isServiceStack } from "../../survey/fault-permissions.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { findFamily } from "../fault-family.ts";
 import { findGeneratedKind, listGeneratedKinds } from "../generated-kinds.ts";
-import { pick } from "../pick.ts";
+import type { Permit } from "../permit.ts";
+import { pick, shuffle } from "../pick.ts";
 import { retarget } from "../retarget.ts";
 
 /** The kinds for programs with sockets and files. The other built-in kinds need the ports, or add little to these. */
 // prettier-ignore
 const STACK_KINDS = [
-  "partition", "kill", "crash", "pause", "blackhole", "delay", "hold", "reset", "loss", "duplicate", "reorder", "skew", "disk-slow",
+  "partition", "kill", "crash", "stop", "pause", "rolling-restart", "blackhole", "delay", "hold", "reset", "loss", "duplicate", "reorder", "skew", "disk-slow",
 ];
 
 const CHANCES_PPM = {
@@ -35,42 +34,39 @@ export interface Aim {
   readonly effect: Effect;
   /** The names or the role of the nodes that it hits. Empty for a fault on links, or one that chooses its own nodes. */
   readonly victims: readonly string[];
+  /** The node around which a partition was drawn. */
+  readonly cutOff?: string;
 }
 
 export class Victims {
   readonly kinds: readonly GeneratedKind[];
-  /** The members that keep their data only in each other's memory. */
-  readonly forgetful: readonly string[];
   readonly #scenario: Scenario;
   readonly #survey: Survey | undefined;
-  readonly #byKind = new Map<GeneratedKind, readonly string[]>();
+  readonly #permit: Permit;
+  readonly #byKind = new Map<string, readonly string[]>();
   #lastVictim = "";
 
   /**
    * @param survey  Absent for Faultline's own programs.
    * @throws {ScenarioError} `SCENARIO_PLAN` if the plan names a kind that cannot be drawn.
    */
-  constructor(scenario: Scenario, survey: Survey | undefined) {
+  constructor(scenario: Scenario, survey: Survey | undefined, permit: Permit) {
     this.#scenario = scenario;
     this.#survey = survey;
-    const forgetful = listForgetful(survey?.storage);
-    this.forgetful = forgetful.length > 1 ? forgetful : [];
+    this.#permit = permit;
     const named = scenario.plan?.kinds?.map((name, index) => this.#resolveKind(name, index));
-    this.kinds = named ?? this.#listDefaultKinds().filter((kind) => this.permits(kind.kind));
+    this.kinds = (named ?? this.#listDefaultKinds()).filter(({ kind }) => this.listNodes(kind).length > 0);
   }
 
-  /** The nodes that a kind may hit. */
-  listNodes(kind: GeneratedKind): readonly string[] {
-    return this.#byKind.getOrInsertComputed(kind, () => this.#findNodes(kind));
-  }
-
-  /** True if the scenario has a node for this kind, and has not switched its family off. */
-  permits(name: string): boolean {
-    const { catalog, explore } = this.#scenario;
-    const kind = findGeneratedKind(name, catalog.faultKinds);
-    const family = findFamily([{ kind: name } as FaultInput], catalog.faultKinds);
-    const isOff = family !== "mixed" && explore?.without.includes(family) === true;
-    return kind !== undefined && !isOff && this.listNodes(kind).length > 0;
+  /** The nodes that a kind may hit. A fault of one program acts on all nodes with it. */
+  listNodes(kind: string): readonly string[] {
+    return this.#byKind.getOrInsertComputed(kind, () => {
+      const { catalog, nodeList } = this.#scenario;
+      const { program } = catalog.faultKinds.find(kind) ?? {};
+      const permitted = this.#permit.listNodes({ kind });
+      const own = nodeList.members.flatMap(({ id, group }) => (group.program === program ? id : []));
+      return program === undefined ? permitted : own.every((id) => permitted.includes(id)) ? own : [];
+    });
   }
 
   /**
@@ -91,7 +87,9 @@ export class Victims {
   ): Aim | undefined {
     const { plan, nodeList, catalog } = this.#scenario;
     if (catalog.faultKinds.find(kind.kind)?.program !== undefined) return { effect: drawn, victims: [] };
-    const permitted = this.listNodes(kind);
+    if (kind.kind === "rolling-restart" && this.#survey !== undefined && plan?.targets === undefined)
+      return this.#drawDeployment(drawn, { random, isFree });
+    const permitted = this.listNodes(kind.kind);
     const aimAt = (target: string): Aim => ({ effect: retarget(drawn, target), victims: [target] });
     if (plan?.targets !== undefined) {
       const target = pick(random, plan.targets);
@@ -108,11 +106,27 @@ export class Victims {
     const victim = isSame && free.includes(this.#lastVictim) ? this.#lastVictim : other;
     this.#lastVictim = victim;
     const some = [victim, ...free.filter((node) => node !== victim && random.chance(CHANCES_PPM.member))];
-    if (kind.kind === "partition") return { effect: this.#drawCut(random, some), victims: [] };
+    if (kind.kind === "partition") return { effect: this.#drawCut(random, some), victims: [], cutOff: victim };
     const isEnd = kind.kind === "kill" || kind.kind === "crash";
     if (isEnd && some.length > 1 && random.chance(CHANCES_PPM.several))
       return { effect: { nodes: some }, victims: some };
     return aimAt(victim);
+  }
+
+  /** The nodes of one group get SIGTERM in turn, and return as the next version if the group has one. */
+  #drawDeployment(
+    drawn: Effect,
+    { random, isFree }: { random: RngStream; isFree: (node: string) => boolean },
+  ): Aim | undefined {
+    const permitted = this.#permit.listNodes({ kind: "rolling-restart", how: "stop" }).filter(isFree);
+    const groups = this.#scenario.nodeList.groups.filter(({ ids }) => ids.some((id) => permitted.includes(id)));
+    if (groups.length === 0) return undefined;
+    const { ids, spec } = pick(random, groups);
+    const nodes = shuffle(
+      random,
+      ids.filter((id) => permitted.includes(id)),
+    );
+    return { effect: { ...drawn, nodes, how: "stop", ...(spec.upgrade as Effect | undefined) }, victims: nodes };
   }
 
   /** Clients are on no side, so they still reach a node that has lost its peers. */
@@ -146,7 +160,7 @@ export class Victims {
 
   #mayUseRoles(permitted: readonly string[]): boolean {
     const leaders = this.#survey?.nodes.filter(({ hasLed }) => hasLed);
-    const areFair = leaders?.every(({ id }) => permitted.includes(id) && !this.forgetful.includes(id));
+    const areFair = leaders?.every(({ id }) => permitted.includes(id) && !this.#permit.forgetful.includes(id));
     return leaders === undefined || (leaders.length > 0 && areFair === true);
   }
 
@@ -154,10 +168,9 @@ export class Victims {
     const scenario = this.#scenario;
     const { faultKinds } = scenario.catalog;
     const programs = new Set(scenario.nodes.map(({ program }) => program));
-    const losesDisks = scenario.explore?.allow.includes("data-loss") === true;
     const find = (names: readonly string[]): GeneratedKind[] =>
       names.flatMap((name) => findGeneratedKind(name, faultKinds) ?? []);
-    const wipes = find(losesDisks ? ["wipe"] : []);
+    const wipes = find(["wipe"]);
     if (this.#survey === undefined || !isServiceStack(scenario, this.#survey))
       return [...listGeneratedKinds(programs, faultKinds), ...wipes];
     // Such a fault acts on all nodes with its program, and so could hit one that the plan does not name.
@@ -165,20 +178,6 @@ export class Victims {
       typeof draws !== "string" && draws.isForServices === true && programs.has(program) ? draws : [],
     );
     return [...find(STACK_KINDS), ...wipes, ...(scenario.plan?.targets === undefined ? ofServers : [])];
-  }
-
-  #findNodes({ kind, breaksPromises = false }: GeneratedKind): readonly string[] {
-    const scenario = this.#scenario;
-    const { program } = scenario.catalog.faultKinds.find(kind) ?? {};
-    const members = scenario.nodeList.members.filter(({ group }) => program === undefined || group.program === program);
-    const stores = findStores(scenario);
-    const findPermissions = this.#survey && createPermissions(scenario, this.#survey);
-    const permitted = members.filter(({ id }) => {
-      if (findPermissions === undefined) return !breaksPromises || !stores.includes(id);
-      const { mayStall, mayEnd, refuses } = findPermissions(id);
-      return (breaksPromises ? mayEnd : mayStall) && !refuses.includes(kind);
-    });
-    return program !== undefined && permitted.length < members.length ? [] : permitted.map(({ id }) => id);
   }
 
   #resolveKind(name: string, index: number): GeneratedKind {

@@ -218,7 +218,7 @@ export function formatOtherRows(others: readonly string[]): string[] {
 /** How one rule, fault or situation fared in all runs of a scenario. */
 export interface SuiteFact {
   readonly name: string;
-  /** Such as `tactic` or `injection point`, where a table has several kinds. */
+  /** Such as `recipe` or `injection point`, where a table has several kinds. */
   readonly kind?: string;
   readonly text: string;
   /** `untested`: no run checked the rule, felt the fault or reached the situation. `known`: an accepted failure. */

@@ -28,9 +28,9 @@ export interface Trial extends FinishedRun {
   readonly judgement?: Judgement;
   /** Of such a trial: the results of its pairs, by the indexes of their steps. */
   readonly pairs?: Readonly<Record<string, PairReport>>;
-  /** Of a run of the nemesis: the tactic of each episode. */
+  /** Of a run with episodes: the recipe of each. */
   readonly tactics?: readonly string[];
-  /** Of such a run: for each tactic that the scenario permits, the episodes in which a fault had an effect. */
+  /** Of such a run: for each recipe that the scenario permits, the episodes in which a fault had an effect. */
   readonly tacticEffects?: Readonly<Record<string, number>>;
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }

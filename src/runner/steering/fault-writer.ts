@@ -1,5 +1,5 @@
 // Adds faults to a run that is under way, in a form that a scenario can list: the written run then has the same digest.
-import type { FaultSpec } from "../../sim/faults/registry.ts";
+import { findFreeId, type FaultSpec } from "../../sim/faults/registry.ts";
 import type { AtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -47,11 +47,9 @@ export class FaultWriter {
 
   /** The fault that {@link add} would write. */
   draft(kind: string, fields: object): NamedFault {
-    let number = 1;
-    while (this.#ids.has(`${kind}-${number}`)) number++;
     // YAML would write a list or a start that two faults share as an alias.
     const copy = JSON.parse(JSON.stringify(fields)) as object;
-    return { id: `${kind}-${number}`, kind, ...copy, optional: true } as unknown as NamedFault;
+    return { id: findFreeId(kind, this.#ids), kind, ...copy, optional: true } as unknown as NamedFault;
   }
 
   /** Adds a draft to the run. @returns the function that ends it. */

@@ -1,7 +1,7 @@
 // Steering a run from outside: suspend it, add an ordinary fault, resume it.
 //
 // A `Moment` suspends the kernel, so that code with real time and real I/O can look at the world. The shell and scripts do that. A
-// `FaultWriter` adds faults in a form that a scenario can list. Scripts and the nemesis do that.
+// `FaultWriter` adds faults in a form that a scenario can list. Scripts and the rows of a table do that.
 import type { ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import type { Micros } from "../../trace/record.ts";

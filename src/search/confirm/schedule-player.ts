@@ -4,7 +4,7 @@ import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario
 import { hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { FaultWriter } from "../../runner/steering/fault-writer.ts";
-import { LoadEnd } from "../../survey/load-end.ts";
+import { LoadEnd } from "../../lab/run/load-end.ts";
 import type { LeaderWatch } from "../../topology/leadership.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../results/result.ts";

@@ -2,7 +2,8 @@
 //
 // A finding's times, and its counts of calls, hold for one seed in the simulator. A schedule keeps only the order of its faults and
 // the time between them, counted from a milestone of the start-up.
-import type { LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
+import { pinFault } from "../../lab/scenario/drop-faults.ts";
+import type { FaultInput, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import { workloadsEnd } from "../../lab/scenario/timeline.ts";
 import type { LiveOptions } from "../../examine/run-spec.ts";
 import { isAtCall, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
@@ -84,14 +85,11 @@ function translate(scenario: Scenario, replay: RunResult, cues: Cues): Schedule 
   const translations = idle.length === 0 ? [] : [`${listWords(idle)} had no effect in the simulator, and is left out.`];
   const faults = active.map((fault): ScheduledFault => {
     const { id: origin, kind, groups, startedAt, stoppedAt } = fault;
-    const { id: _, kind: __, optional: ___, at, for: written, loses, ...rest } = fault.spec as Record<string, unknown>;
-    // A schedule has its own milestones.
-    const isFromReady = rest["since"] === "ready";
-    if (isFromReady) delete rest["since"];
+    // A schedule has its own milestones, and real processes show no signs.
+    const pinned = pinFault({ ...(fault.spec as object), id: origin } as FaultInput, replay);
+    const { id: _, kind: __, optional: ___, at, for: written, loses, ...rest } = pinned as Record<string, unknown>;
     const { until, ...withoutEnd } = rest;
-    const writtenEnd = typeof until === "string" ? parseDuration(until) : undefined;
-    const actualEnd = stoppedAt < 0 ? replay.endTime : stoppedAt;
-    const end = isFromReady && writtenEnd !== undefined ? actualEnd : writtenEnd;
+    const end = typeof until === "string" ? parseDuration(until) : undefined;
     const length = end === undefined ? parseDuration(String(written)) : end - startedAt;
     const step = isAtCall(at) ? loosenStep(at, scenario) : undefined;
     if (step?.isChanged === true)
@@ -105,7 +103,7 @@ function translate(scenario: Scenario, replay: RunResult, cues: Cues): Schedule 
       time: startedAt - zero,
       length,
       took: hasOwnEnd && stoppedAt >= 0 ? stoppedAt - startedAt : undefined,
-      waitsEarly: at === undefined || (step?.isChanged === false && !isFromReady),
+      waitsEarly: at === undefined || step?.isChanged === false,
       leader: cues.leaders.get(origin),
       groups,
       round: 0,

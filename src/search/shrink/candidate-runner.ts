@@ -5,6 +5,7 @@ import { canonicalJson } from "../../data/plain.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { dropFaults } from "../../lab/scenario/drop-faults.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
@@ -20,7 +21,7 @@ import { endAtViolation } from "../../runner/failures/early-end.ts";
 import { collectEvidence, type Evidence } from "./evidence.ts";
 import { pinFiles, removeFaults, withoutAbsentNodes } from "./refit.ts";
 import { listTidyForms } from "./tidy.ts";
-import { isMissedAfterLoad } from "../strategies/sites/overtime.ts";
+import { isMissedAfterLoad } from "../strategies/overtime.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 const COLLISIONS_TRIED = 3;
@@ -114,7 +115,8 @@ export class CandidateRunner {
   /** True if the faults belong to times and leaders, and not to the calls of single requests. */
   get isCluster(): boolean {
     const standing = this.#options.searched?.survey.cluster?.standing;
-    return standing === "subject" || this.#written.scenario.workload.some(hasGenerator);
+    const { workload, explore } = this.#written.scenario;
+    return standing === "subject" || workload.some(hasGenerator) || explore?.tail !== undefined;
   }
 
   /** @param judged  A run with the failure. */
@@ -190,7 +192,19 @@ export class CandidateRunner {
     const { faults = [] } = input;
     const late = original.run.result.faults.filter(({ startedAt }) => startedAt < 0 || startedAt > failure.time);
     const early = faults.filter((fault) => !late.some(({ id }) => id === fault.id));
-    const candidates = early.length < faults.length ? [withFaults(input, early)] : [];
+    const candidates =
+      early.length < faults.length
+        ? [
+            withFaults(
+              input,
+              dropFaults(
+                faults,
+                late.map(({ id }) => id),
+                { run: original.run.result },
+              ),
+            ),
+          ]
+        : [];
     if (this.isCluster) {
       const evidence = this.findEvidence(original);
       // A run of a search goes on after its violation, and the load of its later faults would slow down every trial that passes.

@@ -63,7 +63,9 @@ export function withoutKey(input: ScenarioInput, key: "network" | "disk"): Scena
 
 /** The scenario with fewer faults, and without what it expects of those that are gone. */
 export function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): ScenarioInput {
-  const gone = (input.faults ?? []).filter((fault) => !faults.includes(fault)).map(({ id }) => id ?? "");
+  const gone = (input.faults ?? [])
+    .filter((fault) => faults.every(({ id }) => id !== fault.id))
+    .map(({ id }) => id ?? "");
   const expect = (input.expect ?? []).filter((one) => {
     const text = JSON.stringify(one);
     return !gone.some((id) => id !== "" && text.includes(`${id}.`));
@@ -74,7 +76,7 @@ export function withFaults(input: ScenarioInput, faults: readonly FaultInput[]):
 /** The scenario that ends earlier, without the faults that would start later. */
 export function endingAt(input: ScenarioInput, end: number): ScenarioInput {
   const later = (fault: FaultInput): boolean => {
-    if (fault.at === undefined || isAtCall(fault.at)) return false;
+    if (fault.at === undefined || isAtCall(fault.at) || fault.since !== undefined) return false;
     const [first, last] = typeof fault.at === "string" ? [fault.at, fault.at] : fault.at;
     return (parseDuration(last) ?? 0) >= end || (parseDuration(first) ?? 0) >= end;
   };

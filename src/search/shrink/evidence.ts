@@ -1,5 +1,6 @@
 // What a failed run says about its faults: when each acted, on which leader and file, and which are near the violation.
 import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { PlayedFaults } from "../../lab/scenario/drop-faults.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
 import { LeaderWatch, type LeaderEvidence } from "../../topology/leadership.ts";
 import type { Micros, PointRecord } from "../../trace/record.ts";
@@ -21,6 +22,7 @@ export interface FaultEvidence {
 
 export interface Evidence {
   readonly scenario: Scenario;
+  readonly run: PlayedFaults;
   readonly failedAt: Micros;
   /** The times of the earlier records that the violation cites, such as a write that was lost. */
   readonly citedTimes: readonly Micros[];
@@ -38,7 +40,9 @@ export function collectEvidence(scenario: Scenario, run: Required<FinishedRun>, 
   const faults = new Map<string | undefined, FaultEvidence>();
   for (const { id, startedAt, stoppedAt, touched, spec } of result.faults) {
     // A trial ends at its violation, which may come before the end of a fault.
-    const length = startedAt < 0 ? 0 : (parseDuration((spec as { readonly for?: string }).for ?? "") ?? 0);
+    const { for: written = "", until } = spec as { readonly for?: string; readonly until?: unknown };
+    const length =
+      startedAt < 0 ? 0 : (parseDuration(written) ?? (until === undefined ? 0 : result.endTime - startedAt));
     faults.set(id, {
       from: startedAt,
       to: stoppedAt < 0 ? startedAt + length : stoppedAt,
@@ -51,6 +55,7 @@ export function collectEvidence(scenario: Scenario, run: Required<FinishedRun>, 
   const cited = (violation?.related ?? []).filter((record) => record >= 0 && record < trace.count);
   return {
     scenario,
+    run: result,
     failedAt,
     citedTimes: cited.map((record) => trace.time(record)).filter((time) => time < failedAt),
     of: ({ id }) => faults.get(id) ?? UNKNOWN,

@@ -210,7 +210,8 @@ async function runTrials(
       keepsNodes: isServiceStack(searched.template.scenario, searched.survey),
     }),
     ...(signal && { signal }),
-    ...(runner.isCluster && { findEvidence: () => runner.findEvidence(best) }),
+    isTimed: runner.isCluster,
+    findEvidence: () => runner.findEvidence(best),
     listLostPaths: () => listLostPaths(best.run.trace),
     onStep: (step, input) => {
       shrinks++;

@@ -1,6 +1,5 @@
-// Removes faults from the failed run of a cluster, and fits the others to the run that remains.
-//
-// Merely deleting an unrelated fault mostly loses the failure, because the later faults were written for the run that it shaped:
+// Removes faults from a failed run, and fits the others to the run that remains. The faults of a recipe follow each other and their
+// roles, and need only new links. Those of a dense storm or of a file were written for the run that the removed ones shaped:
 //
 //   - They name nodes. Without an earlier failover, the node that they name is not the leader.
 //   - They count calls from the start of the run. Without an earlier outage, the 24th call comes seconds earlier, and apart from the
@@ -10,10 +9,11 @@
 // So the remaining faults follow the leader, count their calls from a time, and name their files. What is left is chance: every
 // latency after the change is another draw. The caller therefore tries a removal with several timings.
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
+import { dropFaults, renameEnds } from "../../lab/scenario/drop-faults.ts";
 import type { FaultInput, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
-import { isAtCall, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
-import { parseCallPattern } from "../../trace/calls/pattern.ts";
+import { findFollowed } from "../../sim/faults/relations.ts";
+import { isAtCall, parseSign, readAtCall } from "../../sim/faults/trigger.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -47,7 +47,11 @@ export function removeFaults(
 ): ScenarioInput {
   const { closesGap = false, offset = 0, keepsNodes = false } = timing;
   const { of } = evidence;
-  const kept = (input.faults ?? []).filter((fault) => !removed.includes(fault));
+  const kept = dropFaults(
+    input.faults ?? [],
+    removed.map(({ id }) => id),
+    { run: evidence.run, closesGap },
+  );
   const byStart = (a: FaultInput, b: FaultInput): number => of(a).from - of(b).from;
   const started = kept.filter((fault) => !isStartOrder(fault) && of(fault).from >= 0).sort(byStart);
   const [firstRemoved] = removed.filter((fault) => of(fault).hadEffect).sort(byStart);
@@ -62,11 +66,12 @@ export function removeFaults(
 
   const findShift = (fault: FaultInput): Micros => offset - (later.includes(fault) ? gap : 0);
   const refit = (fault: FaultInput): FaultInput => {
+    if (findFollowed(fault) !== undefined || (input.faults ?? []).every((own) => own !== fault)) return fault;
     if (later.includes(fault)) return moveFault(renameNodes(fault, rename), findShift(fault), evidence);
     return offset !== 0 && started.includes(fault) ? moveFault(fault, offset, evidence) : fault;
   };
   const candidate = { ...withFaults(input, kept), faults: kept.map(refit) };
-  if (!closesGap || started.length === 0) return candidate;
+  if (!closesGap || started.length === 0 || input.explore?.tail !== undefined) return candidate;
 
   const endBefore = Math.max(...(input.faults ?? []).map((fault) => of(fault).to));
   const ends = started.map((fault) => of(fault).to + findShift(fault));
@@ -94,26 +99,21 @@ function renameNodes(fault: FaultInput, rename: (name: string) => string): Fault
   return { ...(visit(fault) as object), id, kind, ...(isAtCall(at) && { at: renameEnds(at, rename) }) } as FaultInput;
 }
 
-function renameEnds(at: AtCall, rename: (name: string) => string): AtCall {
-  const { phase, text } = readAtCall(at);
-  const pattern = parseCallPattern(text);
-  if (pattern === undefined) return at;
-  const caller = pattern.from === "*" ? "" : `${rename(pattern.from)} -> `;
-  return { ...at, [phase]: `${caller}${rename(pattern.to)} ${pattern.operation}` };
-}
-
 /** Makes the start of a fault independent of the run before it. */
-function moveFault(fault: FaultInput, shift: Micros, { scenario, of }: Evidence): FaultInput {
+function moveFault(fault: FaultInput, shift: Micros, { scenario, run, of }: Evidence): FaultInput {
   const { at, until } = fault;
   if (at === undefined) return fault;
-  // The evidence has the times of the run, which such a fault does not count.
-  const written = typeof at === "string" ? parseDuration(at) : undefined;
-  const from = fault.since === "ready" ? written : of(fault).from;
-  if (from === undefined) return fault;
-  const start = from + shift;
-  const end = parseDuration(until ?? "");
+  // The evidence has the times of the run, and not those from the fault's own origin.
+  const start = of(fault).from - (run.faults.find(({ id }) => id === fault.id)?.origin ?? 0) + shift;
+  const end = typeof until === "string" ? parseDuration(until) : undefined;
   const moved = { ...fault, ...(end !== undefined && { until: formatDuration(end + shift) }) };
+  if (start < 0) return fault;
   if (!isAtCall(at)) return { ...moved, at: formatDuration(start) };
+  if (parseSign(readAtCall(at).text) !== undefined)
+    return {
+      ...moved,
+      at: { ...at, since: formatDuration(Math.max(0, (parseDuration(at.since ?? "") ?? 0) + shift)) },
+    };
   // The client that made the call may be at another node now.
   const names = createNodeNames(scenario);
   const { clientIds } = scenario.nodeList;

@@ -1,15 +1,13 @@
 // Reduces a failing scenario in the stages of `SHRINK_STAGES`, for as long as it fails in the same way. The progress is plain data, so
 // shrinking can take turns with a search. `necessity.ts` decides which faults the failure needs, which a finding stores as `found.needs`.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { hashText } from "../../data/hash.ts";
-import { isRepetition, withFaults, withoutFaults, type Reducer } from "./candidates.ts";
+import { isRepetition, withoutFaults, type Reducer } from "./candidates.ts";
 import { aimAlone, aimAtRecovery, aimPairs, dropShifting, keepOneSite, weakenFaults } from "./change-faults.ts";
-import { reduceClusterFaults, retryClusterFaults, type Trials } from "./cluster-faults.ts";
-import { ddmin } from "./ddmin.ts";
 import type { Evidence } from "./evidence.ts";
 import { shrinkLosses } from "./losses.ts";
 import { countRunsWithout, describeLostTrial, listNeeded, type LostTrial } from "./necessity.ts";
+import { reduceFaults, removeParts, retryFaults, type Trials } from "./reduce-faults.ts";
 import { cutTail, dropExpects, dropRules, dropSurroundings } from "./surroundings.ts";
 
 /** Result of a candidate's run. */
@@ -39,8 +37,10 @@ interface ShrinkOptions {
   readonly sites?: readonly string[];
   /** Returns the paths that power losses have damaged in the run of the smallest scenario so far. */
   readonly listLostPaths?: () => readonly string[];
-  /** Present for a cluster. Returns the evidence from the run of the smallest scenario so far. */
+  /** Returns the evidence from the run of the smallest scenario so far. */
   readonly findEvidence?: () => Evidence;
+  /** See {@link Trials.isTimed}. It needs the evidence. */
+  readonly isTimed?: boolean;
   readonly signal?: AbortSignal;
   onStep?(step: ShrinkStep, kept: ScenarioInput): void;
 }
@@ -105,8 +105,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
     if (!(error instanceof NoMoreRuns)) throw error;
   }
   const { best, runs, runsWithout, progress } = shrinker;
-  // The faults of a service follow its calls, so the removal of one does not move the others.
-  const isSteady = options.findEvidence === undefined || (progress.shifts >= SHIFTS_MIN && !progress.isFragile);
+  const isSteady = options.isTimed !== true || (progress.shifts >= SHIFTS_MIN && !progress.isFragile);
   const needs = listNeeded(best.faults ?? [], { runsWithout, isSteady });
   const isMinimal = progress.finished.includes("polish");
   return { input: best, runs, isMinimal, needs, runsWithout, progress };
@@ -124,6 +123,9 @@ const NO_PROGRESS: ShrinkProgress = {
   shifts: 0,
   isFragile: false,
 };
+
+/** Faults that depend on no other one need none. */
+const NO_EVIDENCE = { run: { faults: [], endTime: 0 } } as unknown as Evidence;
 
 function hashCandidate(candidate: ScenarioInput): string {
   return hashText(JSON.stringify(candidate)).join();
@@ -193,21 +195,18 @@ class Shrinker implements Reducer {
     await dropExpects(this);
     await dropRules(this);
     this.#isCounted = await keepOneSite(this);
-    if (this.#isCounted) return;
-    const trials = this.#openClusterTrials();
-    await (trials === undefined ? this.#dropFaults() : reduceClusterFaults(trials));
+    if (!this.#isCounted) await reduceFaults(this.#trials);
   }
 
   async #retry(): Promise<void> {
-    const trials = this.#openClusterTrials();
-    if (trials !== undefined && !this.#isCounted) await retryClusterFaults(trials);
+    if (this.#options.isTimed === true && !this.#isCounted) await retryFaults(this.#trials);
   }
 
   async #polish(): Promise<void> {
     let before = "";
     while (before !== JSON.stringify(this.best)) {
       before = JSON.stringify(this.best);
-      if (!this.#isCounted) await this.#dropFaults();
+      if (!this.#isCounted) await removeParts(this.#trials);
       if (!isRepetition(this.best)) {
         await dropShifting(this);
         await aimAtRecovery(this, this.#options.sites ?? []);
@@ -258,7 +257,7 @@ class Shrinker implements Reducer {
     if (this.#refused.has(hash)) return false;
     const { faults = [] } = this.best;
     const trial = describeLostTrial(faults, candidate.faults ?? []);
-    const evidence = this.#options.findEvidence?.();
+    const evidence = this.#options.isTimed === true ? this.#options.findEvidence?.() : undefined;
     const isShifting = (fault: FaultInput): boolean =>
       trial.lacked.includes(fault.id ?? "") &&
       evidence?.of(fault).hadEffect === true &&
@@ -270,35 +269,23 @@ class Shrinker implements Reducer {
     return isKept;
   }
 
-  /** @returns `undefined` for a service. */
-  #openClusterTrials(): Trials | undefined {
-    const { findEvidence } = this.#options;
-    return (
-      findEvidence && {
-        current: () => ({ input: this.best, evidence: findEvidence() }),
-        tryChanged: (candidate, what) => this.tryChanged(candidate, what),
-        tryFewer: (candidate, what) => this.#tryFewer(candidate, what),
-        tryShifted: async (candidate) => {
-          if ((await this.#run(candidate)) !== undefined) this.#shifts++;
-          else this.#isFragile ||= this.#refused.get(hashCandidate(candidate)) === "lost";
-          return !this.#isFragile;
-        },
-        isTried: ({ id = "" }) => Object.hasOwn(this.runsWithout, id),
-      }
-    );
+  get #trials(): Trials {
+    const { findEvidence = () => NO_EVIDENCE, isTimed = false } = this.#options;
+    return {
+      isTimed,
+      current: () => ({ input: this.best, evidence: findEvidence() }),
+      tryChanged: (candidate, what) => this.tryChanged(candidate, what),
+      tryFewer: (candidate, what) => this.#tryFewer(candidate, what),
+      tryShifted: async (candidate) => {
+        if ((await this.#run(candidate)) !== undefined) this.#shifts++;
+        else this.#isFragile ||= this.#refused.get(hashCandidate(candidate)) === "lost";
+        return !this.#isFragile;
+      },
+      isTried: ({ id = "" }) => Object.hasOwn(this.runsWithout, id),
+    };
   }
 
   #isAborted(): boolean {
     return this.#options.signal?.aborted === true;
-  }
-
-  async #dropFaults(): Promise<void> {
-    const faults = listTestedFaults(this.best);
-    if (faults.length === 0 || (await this.#tryFewer(withoutFaults(this.best), "no fault"))) return;
-    await ddmin(faults, (kept) => {
-      if (kept.length === 0) return Promise.resolve(false);
-      const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
-      return this.#tryFewer(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
-    });
   }
 }

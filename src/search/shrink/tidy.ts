@@ -43,11 +43,12 @@ function withOwnSettings(
     hasAllWorkloads ? withSettlingOf(entry, own.workload?.[i] ?? {}, template.scenario) : entry,
   );
   const { explore, ...rest } = input;
-  const { window, writeBack, baseline } = explore ?? {};
+  const { window, writeBack, baseline, tail } = explore ?? {};
   const limits = {
     ...own.explore,
     ...(window && { window }),
     ...(baseline && { baseline }),
+    ...(tail && { tail }),
     ...(writeBack !== undefined && { writeBack }),
   };
   const ownNodes = template.input.nodes.map((group, i) => {

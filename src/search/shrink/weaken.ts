@@ -5,7 +5,7 @@ import { formatDuration, parseDuration } from "../../text/units.ts";
 type PlainObject = Readonly<Record<string, Plain>>;
 
 /** Fields of a fault that say which fault it is, or whether it counts: nothing to weaken. */
-const FIXED = ["id", "kind", "shape", "optional", "both", "target", "run", "grace"];
+const FIXED = ["id", "kind", "shape", "optional", "both", "target", "run", "grace", "since"];
 /** Times of rest between: shorter ones would make a fault come more often. */
 const RESTS = ["up", "every", "gap"];
 /** Minimum duration after shrinking: shorter faults have no effect, and repetitions would never end. */
@@ -36,9 +36,13 @@ function listWeakerMoments(at: Plain): Plain[] {
   if (Array.isArray(at)) return at as Plain[];
   if (isAtCall(at)) {
     const nth = at.nth ?? 1;
-    return [...new Set([1, 2, Math.floor(nth / 2)])]
-      .filter((one) => one > 0 && one < nth)
-      .map((one) => withNth(at, one) as Plain);
+    const { since, within, ...bare }: AtCall = at;
+    const earlier = [...new Set([1, 2, Math.floor(nth / 2)])].filter((one) => one > 0 && one < nth);
+    const plainer = [
+      ...(since === undefined ? [] : [bare]),
+      ...(within === undefined ? [] : [{ ...bare, ...(since && { since }) }]),
+    ];
+    return [...plainer, ...earlier.map((one) => withNth(at, one))] as Plain[];
   }
   const time = typeof at === "string" ? parseDuration(at) : undefined;
   if (time === undefined) return [];

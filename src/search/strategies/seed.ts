@@ -2,6 +2,9 @@
 import { quoteFailure } from "../../suite/incidents/incident-base.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import type { SearchedScenario } from "../../plans/variations.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { recheck } from "../../plans/generate-plan.ts";
+import type { RunResult } from "../../results/result.ts";
 import { blameClients } from "../../examine/without.ts";
 
 /** One way to make the runs of a search. A run depends on its seed and on the survey alone. */
@@ -12,8 +15,6 @@ export interface SearchStrategy<Run extends Trial = Trial> {
 }
 
 export interface Turn {
-  /** Counts the runs of the strategy, from 1. By default it is the number at the end of the seed. */
-  readonly number?: number | undefined;
   /** False for a run with the clients and the end of the scenario as it is written. */
   readonly isVaried: boolean;
 }
@@ -24,13 +25,9 @@ export type Attempt<Run extends Trial = Trial> = Run & {
   readonly prolong?: () => Promise<Run>;
 };
 
-export async function trySeed<Run extends Trial>(
-  strategy: SearchStrategy<Run>,
-  options: TrialOptions,
-  number?: number,
-): Promise<Run> {
+export async function trySeed<Run extends Trial>(strategy: SearchStrategy<Run>, options: TrialOptions): Promise<Run> {
   // Safety: the strategy draws a load and faults, and the rules watch the run.
-  const attempt = await strategy.run(options, { number, isVaried: true });
+  const attempt = await strategy.run(options, { isVaried: true });
 
   // Liveness: the faults may have taken all the time that the clients had, or the system may be stuck. More time shows which.
   const isOver = options.signal?.aborted === true;
@@ -42,7 +39,16 @@ export async function trySeed<Run extends Trial>(
   const failed = { written: trial.written(), result: trial.result };
   if ((await blameClients(failed, searched, { signal: options.signal })) === undefined) return trial;
   return {
-    ...(await strategy.run(options, { number, isVaried: false })),
+    ...(await strategy.run(options, { isVaried: false })),
     droppedVariation: quoteFailure(trial.result),
   };
+}
+
+/** With the end that its load has got. A closure in the run would keep all its programs in memory. */
+export function deferWriting(loaded: LoadedScenario, { scenario }: RunResult): () => LoadedScenario {
+  const { workload } = scenario as LoadedScenario["input"];
+  return () =>
+    loaded.scenario.explore?.tail === undefined || workload === undefined
+      ? loaded
+      : recheck(loaded, { ...loaded.input, workload });
 }

@@ -9,6 +9,7 @@ import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
 import { drawVariations } from "../../plans/variation.ts";
+import { deferWriting } from "./seed.ts";
 import { examine } from "../../examine/examine.ts";
 
 /**
@@ -52,12 +53,13 @@ function assumeOnce(loaded: LoadedScenario): LoadedScenario {
   return assumed.getOrInsertComputed(loaded, () => assumePromises(loaded, { getsFaults: true }));
 }
 
-/** The scenario that a sweep runs at a seed. A search chooses its faults during the run instead. */
+/** The scenario that a sweep runs at a seed. */
 export async function applyPlans(loaded: LoadedScenario, plans: PlanMode, seed: string): Promise<LoadedScenario> {
   if (addsFaults(loaded, plans)) return regeneratePlan(assumeOnce(loaded), seed);
   return withoutPlan(plans === "written" ? drawVariations(loaded, seed) : loaded);
 }
 
 async function runTrial(loaded: LoadedScenario, options: TrialOptions): Promise<Trial> {
-  return { ...(await examine({ ...options, scenario: loaded })), written: () => loaded };
+  const run = await examine({ ...options, scenario: loaded });
+  return { ...run, written: deferWriting(loaded, run.result) };
 }

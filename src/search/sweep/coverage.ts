@@ -1,6 +1,6 @@
 import type { SweptScenario } from "./plan.ts";
 import type { RunStatistics } from "./statistics.ts";
-import { ENGINE_ACTIONS, HOLD_CALLER, RESET_ALL } from "../../runner/faults/actions.ts";
+import { ENGINE_ACTIONS, HOLD_CALLER, RESET_ALL } from "../../plans/aimed/actions.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 
 export interface SiteCoverage {

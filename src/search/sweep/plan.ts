@@ -7,7 +7,7 @@ import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, VariantFacts } from "../../lab/scenario/model.ts";
 import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
-import type { SearchSpaceFacts } from "../strategies/sites/search-space.ts";
+import type { SearchSpaceFacts } from "../../plans/aimed/search-space.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import { listRequiredRules } from "../../lab/run/listed-rules.ts";
 import { parseShard } from "../../suite/shard.ts";
@@ -42,7 +42,7 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly incidents?: readonly PlannedIncident[];
   /** In a search: the ids of the failures that are no findings. */
   readonly known?: readonly KnownFailure[];
-  /** In a search: the number of runs after which each tactic has had one. */
+  /** In a search: the number of runs after which each recipe has had one. */
   readonly openingRuns?: number;
 }
 

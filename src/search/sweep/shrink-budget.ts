@@ -34,19 +34,19 @@ export function needsRetry({ failure, input }: SearchFinding): boolean {
   return failure.disruptions !== undefined && !areAllNeeded(input, input.found.needs);
 }
 
-/** The time for weaker faults and shorter loads is better spent on a cluster's tactics, until each has had a run. */
+/** The time for weaker faults and shorter loads is better spent on a cluster's recipes, until each has had a run. */
 export function mayPolish({ place, recipe, disruptions }: Failure, { plan, tallies }: SweepResult): boolean {
   if (disruptions === undefined) return recipe === undefined;
   const { runs = 0, tactics = {}, tacticEffects = {} } = tallies[new RunIndex(plan).resolveScenario(place)] ?? {};
   const permitted = Object.keys(tacticEffects);
-  // A tactic that shares a run may never fit into a short load.
+  // A recipe that shares a run may never fit into a short load.
   return permitted.every((tactic) => Object.hasOwn(tactics, tactic)) || runs >= 2 * permitted.length;
 }
 
-/** Until each tactic has had a run, shrinking gets at most this share of all runs. */
+/** Until each recipe has had a run, shrinking gets at most this share of all runs. */
 const EARLY_SHARE = 1 / 4;
 
-/** Keeps shrinking from delaying the first run of each tactic. */
+/** Keeps shrinking from delaying the first run of each recipe. */
 export class ShrinkTurns {
   readonly #openingRuns: number;
   readonly #waiting: { readonly runs: number; readonly start: () => void }[] = [];

@@ -12,7 +12,7 @@ import { isExplained } from "../strategies/disruptions.ts";
 import { judgeSeed } from "./judge-seed.ts";
 import { NON_DETERMINISTIC } from "../../runner/failures/judges.ts";
 import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "../shrink/finding.ts";
-import { compareFamilies } from "../strategies/sites/families.ts";
+import { compareFamilies } from "../../sim/faults/actions.ts";
 import { findFamily } from "../../plans/fault-family.ts";
 import type { SweepResult } from "./result.ts";
 import { createJudge, findStrategy, type SweepSource } from "./run-batch.ts";

@@ -40,9 +40,9 @@ export interface RunStatistics {
   readonly families?: Rows;
   /** In a search: for each site, the faults that each action made there. */
   readonly sites?: Rows;
-  /** In a search of a cluster: the episodes of each tactic. */
+  /** In a search of a cluster: the episodes of each recipe. */
   readonly tactics?: Counts;
-  /** For each tactic that the scenario permits, those of its episodes in which a fault had an effect. */
+  /** For each recipe that the scenario permits, those of its episodes in which a fault had an effect. */
   readonly tacticEffects?: Counts;
   /** In a search: the passing runs in which the cluster did not come to rest, and the note of the first. */
   readonly endless?: NotedRuns;

@@ -136,7 +136,8 @@ async function prepareSearches(
   // If only a time limit ends the search, cheap scenarios get more runs than dear ones.
   const sharesTime = parseSeeds(seeds).count >= UNLIMITED_RUNS;
   const { findIncidentBase, withIncidentSurvey } = await import("../../suite/incidents/incident-base.ts");
-  const { SiteSearch } = await import("../strategies/sites/site-search.ts");
+  const { SearchSpace } = await import("../../plans/aimed/search-space.ts");
+  const { Permit } = await import("../../plans/permit.ts");
   const { probeSurvey } = await import("../strategies/probed-survey.ts");
   const { planIncidents } = await import("../strategies/incidents/incident-seeds.ts");
   const { countOpeningRuns } = await import("../strategies/search-table.ts");
@@ -150,7 +151,7 @@ async function prepareSearches(
     if (seeds.includes("incident")) survey = await withIncidentSurvey(loaded, survey);
     lists.push(await findListSurvey(loaded));
     costs.push(START_COST + result.counts.records);
-    const { space } = new SiteSearch(loaded, survey);
+    const space = new SearchSpace(loaded.scenario, survey, new Permit(loaded.scenario, survey));
     const incidents = planIncidents(findIncidentBase(loaded, survey), lengths);
     const targeted = new Set(space.targets.map(({ site }) => site));
     const forbidden = survey.sites.filter((site) => !targeted.has(site) && site.from !== site.to);

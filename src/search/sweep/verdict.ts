@@ -255,7 +255,7 @@ function describeTriedFaults({ plan, tallies }: SweepResult): string {
   const actions = sites.flatMap((site) => site.actions);
   const tried = actions.filter(({ faults }) => faults > 0).length;
   const groups = tallies.flatMap(({ tactics = {} }) => Object.values(tactics)).reduce((sum, count) => sum + count, 0);
-  // The search of a cluster begins with its tactics, whose faults no injection point counts.
+  // The search of a cluster begins with its recipes, whose faults no injection point counts.
   if (tried === 0 && groups > 0) return `${plural(groups, "group")} of faults ${groups === 1 ? "was" : "were"} tried`;
   return `${formatCount(tried)} of ${plural(actions.length, "possible fault")} ${tried === 1 ? "was" : "were"} tried`;
 }

@@ -1,5 +1,6 @@
 // Scenarios that a run is compared with: its baseline, the same one without some faults, and its controls.
 import { findWorkload } from "../../lab/pack/lookups.ts";
+import { dropFaults, type PlayedFaults } from "../../lab/scenario/drop-faults.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WrittenStep } from "../../lab/scenario/script-schema.ts";
 import { UNTIL, workloadsEnd } from "../../lab/scenario/timeline.ts";
@@ -99,19 +100,18 @@ export function loadBaseline({ scenario }: LoadedScenario, input: ScenarioInput)
  * The same scenario without some of its faults; `undefined` if it has none of them, or is invalid then.
  *
  * @param ids  `all` leaves only the faults that set the order in which nodes start.
+ * @param run  Its run, from which the faults that depend on those take their times and nodes.
  */
 export function withoutFaults(
   { input, scenario }: LoadedScenario,
   ids: readonly string[] | "all",
+  run: PlayedFaults,
 ): LoadedScenario | undefined {
   const { faults: written = [] } = input;
   const named = withFaultIds(scenario.faults);
-  const faults = written.flatMap((fault, i) => {
-    // Each fault keeps its id, which names its random streams.
-    const id = named[i]?.id ?? "";
-    const stays = ids === "all" ? isStartOrder(fault) : !ids.includes(id);
-    return stays ? { ...fault, id } : [];
-  });
+  // Each fault keeps its id, which names its random streams.
+  const all = written.map((fault, i) => ({ ...fault, id: named[i]?.id ?? "" }));
+  const faults = ids === "all" ? all.filter(isStartOrder) : dropFaults(all, ids, { run });
   if (faults.length === written.length) return undefined;
   return checkScenario({ ...input, faults, expect: [] }, scenario.catalog).loaded;
 }

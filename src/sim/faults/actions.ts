@@ -20,6 +20,10 @@ export const SEARCH_FAMILIES = [
 ] as const;
 export type SearchFamily = (typeof SEARCH_FAMILIES)[number];
 
+export function compareFamilies(first: SearchFamily, second: SearchFamily): number {
+  return SEARCH_FAMILIES.indexOf(first) - SEARCH_FAMILIES.indexOf(second);
+}
+
 /** Values that a run draws for one fault, as a scenario writes them. */
 export interface Strength {
   /** A duration, which may outlast a timer of the program. */

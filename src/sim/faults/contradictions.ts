@@ -1,6 +1,6 @@
 import { formatDuration } from "../../text/units.ts";
 import {
-  countsFromReady,
+  findClock,
   fixedEnd,
   mayStartBefore,
   lengthRange,
@@ -12,6 +12,7 @@ import {
   type Outage,
 } from "./fault.ts";
 import { CALL_ROLES, mayBeRole } from "./targets.ts";
+import { findFollowed, parseFaultMoment } from "./relations.ts";
 import { isAtCall, isTriggered } from "./trigger.ts";
 
 /** Finds contradictions in a list of faults before the run, from names and times; roles are not resolved. */
@@ -24,6 +25,7 @@ export function listContradictions(faults: readonly KnownFault[]): Contradiction
       })),
     ),
     ...sameIds(faults),
+    ...missingMoments(faults),
     ...outageClashes(faults),
     ...startsOfNobody(faults),
   ];
@@ -49,6 +51,12 @@ function timeProblems(spec: CommonSpec, kind: FaultKind<never>): Contradiction[]
     .find((target) => CALL_ROLES.includes(target));
   if (role !== undefined && !isAtCall(spec.at))
     return problem("at", `The target "${role}" needs a call.`, 'a start such as { before: "api -> db COMMIT" }');
+  if (isAtCall(spec.until) && (spec.for === undefined || spec.until.within !== undefined))
+    return problem(
+      "until",
+      "The call or the sign may never come.",
+      "the key for as the longest duration, and no within",
+    );
   const until = fixedEnd(spec);
   // The start of a fault at a call is unknown, so either end may come first.
   if (spec.for !== undefined && until !== undefined && latest < Infinity) {
@@ -72,10 +80,30 @@ function sameIds(faults: readonly KnownFault[]): Contradiction[] {
   });
 }
 
+/** A fault follows one that the list has before it, so no two wait for each other. */
+function missingMoments(faults: readonly KnownFault[]): Contradiction[] {
+  const ids = faults.map(({ spec }) => spec.id ?? spec.kind);
+  return faults.flatMap(({ spec }, i) =>
+    Object.entries({ since: findFollowed(spec), until: parseFaultMoment(spec.until) }).flatMap(([key, moment]) => {
+      if (moment === undefined) return [];
+      const known = key === "since" ? ids.slice(0, i) : ids.toSpliced(i, 1);
+      const path = [i, key];
+      if (!known.includes(moment.fault)) {
+        const message = `No ${key === "since" ? "earlier" : "other"} fault has the id "${moment.fault}".`;
+        return { path, message, expected: known.length > 0 ? `one of ${known.join(", ")}` : "a fault with that id" };
+      }
+      const other = faults[ids.indexOf(moment.fault)] as KnownFault;
+      if (moment.phase === "start" || other.kind.endsItself || (other.spec.for ?? other.spec.until) !== undefined)
+        return [];
+      return { path, message: `The fault "${moment.fault}" never ends.`, expected: "for or until in that fault" };
+    }),
+  );
+}
+
 interface PlacedOutage extends Outage {
   readonly index: number;
   readonly name: string;
-  readonly isFromReady: boolean;
+  readonly clock: string;
 }
 
 function outagesIn(faults: readonly KnownFault[]): PlacedOutage[] {
@@ -83,7 +111,7 @@ function outagesIn(faults: readonly KnownFault[]): PlacedOutage[] {
     kind
       .outages(spec as never)
       .filter((outage) => outage.from < outage.to)
-      .map((outage) => ({ ...outage, index, name: spec.id ?? spec.kind, isFromReady: countsFromReady(spec) })),
+      .map((outage) => ({ ...outage, index, name: spec.id ?? spec.kind, clock: findClock(spec) })),
   );
 }
 
@@ -99,7 +127,7 @@ function outageClashes(faults: readonly KnownFault[]): Contradiction[] {
     for (const second of outages.slice(i + 1)) {
       if (second.from >= first.to) break;
       if (blamed.has(second.index) || second.index === first.index) continue;
-      if (first.isFromReady !== second.isFromReady) continue;
+      if (first.clock !== second.clock) continue;
       const isSameNode = first.node === second.node || first.node === "all" || second.node === "all";
       // A paused machine can lose its power; a machine that is down can neither pause nor go down.
       if (!isSameNode || (first.how === "paused" && second.how === "down")) continue;
@@ -124,10 +152,7 @@ function outageClashes(faults: readonly KnownFault[]): Contradiction[] {
 /** When another fault starts the node of an outage; `undefined` when none does. */
 function startOf(starting: readonly KnownFault[], outage: PlacedOutage): number | undefined {
   const starts = starting.map((fault) => ({
-    at:
-      isTriggered(fault.spec) || countsFromReady(fault.spec) !== outage.isFromReady
-        ? outage.from + 1
-        : startRange(fault.spec)[0],
+    at: isTriggered(fault.spec) || findClock(fault.spec) !== outage.clock ? outage.from + 1 : startRange(fault.spec)[0],
     names: targetsOf(fault),
   }));
   const times = starts

@@ -15,10 +15,17 @@ import type { Drawing, DrawnFields, Effect } from "./drawing.ts";
 import type { FamilyName, Risk } from "./families.ts";
 import type { Shape } from "./network/shapes.ts";
 import { targetSchema, type NodeId, type Target } from "./targets.ts";
-import { atCallSchema, isAtCall, isTriggered, whenSchema, type AtCall, type Trigger } from "./trigger.ts";
+import { findFollowed, MOMENT, parseFaultMoment } from "./relations.ts";
+import { atCallSchema, isAtCall, isTriggered, readWait, whenSchema, type AtCall, type Trigger } from "./trigger.ts";
 import { durationSchema } from "./units.ts";
 import type { FaultNarration } from "./words.ts";
 import type { FaultAction } from "./actions.ts";
+
+const momentSchema = z.string().regex(MOMENT);
+/** The forms of `until`. */
+export const END_SCHEMAS = [durationSchema({ min: 1 }), momentSchema, atCallSchema] as const;
+export const AN_END =
+  'a time, such as "10s", a moment of another fault, such as cut.stop, or a sign, such as { after: served }';
 
 export const commonFields = {
   id: z
@@ -33,19 +40,19 @@ export const commonFields = {
     })
     .meta({ id: "FaultStart" })
     .optional()
-    .describe("The start: a time, a range from which the seed picks a time, or a call."),
+    .describe("The start: a time, a range from which the seed picks a time, a call, or a sign."),
   when: whenSchema
     .meta({ id: "FaultState" })
     .optional()
     .describe("Instead of `at`: the fault starts when a node enters this state."),
   since: z
-    .union([z.enum(["ready", "start"]), durationSchema()], {
-      error: 'ready, start, or beside when a time such as "2s"',
+    .union([z.enum(["ready", "served", "start"]), durationSchema(), momentSchema], {
+      error: 'ready, served, start, a moment of another fault such as cut.stop, or beside when a time such as "2s"',
     })
     .meta({ id: "FaultOrigin" })
     .optional()
     .describe(
-      "With `ready`, its times and calls count from the moment when the stack is ready. By default they count from the start of the run, and `start` says that it is meant to hit the start-up. Beside `when`, a time: the state is awaited only from then on.",
+      "With `ready`, its times and calls count from the moment when the stack is ready, with `served` from the first acknowledged write, and with `cut.start` or `cut.stop` from that moment of the fault `cut`. By default they count from the start of the run, and `start` says that it is meant to hit the start-up. Beside `when`, a time: the state is awaited only from then on.",
     ),
   for: z
     .union([durationSchema({ min: 1 }), z.tuple([durationSchema({ min: 1 }), durationSchema({ min: 1 })])], {
@@ -54,10 +61,12 @@ export const commonFields = {
     .meta({ id: "FaultLength" })
     .optional()
     .describe("Duration of the fault, counted from its actual start, or a range from which the seed picks a duration."),
-  until: durationSchema({ min: 1 })
+  until: z
+    .union(END_SCHEMAS, { error: AN_END })
+    .meta({ id: "FaultEnd" })
     .optional()
     .describe(
-      "The moment at which it ends. A fault that starts at a call or a state may have `for` too, and ends at the earlier one.",
+      "The end: a time, a moment of another fault such as `cut.stop`, a call, or a sign. Unless start and end are both times, the fault may have `for` too, and ends at the earlier one.",
     ),
   optional: z
     .boolean()
@@ -75,7 +84,7 @@ export interface CommonSpec {
   readonly at?: Micros | readonly [Micros, Micros] | AtCall | undefined;
   readonly for?: Micros | readonly [Micros, Micros] | undefined;
   /** `Infinity` for a hold that lasts until its call is overtaken. */
-  readonly until?: Micros | undefined;
+  readonly until?: Micros | string | AtCall | undefined;
   readonly optional: boolean;
 }
 
@@ -260,16 +269,47 @@ export function countsFromReady(fault: object): boolean {
   return "since" in fault && fault.since === "ready";
 }
 
-/** False if a fault surely starts no earlier than another. */
-export function mayStartBefore(first: CommonSpec, second: CommonSpec): boolean {
-  return (countsFromReady(second) && !countsFromReady(first)) || startRange(first)[0] < startRange(second)[1];
+/** The moment from which the times of a fault count: `start`, `ready`, `served`, or one such as `cut.stop`. */
+export function findClock(fault: object): string {
+  const { since } = fault as { readonly since?: unknown };
+  return since === "ready" || since === "served" || findFollowed(fault) !== undefined ? (since as string) : "start";
 }
 
-/** The earliest and the latest moment at which a fault is due to start, on its own clock: see {@link countsFromReady}. */
+/** False if a fault surely starts no earlier than another. */
+export function mayStartBefore(first: CommonSpec, second: CommonSpec): boolean {
+  const isComparable = findClock(first) === findClock(second) || findClock(second) === "start";
+  return !isComparable || startRange(first)[0] < startRange(second)[1];
+}
+
+/** The earliest and the latest moment at which a fault is due to start, on its own clock: see {@link findClock}. */
 export function startRange(spec: CommonSpec): readonly [Micros, Micros] {
-  const { at } = spec;
-  if (at === undefined || isAtCall(at)) return [0, Infinity];
+  const { at = 0 } = spec;
+  if (isTriggered(spec) || isAtCall(at)) return [0, Infinity];
   return typeof at === "number" ? [at, at] : at;
+}
+
+/**
+ * For each fault, the latest times at which it is due to start and to end, if the stack is ready at once. Either is `Infinity` if the
+ * scenario sets no limit. A fault without an end has that of its start.
+ */
+export function listLatestTimes(faults: readonly CommonSpec[]): Record<"start" | "stop", Micros>[] {
+  const byId = new Map<string, Record<"start" | "stop", Micros>>();
+  const findTime = (value: unknown): Micros | undefined => {
+    const moment = parseFaultMoment(value);
+    return moment && (byId.get(moment.fault)?.[moment.phase] ?? Infinity);
+  };
+  return faults.map((spec) => {
+    const origin = findTime(findClock(spec)) ?? 0;
+    const start = origin + (isAtCall(spec.at) ? readWait(spec.at) : startRange(spec))[1];
+    const length = lengthRange(spec)?.[1];
+    const stop = Math.min(
+      origin + (fixedEnd(spec) ?? Infinity),
+      start + (length ?? (spec.until === undefined ? 0 : Infinity)),
+      findTime(spec.until) ?? Infinity,
+    );
+    byId.set(spec.id ?? spec.kind, { start, stop });
+    return { start, stop };
+  });
 }
 
 /** The shortest and the longest duration of a fault, if it has the key `for`. */
@@ -279,12 +319,13 @@ export function lengthRange({ for: length }: CommonSpec): readonly [Micros, Micr
 
 /** The moment at which a fault ends, if it states one. */
 export function fixedEnd({ until }: CommonSpec): Micros | undefined {
-  return until === Infinity ? undefined : until;
+  return typeof until === "number" && until < Infinity ? until : undefined;
 }
 
 /** Interval in which a fault is certainly active, if it starts on time; empty when `from` ≥ `to`. */
 export function certainInterval(spec: CommonSpec): { readonly from: Micros; readonly to: Micros } {
   const [earliest, latest] = startRange(spec);
+  if (spec.until !== undefined && typeof spec.until !== "number") return { from: latest, to: earliest };
   return { from: latest, to: fixedEnd(spec) ?? earliest + (lengthRange(spec)?.[0] ?? Infinity) };
 }
 

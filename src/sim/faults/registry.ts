@@ -106,6 +106,13 @@ export function createFaultSchema(all: readonly AnyKind[]): z.ZodType<FaultSpec,
 
 export const faultSchema = createFaultSchema(ENGINE_FAULTS.all);
 
+/** For a generated fault: the first of `crash-1`, `crash-2` and so on that is not taken. */
+export function findFreeId(kind: string, taken: ReadonlySet<string>): string {
+  let number = 1;
+  while (taken.has(`${kind}-${number}`)) number++;
+  return `${kind}-${number}`;
+}
+
 /** The faults, each with an id: its own, or its kind, numbered from the second on. */
 export function withFaultIds(faults: readonly FaultSpec[]): readonly (FaultSpec & { readonly id: string })[] {
   const used = new Set(faults.map((fault) => fault.id));

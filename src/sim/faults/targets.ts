@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { RngStream } from "../kernel/rng.ts";
 import type { Clusters } from "../clusters.ts";
 import type { SimNode } from "../process/sim-node.ts";
+import { parseReference } from "./relations.ts";
 import type { StateEntry } from "../../trace/state-table.ts";
 
 /** Name of a node: the ports' brand, which this room does not import. */
@@ -52,7 +53,7 @@ export const targetSchema = z
     encode: (target) => target,
   })
   .describe(
-    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), holder(KEY) (the node that holds this lock), a state such as { "role>2": primary } (the running nodes in it), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
+    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), holder(KEY) (the node that holds this lock), a state such as { "role>2": primary } (the running nodes in it), and at a call ${CALL_ROLES.join(" or ")}. Of another fault, cut.node means its victims, cut.peers the other members of their cluster, and cut.peer one of those. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
   );
 
 export function formatStateTarget(key: string, value: string): Target {
@@ -76,9 +77,14 @@ export function isRole(target: Target): boolean {
   return [OF_CLUSTER, RANDOM, HOLDER, STATE, PROGRAM].some((pattern) => pattern.test(target));
 }
 
-/** True if a target is a role in a scenario that has no node of that name. */
+/** True if a target is a role, or refers to another fault, in a scenario that has no node of that name. */
 export function mayBeRole(target: Target): boolean {
-  return target === PRIMARY || isRole(target);
+  return target === PRIMARY || isRole(target) || parseReference(target) !== undefined;
+}
+
+/** The most nodes of a cluster of this size that leave a majority. */
+export function countMinority(size: number): number {
+  return Math.floor((size - 1) / 2);
 }
 
 /** A cluster as far as targets look at it. */
@@ -258,7 +264,7 @@ class Resolution {
         return free.length === 0 ? undefined : this.#draw(1, free);
       }
       case "minority":
-        return this.#draw(Math.floor((count - 1) / 2), peers);
+        return this.#draw(countMinority(count), peers);
       case "half":
         return this.#draw(Math.floor(count / 2), peers);
       case "majority":

@@ -4,6 +4,8 @@ import { findStepType, STEP_TEXT_MAX, type Step } from "../../trace/calls/step.t
 import { truncate } from "../../trace/decoder.ts";
 import { parseDuration } from "../../text/units.ts";
 import type { Connection } from "../tcp/connection.ts";
+import type { Micros } from "../../trace/record.ts";
+import { findFollowed } from "./relations.ts";
 import type { NodeId } from "./targets.ts";
 
 export const callPatternSchema = z
@@ -12,23 +14,51 @@ export const callPatternSchema = z
 
 const PHASES = ["before", "after", "answered"] as const;
 
+const SIGN = /^(?:([\w.*-]+)\s+)?(served|takeover|unusual)$/;
+
+/** A sign of `signs.ts`, and the nodes at which it counts. */
+export interface SignPattern {
+  readonly sign: "served" | "takeover" | "unusual";
+  readonly node: string;
+}
+
+/** Reads `served` and `n2 unusual`. */
+export function parseSign(text: string): SignPattern | undefined {
+  const [, node = "*", sign] = SIGN.exec(text.trim()) ?? [];
+  return sign === undefined ? undefined : { sign: sign as SignPattern["sign"], node };
+}
+
+const A_STEP = `${CALL_PATTERN}, or one of served, takeover and unusual`;
+const stepSchema = z
+  .string({ error: A_STEP })
+  .refine((text) => (parseSign(text) ?? parseCallPattern(text)) !== undefined, { error: A_STEP });
+const timeSchema = z.string().refine((text) => (parseDuration(text) ?? -1) >= 0, { error: 'a time, such as "10s"' });
+
 export const atCallSchema = z
   .strictObject({
-    before: callPatternSchema.optional().describe("A call that has not yet had its effect."),
-    after: callPatternSchema.optional().describe("A call that has had its effect, of which the caller does not know."),
+    before: stepSchema.optional().describe("A call that has not yet had its effect, or the sign `unusual`."),
+    after: stepSchema
+      .optional()
+      .describe("A call that has had its effect, of which the caller does not know, or a sign."),
     answered: callPatternSchema.optional().describe("A call whose answer has just left the server."),
     nth: z.int().min(1).optional().describe("Number of the call among those that match, from 1; default 1."),
-    since: z
-      .string()
-      .refine((text) => (parseDuration(text) ?? -1) >= 0, { error: 'a time, such as "10s"' })
+    since: timeSchema.optional().describe("Time before which no call is counted; default the start of the run."),
+    within: timeSchema
       .optional()
-      .describe("Time before which no call is counted; default the start of the run."),
+      .describe(
+        "The longest wait, from `since` on. The fault then starts without the call, unless it needs that for its targets.",
+      ),
   })
   .refine((at) => PHASES.filter((phase) => at[phase] !== undefined).length === 1, {
     error: "one of before, after and answered",
   })
-  .refine(({ answered }) => findStepType(parseCallPattern(answered ?? "")?.operation ?? "") === "call", {
-    error: "before or after, since only a call has an answer",
+  .refine(
+    ({ answered = "" }) =>
+      parseSign(answered) === undefined && findStepType(parseCallPattern(answered)?.operation ?? "") === "call",
+    { error: "before or after, since only a call has an answer" },
+  )
+  .refine(({ before = "" }) => (parseSign(before)?.sign ?? "unusual") === "unusual", {
+    error: "after, since served and takeover are known only afterwards",
   });
 
 export type AtCall = z.output<typeof atCallSchema>;
@@ -38,6 +68,12 @@ export type Phase = (typeof PHASES)[number];
 export function readAtCall(at: AtCall): { readonly phase: Phase; readonly text: string } {
   const phase = PHASES.find((one) => at[one] !== undefined) ?? "before";
   return { phase, text: at[phase] ?? "" };
+}
+
+/** The times from its origin between which a fault waits for its call. The second is `Infinity` without `within`. */
+export function readWait({ since = "0s", within = "" }: AtCall): readonly [Micros, Micros] {
+  const from = parseDuration(since) ?? 0;
+  return [from, from + (parseDuration(within) ?? Infinity)];
 }
 
 /** A fault whose step has come. */
@@ -92,10 +128,18 @@ export interface Trigger {
   };
   /** For the story: `after api1 → pay POST /charges`. */
   readonly text: string;
+  /** True for `served` and `takeover`. */
+  readonly isSign?: true;
 }
 
 export function isAtCall(at: unknown): at is AtCall {
   return typeof at === "object" && at !== null && !Array.isArray(at);
+}
+
+/** True if a fault counts from a sign, or starts or ends at one. */
+export function awaitsSign(spec: object): boolean {
+  const { since, at, until } = spec as Readonly<Record<string, unknown>>;
+  return since === "served" || [at, until].some((step) => isAtCall(step) && parseSign(readAtCall(step).text));
 }
 
 /** True if a fault starts at a state or at a call. */
@@ -104,18 +148,19 @@ export function isTriggered(spec: object): boolean {
   return at === undefined ? when !== undefined : isAtCall(at);
 }
 
-/** For `superRefine`: one of `at` and `when`. */
+/** For `superRefine`: one of `at` and `when`, or neither for a fault that starts at a moment of another. */
 export function needsStart(fault: unknown, context: z.RefinementCtx): void {
   const spec = fault as { readonly at?: unknown; readonly when?: unknown; readonly since?: unknown };
   if (typeof spec.since === "number" && spec.when === undefined)
     context.addIssue({
       code: "custom",
-      message: "ready or start; a time belongs beside when, or inside at",
+      message:
+        "ready, served, start, or a moment of another fault such as cut.stop; a time belongs beside when, or inside at",
       path: ["since"],
     });
   if ((spec.at === undefined) !== (spec.when === undefined)) return;
   if (spec.at !== undefined) context.addIssue({ code: "custom", message: "either at or when", path: ["when"] });
-  else {
+  else if (findFollowed(spec) === undefined) {
     const message = 'a time, such as "10s", or a call; or the key when, with a state';
     context.addIssue({ code: "invalid_type", expected: "string", message, path: ["at"] });
   }

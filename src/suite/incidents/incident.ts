@@ -9,7 +9,7 @@
 // 4. `incident-run.ts` makes that run. `player.ts` starts the faults, `round-watch.ts` waits until the service is back to normal, and `open-end.ts`
 //    keeps the load going for that long. The run is then written down as an ordinary scenario.
 //
-// The folder `suite` runs all timings for `faultline run`. A search runs the first of each, through `incident-search.ts`.
+// The folder `suite` runs all timings for `faultline run`. A search runs the first of each, through `incident-runs.ts`.
 import type { IncidentRemedies } from "../../lab/pack/incident-kind.ts";
 import type { LeaderEvidence } from "../../topology/leadership.ts";
 import type { OwnIncident } from "../../lab/scenario/suite-schema.ts";

@@ -9,7 +9,7 @@ import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario
 import { endsWithWorkloads, workloadsEnd, workloadUntil } from "../../lab/scenario/timeline.ts";
 import { recheck } from "../../plans/generate-plan.ts";
 import { findTimeToConverge } from "../../plans/settling.ts";
-import { LoadEnd } from "../../survey/load-end.ts";
+import { LoadEnd } from "../../lab/run/load-end.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../text/units.ts";
 

@@ -1,4 +1,5 @@
 // Follows an incident that has begun: it waits for the end of its faults and for the recovery, and then measures the cost.
+import { findClock, fixedEnd } from "../../sim/faults/fault.ts";
 import { findGapMax } from "../../service/recovery/control.ts";
 import { faultLog } from "../../lab/checkers/faults/fault-log.ts";
 import { spinningView } from "../../service/calls/spinning.ts";
@@ -175,11 +176,17 @@ export class RoundWatch {
       );
       return ends.filter(Number.isFinite);
     };
-    // A storm's fault whose point has not come by its end never begins.
-    const wait = incident.isStorm ? PROBE_TAIL : AIM_MAX * Math.max(1, incident.nodes.length);
+    const wait = AIM_MAX * Math.max(1, incident.nodes.length);
     const limit = Math.max(this.#now, begunAt + incident.length, faultsEnd(scenario)) + wait;
+    // A storm's fault whose step has not come by its end never begins.
+    const lastEnd = Math.max(
+      0,
+      ...scenario.faults.map((fault) => (findClock(fault) === "start" && fixedEnd(fault)) || 0),
+    );
+    const isOver = (): boolean =>
+      incident.isStorm ? this.#now >= lastEnd && this.#run.faults.arePlayed() : listEnds().length === faultIds.length;
     yield* this.waitUntil(this.series?.until ?? 0, () => this.series?.left === 0);
-    yield* this.waitUntil(limit, () => listEnds().length === faultIds.length);
+    yield* this.waitUntil(limit, isOver);
     if (incident.reconnectResets !== undefined) yield* this.waitUntil(this.#now + incident.length);
     return Math.max(begunAt, ...listEnds());
   }

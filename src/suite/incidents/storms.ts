@@ -4,6 +4,7 @@
 import type { RunHooks } from "../../lab/run/extension.ts";
 import type { Draft } from "../../lab/pack/incident.ts";
 import { STORM_ROW } from "../../lab/scenario/suite-schema.ts";
+import type { Subject } from "../../plans/draw.ts";
 import { measureDisruption } from "../../plans/settling.ts";
 import { BUILT_IN_SCALE } from "../../plans/storm/scale.ts";
 import type { StormFacts } from "../../runner/failures/incident-outcome.ts";
@@ -34,55 +35,59 @@ export interface DrawnStorm {
   /** Its `length` is that of the longest outage. */
   readonly incident: Incident;
   readonly drafts: readonly Draft[];
-  readonly window: readonly [Micros, Micros];
+  /** No fault but one of the first start begins earlier. */
+  readonly from: Micros;
 }
 
+const subjects = new WeakMap<IncidentBase, Subject>();
+
 export async function drawTiming(
-  { template: { scenario }, survey }: IncidentBase,
+  base: IncidentBase,
   incident: Incident,
   { seed, start }: { readonly seed: string; readonly start: Micros },
 ): Promise<DrawnStorm> {
   // fast-check is loaded only for random faults.
-  const { drawStorm, findBudget } = await import("../../plans/storm/storm.ts");
-  const own = hasProjectNodes(scenario) ? survey : undefined;
+  const [{ drawFaults, openSubject }, { dealSeed }] = await Promise.all([
+    import("../../plans/random-plan.ts"),
+    import("../../plans/generators.ts"),
+  ]);
+  const { template } = base;
   const scale = { quickest: incident.length, slowest: incident.lengthMax ?? incident.length };
+  const survey = hasProjectNodes(template.scenario) ? { ...base.survey, scale } : undefined;
+  const subject = subjects.getOrInsertComputed(base, () => openSubject(template, { survey, isSearch: false }));
   const from = Math.ceil(start / SECOND) * SECOND;
-  const storm = drawStorm(scenario, {
-    seed,
-    survey: own,
-    scale,
-    from,
-    to: undefined,
-    budget: findBudget(scenario, own),
-  });
-  const faults = storm.faults.flatMap(({ drafts }) => drafts);
-  const { outage: length } = measureDisruption(faults, scenario.catalog);
-  return { incident: { ...incident, length }, drafts: [...storm.climate, ...faults], window: [from, storm.to] };
+  // All series of a table are the same one.
+  const turn = { ...dealSeed(subject, seed), offset: 0 };
+  const { list } = drawFaults(subject, turn, { seed, template, survey, from, to: undefined, isOpen: true });
+  const { outage: length } = measureDisruption(list.counted, template.scenario.catalog);
+  return { incident: { ...incident, length }, drafts: list.faults, from };
 }
 
 /** Measures whether a storm has left room for progress. A second counts as served if an operation of a client succeeded in it. */
 export class ServiceWatch {
-  readonly #window: readonly [Micros, Micros];
+  readonly #from: Micros;
+  /** The last start or end of a fault. */
+  #to: Micros = 0;
   readonly #served = new Set<number>();
   /** The seconds in which an operation was under way. */
   readonly #wanted = new Set<number>();
 
-  constructor(window: readonly [Micros, Micros]) {
-    this.#window = window;
+  constructor(from: Micros) {
+    this.#from = from;
   }
 
   readonly extension = (): RunHooks => ({
     connect: ({ cluster: { trace } }) => {
-      const [from, to] = this.#window;
       let open = 0;
       let lastSecond = 0;
       this.#served.clear();
       this.#wanted.clear();
       trace.listen({
-        triggers: ["invoke", "complete"],
+        triggers: ["invoke", "complete", "fault"],
         on: (record) => {
+          if (record.kind === "fault") return void (this.#to = record.time);
           const second = Math.floor(record.time / SECOND);
-          const isInside = (one: number): boolean => from <= one * SECOND && one * SECOND < to;
+          const isInside = (one: number): boolean => this.#from <= one * SECOND;
           if (open > 0) for (let one = lastSecond; one <= second; one++) if (isInside(one)) this.#wanted.add(one);
           if (record.kind === "complete" && record.outcome === "ok" && isInside(second)) this.#served.add(second);
           open += record.kind === "invoke" ? 1 : -1;
@@ -93,7 +98,9 @@ export class ServiceWatch {
   });
 
   read(faults: number): StormFacts {
-    const { size } = this.#wanted;
-    return { faults, ...(size > 0 && { servedPercent: Math.round((100 * this.#served.size) / size) }) };
+    const count = (seconds: ReadonlySet<number>): number =>
+      [...seconds].filter((one) => one * SECOND < this.#to).length;
+    const wanted = count(this.#wanted);
+    return { faults, ...(wanted > 0 && { servedPercent: Math.round((100 * count(this.#served)) / wanted) }) };
   }
 }

@@ -8,7 +8,9 @@ import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { simulate } from "../../../src/integrations/tests/simulate.ts";
 import { agree } from "../../../src/components/assertions/assertions.ts";
 import { readAccount } from "../../../src/results/account.ts";
-import { isUnguessedStorm } from "../../../src/search/strategies/shares.ts";
+import { surveyScenario } from "../../../src/examine/discovery.ts";
+import { dealSeed, DENSE } from "../../../src/plans/generators.ts";
+import { openSubject } from "../../../src/plans/random-plan.ts";
 import { sweepScenario } from "../../../src/search/sweep/sweep.ts";
 import type { SuiteResult } from "../../../src/suite/suite.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
@@ -237,7 +239,9 @@ describe("a search", () => {
     folder.write(file, lines.join("\n"));
     const text = `nodes: [{ name: s, run: ./${file}, count: 2 }]\nduration: 20s\nexplore: { without: [power-loss] }\n`;
     const [loaded] = await loadFile(join(folder.path, folder.write(`${file}.yaml`, text)));
-    const seeds = Array.from({ length: 140 }, (_, run) => run).filter(isUnguessedStorm);
+    const subject = openSubject(loaded!, { survey: (await surveyScenario(loaded!)).survey, isSearch: true });
+    const all = Array.from({ length: 400 }, (_, run) => String(run + 1));
+    const seeds = all.filter((seed) => dealSeed(subject, seed).generator === DENSE).slice(0, 22);
     let failed = 0;
     await sweepScenario(loaded!, {
       seeds: seeds.join(),

@@ -95,7 +95,7 @@ describe("a fault with since: ready", () => {
   it("does not clash with a plain time, and is no late start", async () => {
     const fault = "kind: kill, node: db, at: 0s, for: 1s";
     const loaded = await load(stack(`{ ${fault} }, { ${fault}, since: ready }`));
-    expect(withoutFaults(loaded, "all")?.input.faults).toHaveLength(1);
+    expect(withoutFaults(loaded, "all", { faults: [], endTime: 0 })?.input.faults).toHaveLength(1);
   });
 
   it.each([

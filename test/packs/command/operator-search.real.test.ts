@@ -3,12 +3,10 @@ import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { surveyScenario } from "../../../src/examine/discovery.ts";
-import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
-import { trySeed } from "../../../src/search/strategies/seed.ts";
 import { searchPlans } from "../../../src/search/search-plans.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../../hosts/threaded/installed.ts";
+import { openRecipes } from "../../plans/recipes/open-recipes.ts";
 
 const folder = testFolder();
 const HAS_PYTHON = spawnSync("python3", ["-c", "import sys; sys.exit(sys.version_info < (3, 9))"]).status === 0;
@@ -93,11 +91,9 @@ nodes:
 workload: [{ kind: register, client: ./clients/register.js, until: 1s }]`,
     );
     const [loaded] = await loadFile(`${folder.path}/removing.yaml`);
-    const { survey } = await surveyScenario(loaded!);
-    const measured = { evidence: "acknowledgements", failover: 1_300_000, survivesCut: true } as const;
-    const search = new ClusterSearch(loaded!, { ...survey, cluster: { ...survey.cluster!, ...measured } });
-    const number = search.rows.findIndex(([first]) => first!.name.includes("remove the others")) + 1;
-    const { result } = await trySeed(search, { seed: "1", strict: false }, number);
+    const measured = { evidence: "acknowledgements", takeover: 1_300_000, survivesCut: true } as const;
+    // The leader records no role, so each member has its turn.
+    const { result } = await (await openRecipes(loaded!, measured)).play("remove the others", { runs: 3 });
     expect(result.faults.filter(({ kind, touched }) => kind === "exec" && touched > 0)).toHaveLength(2);
     expect(result.outcome).toBe(outcome);
   });

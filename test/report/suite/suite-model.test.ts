@@ -129,9 +129,10 @@ describe("the page of a sweep", () => {
   });
 });
 
-it("lists each tactic once", () => {
-  const names = listFacts({ ...EMPTY_STATISTICS, tactics: {} }).coverage.map(({ name }) => name);
-  expect(names).toContain("damage the files of one member");
+it("lists each recipe once, also one that only a stored search has", () => {
+  const counts = { tactics: { cut: 1, "of 0.6.0": 2 }, tacticEffects: { cut: 1, pause: 0 } };
+  const names = listFacts({ ...EMPTY_STATISTICS, ...counts }).coverage.map(({ name }) => name);
+  expect(names).toEqual(expect.arrayContaining(["cut", "pause", "of 0.6.0"]));
   expect(names).toEqual([...new Set(names)]);
 });
 

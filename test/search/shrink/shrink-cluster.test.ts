@@ -7,7 +7,6 @@ import { shrink, type ShrinkProgress, type ShrinkStage } from "../../../src/sear
 import type { Evidence, FaultEvidence } from "../../../src/search/shrink/evidence.ts";
 import { pinFiles, removeFaults } from "../../../src/search/shrink/refit.ts";
 import { findTypicalFailover } from "../../../src/runner/faults/failover.ts";
-import { listTacticNames } from "../../../src/search/strategies/nemesis/tactics.ts";
 import { parseDuration } from "../../../src/text/units.ts";
 
 const BASE: ScenarioInput = {
@@ -26,7 +25,7 @@ function createEvidence(facts: Record<string, Partial<FaultEvidence>> = {}, cite
     const from = facts[id!]?.from ?? parseDuration(at as string)!;
     return { from, to: from + 1_000_000, hadEffect: true, isOnCausalChain: false, damage: [], ...facts[id!] };
   };
-  return { scenario, failedAt: 59_000_000, citedTimes, of };
+  return { scenario, run: { faults: [], endTime: 0 }, failedAt: 59_000_000, citedTimes, of };
 }
 
 describe("the faults after a removed one", () => {
@@ -104,6 +103,7 @@ describe("the first runs of shrinking", () => {
         Promise.resolve(
           candidate.duration !== input.duration ? "invalid" : fails(candidate.faults!) ? target : "passes",
         ),
+      isTimed: true,
       findEvidence: () => createEvidence({}, citedTimes),
     });
     return { ...shrunk, faults: shrunk.input.faults! };
@@ -194,10 +194,4 @@ it.each([
   });
   expect(takeover).toBe(typical * 1e6);
   expect(left).toEqual([]);
-});
-
-it("still lists a tactic that only a stored search has", () => {
-  expect(listTacticNames(["make logs uneven over two terms", "pause the leader"]).at(-1)).toBe(
-    "make logs uneven over two terms",
-  );
 });

@@ -120,7 +120,7 @@ it("random plans of a service let its stub answer with errors, unless the stub i
       for (const { kind } of (await generatePlan(loaded, String(seed))).scenario.faults) kinds.add(kind);
     return [...kinds].filter((kind) => kind.startsWith("stub-")).sort();
   };
-  expect(await listKinds({})).toEqual(["stub-errors", "stub-rate-limit"]);
+  expect(await listKinds({})).toEqual(["stub-errors", "stub-rate-limit", "stub-slow"]);
   expect(await listKinds({ explore: { spare: ["db"] } })).toEqual([]);
 });
 

@@ -56,6 +56,7 @@ export const httpWorkload: Workload = {
   fields: workloadFields,
   history: "register",
   recoveryRule: "majority-serves",
+  isReadOnly: (operation) => /^(GET|HEAD) /.test(operation),
   hostOf: (target) => parseHttpUrl(target)?.hostname,
   states: { request: ["ok", "failed"] },
   hostsIn: (fields) => [

@@ -48,6 +48,7 @@ export function startClient(env: NodeEnv, config: ModuleClientConfig, kind: Kind
     control: (order) => {
       if (order.type === "workload.burst") client.onBurst(order);
       else if (order.type === "workload.members") client.onMembers(order);
+      else if (order.type === "workload.lull") client.isResting = order["isResting"] === true;
       else client.onSettled(order);
     },
     caught,
@@ -58,6 +59,7 @@ export function startClient(env: NodeEnv, config: ModuleClientConfig, kind: Kind
 class DriverBug extends Error {}
 
 class Client {
+  isResting = false;
   readonly #env: NodeEnv;
   readonly #config: ModuleClientConfig;
   readonly #kind: Kind;
@@ -270,6 +272,7 @@ class Client {
       for (const burst of this.#bursts.splice(0)) await this.#sendBurst(generator, burst);
       const pauseMs = random.integer(1, Math.min(2 * intervalMs, 0xffff_ffff));
       dueMs = clock.monotonic() + pauseMs;
+      if (this.isResting) continue;
       if (clock.monotonic() < this.#quietUntilMs && random.integer(1, QUIET_ONE_IN) > 1) continue;
       const node = this.#node;
       const notOpened = await this.#session.open(node);

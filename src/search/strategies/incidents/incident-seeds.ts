@@ -1,13 +1,21 @@
 // The runs that go through the list of incidents have seeds of their own. So the numbered seeds keep their runs whatever that list has.
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Survey } from "../../../survey/survey.ts";
-import { RUNS_BEFORE_INCIDENTS } from "../shares.ts";
 import { chooseSearchedIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
 import { findIncidentBase, type IncidentBase } from "../../../suite/incidents/incident-base.ts";
 import { formatLength, type Incident, type PlannedIncident } from "../../../suite/incidents/incident.ts";
 
 /** The incidents of one seed. Stored commands depend on these values. */
 const INCIDENTS_MAX = { usual: 8, afterCostlyStartUp: 32 };
+
+/**
+ * The numbered seeds before the first run with listed incidents, and before each later one. Clients race in the first few. Incidents that
+ * are not early wait until `late` numbered seeds have run, by when most families have had one.
+ */
+const RUNS_BEFORE_INCIDENTS = {
+  usual: { first: 0, later: 1, late: 0 },
+  withRaces: { first: 3, later: 3, late: 18 },
+} as const;
 
 /** @returns the index of its run; `undefined` for any other seed. */
 export function parseIncidentSeed(seed: string): number | undefined {

@@ -1,5 +1,5 @@
 import type { DiskEffect } from "../../disk/disk-effect.ts";
-import { endAll, type CommonSpec, type FaultContext } from "../fault.ts";
+import { endAll, fixedEnd, type CommonSpec, type FaultContext } from "../fault.ts";
 
 /** Why random plans draw some kinds only when they are named. */
 export const STOPS_PROGRAMS = "a program that cannot rely on its disk stops itself, and nobody starts it again";
@@ -14,6 +14,6 @@ export function affectDisks<Spec extends CommonSpec>(
   effect: Omit<DiskEffect, "fault" | "touch">,
 ): () => void {
   const { id: fault, cluster, nodes, touch, spec } = context;
-  const endsAt = spec.until ?? cluster.kernel.now + (spec.for ?? Infinity);
+  const endsAt = Math.min(fixedEnd(spec) ?? Infinity, cluster.kernel.now + (spec.for ?? Infinity));
   return endAll(nodes.map((id) => cluster.node(id).disk.addEffect({ ...effect, fault, touch, endsAt })));
 }

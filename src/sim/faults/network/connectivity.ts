@@ -1,5 +1,6 @@
 import { Rng } from "../../kernel/rng.ts";
 import { ENGINE_FAULTS, faultSchema, type FaultKinds, type FaultSpec } from "../registry.ts";
+import { parseReference } from "../relations.ts";
 import { formatConnectivity, connectivityMatrix } from "./shapes.ts";
 import { resolveTargets, type NodeId, type TargetNode, type TargetWorld } from "../targets.ts";
 
@@ -30,11 +31,16 @@ export function describeConnectivity(
   nodes: readonly ExampleNode[],
   kinds: FaultKinds = ENGINE_FAULTS,
 ): Connectivity | undefined {
+  const ids = nodes.map(({ id }) => id);
   const shape = kinds.of(fault).cuts?.(fault);
-  if (shape === undefined) return undefined;
+  // The victims of another fault are known only in the run.
+  if (
+    shape === undefined ||
+    shape.groups.flat().some((target) => parseReference(target) !== undefined && !ids.includes(target))
+  )
+    return undefined;
   const targets = resolveTargets(shape.groups, exampleWorld(nodes), new Rng("example").stream("faults"));
   if (targets.groups === undefined) return undefined;
-  const ids = nodes.map(({ id }) => id);
   const matrix = connectivityMatrix({ ...shape, groups: targets.groups }, ids);
   return { matrix: formatConnectivity(matrix, ids), roles: targets.roles };
 }

@@ -4,11 +4,10 @@ import { findStepType } from "../../../trace/calls/step.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { SimWorld } from "../../world.ts";
 import { defineFault } from "../define-fault.ts";
-import { commonFields, endAll, nodesOf, type FaultContext } from "../fault.ts";
+import { AN_END, commonFields, END_SCHEMAS, endAll, nodesOf, type FaultContext } from "../fault.ts";
 import { linkFields, linksOf, oneScope } from "./links.ts";
 import type { NodeId } from "../targets.ts";
 import { isAtCall, needsStart, readAtCall } from "../trigger.ts";
-import { durationSchema } from "../units.ts";
 import type { FaultNarration } from "../words.ts";
 
 /** Time for the overtaking request to finish, such as by its COMMIT. */
@@ -67,10 +66,10 @@ const schema = z
     kind: z.literal("hold"),
     ...commonFields,
     until: z
-      .union([overtaken, durationSchema({ min: 1 })], { error: 'a time, such as "10s", or overtaken' })
+      .union([overtaken, ...END_SCHEMAS], { error: `${AN_END}, or overtaken` })
       .optional()
       .describe(
-        "The moment at which it ends. At a call, `overtaken` ends it after a later write to the same key, row or id.",
+        "The end, as of any fault. At a call, `overtaken` ends it after a later write to the same key, row or id.",
       ),
     ...linkFields,
   })

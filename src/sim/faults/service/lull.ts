@@ -5,7 +5,7 @@ export const lull = defineFault({
   kind: "lull",
   family: "services",
   about:
-    "Lets the clients of each `http` workload rest, as at night, so that connections become idle. They begin no round while it lasts, and that time is no [downtime](metrics.md). Other clients go on.",
+    "Lets the clients of `http` steps and of client modules rest, as at night, so that connections become idle. They begin no operation while it lasts, and that time is no [downtime](metrics.md). Scripts go on.",
   touches: "A client that got the order.",
   examples: ["{ kind: lull, at: 5s, for: 5m }"],
   on: "own-fields",
@@ -22,5 +22,5 @@ export const lull = defineFault({
   harm: "delays",
   begins: () => "The clients rest.",
   ends: () => "The clients send requests again.",
-  draws: "It breaks nothing by itself, and only prepares an `idle-drop`.",
+  draws: "It breaks nothing by itself. Recipes use it while a timeout runs out.",
 });

@@ -20,7 +20,8 @@ export function watchOwnAssertions(console: Console): void {
   sandbox.onAssertionError = onAssertionError;
   const original = console.assert.bind(console);
   console.assert = function assert(condition?: unknown, ...message: unknown[]): void {
-    if (!condition && isOfProject(assert)) report({ name: format(...message) || "Assertion failed", isGenerated: message.length === 0, callee: assert });
+    if (!condition && isOfProject(assert))
+      report({ name: format(...message) || "Assertion failed", isGenerated: message.length === 0, callee: assert });
     original(condition, ...(message as string[]));
   };
 }

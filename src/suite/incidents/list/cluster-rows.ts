@@ -1,11 +1,11 @@
 // What happens to a cluster, mostly to its leader. Clients still reach every node.
+import { countMinority } from "../../../sim/faults/targets.ts";
 import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
 import { ROLLING_RESTART } from "./member-rows.ts";
 import type { Row } from "./row.ts";
 import type { Cluster } from "./subjects.ts";
 
 const listOthers = ({ victim }: IncidentParts, { nodes }: Cluster): string[] => nodes.filter((node) => node !== victim);
-const countMinority = ({ nodes }: Cluster): number => Math.floor((nodes.length - 1) / 2);
 
 type ClusterRow = Omit<Row<Cluster>, "length" | "aim">;
 
@@ -22,13 +22,13 @@ const ROWS: readonly ClusterRow[] = [
     families: ["partitions"],
     faults: (parts, cluster) => {
       const others = listOthers(parts, cluster);
-      const companions = others.splice(0, countMinority(cluster) - 1);
+      const companions = others.splice(0, countMinority(cluster.nodes.length) - 1);
       return [
         { kind: "partition", shape: "split", groups: [[parts.victim, ...companions], others], for: parts.length },
       ];
     },
     // In a smaller cluster, the only minority is an isolated node.
-    fits: (cluster) => countMinority(cluster) > 1,
+    fits: (cluster) => countMinority(cluster.nodes.length) > 1,
   },
   {
     kind: "leader-mute",
@@ -129,7 +129,7 @@ const ROWS: readonly ClusterRow[] = [
     families: ["partitions", "kills"],
     faults: (parts, cluster) => {
       const [voter = "", ...others] = listOthers(parts, cluster);
-      const companions = others.splice(0, countMinority(cluster) - 1);
+      const companions = others.splice(0, countMinority(cluster.nodes.length) - 1);
       const side = [parts.victim, ...companions];
       const startsAfter = parts.scale(0.4);
       return [

@@ -3,7 +3,7 @@ import type { IncidentLength } from "../../../lab/pack/incident-kind.ts";
 import { findFailover } from "../../../model/failover.ts";
 import type { Site, Survey } from "../../../survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
+import { outlast, roundUp } from "../../../plans/outlast.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
 import { shortSeconds } from "../../../text/words.ts";
 

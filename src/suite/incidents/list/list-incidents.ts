@@ -6,8 +6,7 @@ import type { FaultAction } from "../../../sim/faults/actions.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../../text/units.ts";
 import { listWords } from "../../../text/words.ts";
-import type { SearchAction } from "../../../runner/faults/actions.ts";
-import { ActionLimits } from "../../../runner/faults/action-limits.ts";
+import { Permit, type Permission } from "../../../plans/permit.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
 import { formatLength, type Incident } from "../incident.ts";
 import { CLUSTER_ROWS } from "./cluster-rows.ts";
@@ -31,7 +30,7 @@ const NAMES = {
 } as const;
 
 /** The permission that a family needs of its victim. Any other only stalls it. */
-const NEEDS: Partial<Record<FaultAction["family"], SearchAction["needs"]>> = {
+const NEEDS: Partial<Record<FaultAction["family"], Permission>> = {
   deployments: "mayStop",
   kills: "mayEnd",
   "power-loss": "mayEnd",
@@ -41,7 +40,7 @@ const NEEDS: Partial<Record<FaultAction["family"], SearchAction["needs"]>> = {
 /** Empty for a scenario without a service and without a cluster. */
 export function listIncidents(searched: SearchedScenario): Incident[] {
   const { scenario } = searched.template;
-  const limits = new ActionLimits(scenario, searched.survey);
+  const limits = new Permit(scenario, searched.survey);
   const { dependencies, unconnected, services, clusters, groups, controllers, contenders, abandoned } = new Subjects(
     searched,
     limits,
@@ -96,10 +95,10 @@ function nameController(target: string): string {
 }
 
 class IncidentList {
-  readonly #limits: ActionLimits;
+  readonly #limits: Permit;
   readonly #packs: readonly Pack[];
 
-  constructor(limits: ActionLimits, packs: readonly Pack[]) {
+  constructor(limits: Permit, packs: readonly Pack[]) {
     this.#limits = limits;
     this.#packs = packs;
   }

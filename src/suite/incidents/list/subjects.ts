@@ -12,7 +12,7 @@ import { GRACE } from "../../../sim/faults/process/outage.ts";
 import { runSameProgram } from "../../../topology/clusters.ts";
 import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
+import type { Permit } from "../../../plans/permit.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
 import { findBriefPause, findLengths, outlastFailover, outlastTakeover, type Lengths } from "./lengths.ts";
 import { labelNodes, listReplicas, nameNodes, type Replicas } from "./replicas.ts";
@@ -118,17 +118,17 @@ export class Subjects {
   readonly #searched: SearchedScenario;
   readonly #scenario: Scenario;
   readonly #survey: Survey;
-  readonly #limits: ActionLimits;
+  readonly #limits: Permit;
   readonly #replicas: readonly Replicas[];
   readonly #callers: readonly Caller[];
 
-  constructor(searched: SearchedScenario, limits: ActionLimits) {
+  constructor(searched: SearchedScenario, limits: Permit) {
     this.#searched = searched;
     this.#scenario = searched.template.scenario;
     this.#survey = searched.survey;
     this.#limits = limits;
     this.#replicas = listReplicas(this.#scenario, this.#survey);
-    // A search has tactics of its own for clusters and for programs on ports, so their tables must be asked for.
+    // A search has recipes of its own for clusters and for programs on ports, so their tables must be asked for.
     const isAskedFor = this.#scenario.incidents !== undefined;
     const talking = isAskedFor ? this.#listTalking() : [];
     this.clusters = this.#listClusters(talking);

@@ -1,0 +1,48 @@
+// The key `explore.tail`: the load ends once the faults are over and the system has recovered. A load that goes on after that finds little.
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+import type { Scenario } from "../scenario/model.ts";
+import type { RunHooks } from "./extension.ts";
+import { LoadEnd } from "./load-end.ts";
+import { watchServedWrites } from "./served-writes.ts";
+
+const POLL: Micros = 100_000;
+
+export function endLoadAfterFaults(scenario: Scenario): RunHooks {
+  const [least = 0, most = 0] = scenario.explore?.tail ?? [];
+  const load = new LoadEnd(scenario);
+  return {
+    changeMachines: (machines) => load.changeMachines(machines),
+    connect(steering) {
+      const { cluster, faults } = steering;
+      const active = new Set<string>();
+      /** The last start or end of a fault, and the first acknowledged write that began after it. */
+      let changedAt: Micros = 0;
+      let servedAt: Micros | undefined;
+      load.connect(steering);
+      const onFault = (record: TraceRecord): void => {
+        if (record.kind !== "fault" || record.phase === "touch") return;
+        if (record.phase === "start") active.add(record.fault);
+        else active.delete(record.fault);
+        changedAt = record.time;
+        servedAt = undefined;
+      };
+      cluster.trace.listen({ triggers: ["fault"], on: onFault });
+      watchServedWrites(scenario, cluster.trace, ({ beganAt }) => {
+        if (beganAt >= changedAt) servedAt ??= cluster.kernel.now;
+      });
+      const poll = (): void => {
+        const { now } = cluster.kernel;
+        if (faults.areStopped()) return;
+        const isStuck = servedAt === undefined && now >= changedAt + most;
+        // A further fault might cure a system that is stuck, and so hide that.
+        if (isStuck && active.size === 0 && changedAt > 0) faults.stopAll();
+        if (faults.areOver() && (isStuck || servedAt !== undefined))
+          load.endAt(servedAt === undefined ? now : servedAt + least, now);
+        else cluster.at(now + POLL, poll);
+      };
+      cluster.at(POLL, poll);
+    },
+    // A control without the faults then has as much load as this run had.
+    rewrite: (_, loaded) => load.resize(loaded),
+  };
+}
