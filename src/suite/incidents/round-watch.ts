@@ -183,8 +183,10 @@ export class RoundWatch {
       0,
       ...scenario.faults.map((fault) => (findClock(fault) === "start" && fixedEnd(fault)) || 0),
     );
-    const isOver = (): boolean =>
-      incident.isStorm ? this.#now >= lastEnd && this.#run.faults.arePlayed() : listEnds().length === faultIds.length;
+    const { faults } = this.#run;
+    // A run that is cut short drops the rest of its storm, which has then not been played.
+    const isPlayed = (): boolean => this.#now >= lastEnd && faults.arePlayed() && !faults.areStopped();
+    const isOver = (): boolean => (incident.isStorm ? isPlayed() : listEnds().length === faultIds.length);
     yield* this.waitUntil(this.series?.until ?? 0, () => this.series?.left === 0);
     yield* this.waitUntil(limit, isOver);
     if (incident.reconnectResets !== undefined) yield* this.waitUntil(this.#now + incident.length);
