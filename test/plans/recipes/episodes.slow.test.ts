@@ -167,8 +167,10 @@ describe("the episodes of a search", () => {
   it("keep to the families and nodes that the scenario permits", async () => {
     const rest = "explore: { without: [kills, power-loss, clocks, delays, losses, deployments], spare: [n1] }";
     const trials = await listTrials(cluster("MODE: refuses", { ...WITH_ROLES, rest }), [1, 2, 3, 4]);
-    const faults = trials.flatMap(({ result }) => result.faults).filter(({ kind }) => kind !== "lull");
-    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["partition", "pause"]));
+    const faults = trials.flatMap(({ result }) => result.faults);
+    // Two kinds only shape the load, and a link that flaps belongs to the partitions.
+    const kinds = new Set(faults.map(({ kind }) => kind)).difference(new Set(["lull", "write-burst", "flap"]));
+    expect(kinds).toEqual(new Set(["partition", "pause"]));
     expect(faults.filter(({ kind }) => kind === "pause").flatMap(({ groups }) => groups.flat())).not.toContain("n1");
   });
 
