@@ -178,10 +178,14 @@ export const OPERATION_RECIPES: readonly Recipe[] = [
   },
   {
     name: "upgrade a member, and strike while versions differ",
-    about: "A node ends or is cut off while one member has the next version.",
+    about:
+      "A node ends or is cut off while one member has the next version. Members without files first get time to copy their data.",
     fits: has(UPGRADE),
-    write: (episode) =>
-      cutAfter(episode, episode.whenServed(upgrade(episode, 1).stop), [...CUTS, "crash", "crash", "kill"]),
+    write: (episode) => {
+      const { stop } = upgrade(episode, 1);
+      // Without files, the next episode strikes.
+      if (canRoll(episode.cast)) cutAfter(episode, episode.whenServed(stop), [...CUTS, "crash", "crash", "kill"]);
+    },
   },
   {
     name: "upgrade all members at once",
