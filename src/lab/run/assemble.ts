@@ -1,6 +1,7 @@
 import type { RunResult } from "../../results/result.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
+import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
@@ -108,11 +109,14 @@ export async function assemble(
   const changeRule = (rule: Checker): Checker =>
     hooks.reduce((changed, hook) => hook.changeRule?.(changed) ?? changed, rule);
   const listenTimes = new Map<string, Micros[]>();
-  const findErrorFrames = (record: number): string[] | undefined => listErrorFrames(cluster.errors, record);
+  // Both ask the host, and a rule gets its records during the step of any node.
+  const findErrorFrames = (record: number): string[] | undefined =>
+    outsideNodes(() => listErrorFrames(cluster.errors, record));
+  const mask = files.createMask(options.input);
   const packMeters = catalog.packs.flatMap(({ name, meters = [] }) =>
     meters.filter(({ applies }) => applies?.(request.run) ?? true).map((own) => ({ ...own, pack: name })),
   );
-  const known = { ...request.run, mask: files.createMask(options.input) };
+  const known = { ...request.run, mask: (text: string): string => outsideNodes(() => mask(text)) };
   const checkers = new CheckerSet({
     ...request,
     run: { ...known, listenTimes, findErrorFrames, isLive: options.pacer !== undefined },

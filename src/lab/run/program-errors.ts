@@ -15,7 +15,7 @@ const CAUSES_MAX = 4;
 
 /** The frames of the error that a record is about. An error has no record yet while that is being written. */
 export function listErrorFrames(errors: readonly ProgramError[], record: RecordId): string[] | undefined {
-  const own = errors.findLast(({ ended }) => ended === record || ended < 0);
+  const own = errors.findLast(({ ended }) => ended === record) ?? errors.findLast(({ ended }) => ended < 0);
   return own && programFrames(readFullStack(own.error));
 }
 

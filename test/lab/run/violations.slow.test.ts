@@ -30,6 +30,15 @@ async function run(lines: readonly string[], { node = "", rest = "", others = ""
   return { ...result, broken, table: formatProperties(result.properties) };
 }
 
+it("finds the place of a crash while a client fills the batch of records", async () => {
+  const { exitCode, broken, error } = await run(["setTimeout(() => null.length, 100);"], {
+    others: "{ name: web, program: http-stub, config: { routes: { GET /: {} } } }",
+    rest: `workload: [{ kind: http, target: "http://web", clients: 8, rate: 800/s, until: 2s, steps: [{ request: GET / }] }]`,
+  });
+  expect(error).toBeUndefined();
+  expect([exitCode, broken]).toEqual([1, [expect.stringContaining("no-uncaught-exception")]]);
+});
+
 describe("the identity of an assertion", () => {
   it.each([
     ["two messages", [`always(false, "a");`, `always(false, "b");`], ["a", "b"]],
