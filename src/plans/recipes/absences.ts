@@ -150,7 +150,7 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
     },
   },
   {
-    name: "strike the node that reacts",
+    name: "hit the node that reacts",
     about: "The first node that does something unusual after a fault restarts, or is taken away too.",
     weight: 4,
     fits: isCluster,
@@ -173,7 +173,7 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
     },
   },
   {
-    name: "strike again during a recovery",
+    name: "fail again during a recovery",
     about: "A node returns, and it or another one restarts or leaves at an unusual step.",
     weight: 3,
     write: (episode) => {

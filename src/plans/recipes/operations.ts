@@ -177,7 +177,7 @@ export const OPERATION_RECIPES: readonly Recipe[] = [
     },
   },
   {
-    name: "upgrade a member, and strike while versions differ",
+    name: "upgrade a member, and take a node away while versions differ",
     about:
       "A node ends or is cut off while one member has the next version. Members without files first get time to copy their data.",
     fits: has(UPGRADE),
