@@ -14,6 +14,7 @@ import { drawRun, openSubject, type DrawnRun } from "../../plans/random-plan.ts"
 import { listHands } from "../../plans/recipes/episodes.ts";
 import { drawVariations } from "../../plans/variation.ts";
 import type { SearchedScenario } from "../../plans/variations.ts";
+import { dropFaults } from "../../lab/scenario/drop-faults.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
@@ -91,7 +92,11 @@ export class DrawnRuns implements SearchStrategy {
     const isTooShort =
       isLeftOpen || (result.exitCode === 1 && isMissedAfterLoad(drawn.loaded.scenario, result, survey));
     if (!isTooShort || result.faults.every(({ startedAt }) => startedAt < 0)) return trial;
-    const longer = recheck(drawn.loaded, withOvertime(drawn.loaded, findOvertime(template.scenario, result, survey)));
+    // A fault whose call came only in the overtime would need overtime again.
+    const unmet = result.faults.slice(template.scenario.faults.length).filter(({ startedAt }) => startedAt < 0);
+    const input = withOvertime(drawn.loaded, findOvertime(template.scenario, result, survey));
+    const ids = unmet.map(({ id }) => id);
+    const longer = recheck(drawn.loaded, { ...input, faults: dropFaults(input.faults ?? [], ids, { run: result }) });
     return { ...trial, prolong: async () => (await this.#play({ ...drawn, loaded: longer }, options)).trial };
   }
 
