@@ -56,7 +56,8 @@ async function measure(folder, args, secondsMax) {
   let isKilled = false;
   const poll = setInterval(() => {
     if (isKilled) return;
-    seconds = readProcessorSeconds() - before;
+    // A process that ends during a reading is missing from it.
+    seconds = Math.max(seconds, readProcessorSeconds() - before);
     isKilled = seconds >= secondsMax || hasFailed();
     if (isKilled) process.kill(-Number(child.pid), "SIGKILL");
   }, POLL_MS);
