@@ -4,7 +4,6 @@ import { gzipSync } from "node:zlib";
 import type { DiffModel } from "../diff/diff-model.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Status } from "../model/told-model.ts";
-import { encodeBase85 } from "../packed/base85.ts";
 import { encodeData, encodeModel } from "../packed/data-block.ts";
 import { escapeHtml } from "./escape.ts";
 import { iconHtml, STATUS_WORDS } from "./icons.ts";
@@ -94,7 +93,7 @@ export function pageScript(): PageScript {
 function packed(script: string, start: string): PageScript {
   return {
     sources: [start, script].map((text) => `'sha256-${sha256(text)}'`).join(" "),
-    html: `<script type="text/plain" id="script">${encodeBase85(gzipSync(script, { level: 9 }))}</script>\n<script>${start}</script>`,
+    html: `<script type="text/plain" id="script">${gzipSync(script, { level: 9 }).toString("base64")}</script>\n<script>${start}</script>`,
   };
 }
 

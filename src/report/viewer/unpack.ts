@@ -10,10 +10,10 @@ function decodeBase64(text: string): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** The bytes that an element of the page holds, gzip as text. */
-export async function unpacked(id: string, decode = decodeBase64): Promise<Uint8Array> {
+/** The bytes that an element of the page holds, gzip in base64. */
+export async function unpacked(id: string): Promise<Uint8Array> {
   const element = document.getElementById(id);
-  const bytes = decode(element?.textContent.trim() ?? "");
+  const bytes = decodeBase64(element?.textContent.trim() ?? "");
   // Frees ten million characters that are no longer needed.
   element?.replaceChildren();
   if (typeof DecompressionStream === "undefined") return inflateGzip(bytes);
