@@ -64,14 +64,18 @@ export function withoutAbsent(fault: RecordedFault, isAbsent: (node: string) => 
 /** The groups of a fault on links are its senders and receivers in turn. */
 function nameLinks({ groups, spec }: RecordedFault, who: string): string {
   const listSide = (side: number): string[] => [...new Set(groups.filter((_, i) => i % 2 === side).flat())];
-  const isNamed = (from: string, to: string): boolean =>
-    groups.some((group, i) => i % 2 === 0 && group.includes(from) && groups[i + 1]?.includes(to) === true);
+  const receiversBySender = new Map<string, Set<string>>();
+  for (let i = 0; i < groups.length; i += 2)
+    for (const from of groups[i] ?? [])
+      for (const to of groups[i + 1] ?? []) receiversBySender.getOrInsertComputed(from, () => new Set()).add(to);
+  const isNamed = (from: string, to: string): boolean => receiversBySender.get(from)?.has(to) === true;
   const isBoth = spec["both"] === true;
   const areLinked = (senders: readonly string[], receivers: readonly string[]): boolean =>
     senders.every((from) => receivers.every((to) => from === to || isNamed(from, to) || (isBoth && isNamed(to, from))));
+  const nodes = [...new Set(groups.flat())];
   const senders = listSide(0);
   const receivers = listSide(1);
-  if (areLinked(groups.flat(), groups.flat())) return `between ${who}`;
+  if (areLinked(nodes, nodes)) return `between ${who}`;
   if (senders.some((node) => receivers.includes(node)) || !areLinked(senders, receivers))
     return `on some links between ${who}`;
   return `from ${list(senders)} to ${list(receivers)}${isBoth ? " and back" : ""}`;
