@@ -20,6 +20,8 @@ interface Found {
   readonly seed?: string;
   readonly rule?: string;
   readonly fingerprint?: string;
+  readonly faultsBefore?: number;
+  readonly unfinished?: boolean;
   readonly needs?: readonly string[];
   readonly runsWithout?: Readonly<Record<string, number>>;
 }
@@ -47,10 +49,11 @@ function withoutGenericDamage(verdicts: readonly Verdict[]): readonly Verdict[] 
   return others.some(({ violation }) => violation !== undefined) ? others : verdicts;
 }
 
-/** The ids of the faults without which the shrinker saw the failure of this run disappear. */
-export function listNeededFaults(result: FoundRun): readonly string[] {
-  const { seed, needs = [] } = readFound(result);
-  return seed === result.seed ? needs : [];
+/** The ids of the faults without which the failure of this run vanished. There are none unless shrinking has finished. */
+export function listNeededFaults(result: FoundRun & Partial<Pick<RunResult, "faults">>): readonly string[] {
+  const { seed, needs = [], unfinished = false } = readFound(result);
+  const marked = result.faults?.flatMap(({ id, isNeeded }) => (isNeeded === true ? id : [])) ?? [];
+  return seed === result.seed && !unfinished && marked.length === 0 ? needs : marked;
 }
 
 /** For each fault, the runs without it in which the shrinker saw the failure vanish. Findings from before version 0.8 do not say. */

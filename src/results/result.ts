@@ -38,6 +38,8 @@ export interface FaultOutcome {
   readonly optional: boolean;
   /** If it never started for lack of a target: why, as a clause. */
   readonly obstacle?: string;
+  /** Of a written fault in an explained run: whether the main failure needs it. Absent if further runs have not decided that. */
+  readonly isNeeded?: boolean;
 }
 
 /** One assertion of the scenario's `expect` and what came of it. */

@@ -33,6 +33,15 @@ export type LaneFigure = Pick<
   "steps" | "context" | "lanes" | "omitted" | "trials" | "failsWithoutFaults" | "chart"
 >;
 
+/** How a run came from a larger one that failed in the same way. `shrinking.ts` has the words for it. */
+export interface Shrinking {
+  readonly faultsBefore: number;
+  /** The number of faults that remain. */
+  readonly faults: number;
+  /** False if its limit or a signal came first. No fault is then known to be a cause, and `neededFaults` is empty. */
+  readonly isFinished: boolean;
+}
+
 export interface RunAccount {
   /** Name of the rule of the main failure. */
   readonly checker: string;
@@ -48,6 +57,8 @@ export interface RunAccount {
   readonly context: readonly ContextLine[];
   /** The ids of the faults without which the failure vanished in further runs. */
   readonly neededFaults: readonly string[];
+  /** Present if this is the shrunk form of a run with generated faults. */
+  readonly shrinking?: Shrinking;
   readonly code: readonly CodeLine[];
   /** Of Node.js programs, if any of their variables bears on the failure. */
   readonly beliefs?: Beliefs;

@@ -124,6 +124,11 @@ const foundSchema = z.strictObject({
     .string()
     .optional()
     .describe("The rule that the finding is about, if several fail in its run. Reports begin with it."),
+  faultsBefore: z.int().min(0).optional().describe("The number of faults in the run that was shrunk."),
+  unfinished: z
+    .boolean()
+    .optional()
+    .describe("True if shrinking ended before it knew which faults are needed. `faultline shrink` goes on from there."),
   needs: z
     .array(z.string())
     .optional()

@@ -5,6 +5,7 @@ import type { Explanation } from "../explanation.ts";
 import { listNeededFaults } from "../findings.ts";
 import { describeViolation } from "../headline.ts";
 import type { RunResult } from "../result.ts";
+import { readShrinking } from "../shrinking.ts";
 import { isViolated, type ViolatedVerdict } from "../verdict.ts";
 import { findMainVerdict } from "./main-failure.ts";
 import { orderSteps } from "./order-steps.ts";
@@ -35,6 +36,7 @@ export function buildAccount(result: RunResult, added: readonly Contribution[] =
   const moment = { time, record };
   const parts = [outline, ...added];
   const { beliefs } = parts.find((part) => part.beliefs !== undefined) ?? {};
+  const shrinking = readShrinking(result);
   return {
     checker: main.checker,
     headline,
@@ -45,6 +47,7 @@ export function buildAccount(result: RunResult, added: readonly Contribution[] =
     steps: figure === "requests" ? outline.steps : orderSteps(parts.flatMap(({ steps }) => steps)),
     context: parts.flatMap(({ context = [] }) => context).sort(byMoment),
     neededFaults: [...new Set([...listNeededFaults(result), ...neededFaults])],
+    ...(shrinking && { shrinking }),
     code: listDistinctLines(parts.toReversed().flatMap(({ code = [] }) => code)),
     ...(beliefs && { beliefs }),
     ...(remedy !== undefined && { remedy }),

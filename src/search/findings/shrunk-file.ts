@@ -17,6 +17,10 @@ export type FindingOrigin = {
   readonly version: string;
   /** The rule that the finding is about, if its run breaks several. */
   readonly rule?: string | undefined;
+  /** The number of faults in the run that was shrunk. */
+  readonly faultsBefore?: number | undefined;
+  /** True if shrinking ended before it knew which faults are needed. */
+  readonly unfinished?: boolean | undefined;
   /** Ids of the faults without which the failure disappeared at this seed. The shrinker did not establish that for the others. */
   readonly needs?: string[] | undefined;
   /** For each fault that the shrinker left out, the number of those runs. */

@@ -114,10 +114,13 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   const causes = knownCauses === undefined ? [] : await listCauses(runner, best, options);
   if (causes.some((cause) => isExplained(cause, knownCauses ?? []))) return undefined;
   const reduction = findReduction(shrunk, { isFinding: written.input.found !== undefined, faultsBefore, faultsTried });
-  const kept = reduction === "unchanged" && written.input.found?.seed === seed ? written.input.found : shrunk;
-  const { needs = [], runsWithout = {} } = kept;
+  const former = written.input.found?.seed === seed ? written.input.found : undefined;
+  const own = { ...shrunk, unfinished: !shrunk.progress.finished.includes("cause") };
+  const { needs = [], runsWithout = {}, unfinished = false } = (reduction === "unchanged" && former) || own;
   const evidence = {
-    ...(needs.length > 0 && { needs: [...needs] }),
+    faultsBefore: former?.faultsBefore ?? faultsBefore,
+    ...(unfinished && { unfinished }),
+    ...(needs.length > 0 && !unfinished && { needs: [...needs] }),
     ...(Object.keys(runsWithout).length > 0 && { runsWithout }),
   };
   const generated = nameGeneratedFaults(best.judged.loaded);
