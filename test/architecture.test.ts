@@ -188,6 +188,13 @@ describe("the lab and the folders above it", () => {
   });
 });
 
+it("only `examine` starts an explanation", () => {
+  const starters = [...sources()].filter(([, text]) =>
+    importsOf(text).some((path) => path.endsWith("/explain-run.ts")),
+  );
+  expect(starters.map(([file]) => file)).toEqual(["examine/examine.ts"]);
+});
+
 describe("the faults", () => {
   const files = [...sources()].filter(([file]) => file.startsWith("sim/faults/"));
   const findFamily = (file: string): string | undefined => /^sim\/faults\/(\w+)\//.exec(file)?.[1];

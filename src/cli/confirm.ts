@@ -5,7 +5,7 @@ import { ednHistories } from "../report/exports/edn-history.ts";
 import { nodeLogs } from "../report/exports/node-logs.ts";
 import { writeRun } from "../report/write-run.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { explainRun } from "../examine/explain-run.ts";
+import { examine } from "../examine/examine.ts";
 import { confirmFinding, type Answer, type Confirmation } from "../search/confirm/confirm.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
@@ -68,7 +68,7 @@ async function writeRuns(
 ): Promise<Pages | undefined> {
   if (replay === undefined || kept === undefined) return undefined;
   const write = async (one: FinishedRun, name: string): Promise<string> => {
-    const { result, trace } = await explainRun(one, { isForPage: true, signal });
+    const { result, trace } = await examine({ run: one, isForPage: true, signal }, "explanation");
     return (await writeRun(folder, result, trace, { name, isBare })).directory;
   };
   const tried = { ...kept.run, result: { ...kept.run.result, testCommand: command } };

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { examine } from "../examine/examine.ts";
 import "../catalog/all-packs.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
@@ -121,8 +122,7 @@ async function reportCase(checked: CheckedCase, settings: VerbSettings): Promise
   const { run: decisive, verdict } = checked;
   if (verdict.state === "open" || decisive.fingerprint === undefined)
     return { result: asRegressionResult(decisive, verdict, settings.strict), kept: verdict };
-  const { explainRun } = await import("../examine/explain-run.ts");
-  const { result, trace } = await explainRun(decisive, { isForPage: settings.report });
+  const { result, trace } = await examine({ run: decisive, isForPage: settings.report }, "explanation");
   if (!settings.report) return { result, trace, kept: verdict };
   const { reports, bare: isBare } = settings;
   await makeReportsFolder(reports);

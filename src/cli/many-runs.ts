@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import type { Executor } from "../search/sweep/executor.ts";
-import { countRuns } from "../search/sweep/plan.ts";
+import { countRuns, RunIndex } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
 import { sweep, SweepCutError, type SweepOptions, type SweepWork } from "../search/sweep/sweep.ts";
 import { WorkerPool } from "../search/sweep/worker-pool.ts";
@@ -31,6 +31,7 @@ import { reportSweep } from "../output/sweep-reporters.ts";
 import { makeFolder, makeReportsFolder, writing } from "../output/reports-folder.ts";
 import { loadScenarios, withVariants } from "./scenario-files.ts";
 import { withStrict } from "../runner/files/load-file.ts";
+import { explainFailures } from "./sweep-stories.ts";
 import { journalIn, writeSweep } from "./sweep-files.ts";
 import type { Findings, FindingsOptions, Found } from "../output/console/explore-findings.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
@@ -136,8 +137,14 @@ async function runAndReport(
     scenarios: scenarios.map((loaded) => withStrict(loaded, settings.strict)),
     isBare,
     isCut: cutBy !== 0,
+    isBailing: settings.bail > 0,
   };
-  await reportSweep(report ? await writeSweep(ended, files) : ended, { choice, streams: OUTPUT, env: process.env });
+  const stories = !report && files.isBailing && !files.isCut ? await explainFailures(ended, files) : {};
+  await reportSweep(report ? await writeSweep(ended, files) : { ...ended, ...stories }, {
+    choice,
+    streams: OUTPUT,
+    env: process.env,
+  });
   return exitCode;
 }
 
@@ -219,6 +226,10 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     const { workers = availableParallelism() } = settings;
     const search = plan.plans === "search" ? { sites: countSites(plan), workers, limitMs } : undefined;
     progress.expect(countRuns(work.open), search);
+    const index = new RunIndex(plan);
+    const nameScenario = (place: number): string => plan.scenarios[index.resolveScenario(place)]?.name ?? "";
+    if (search === undefined)
+      progress.announceFailures((place) => ({ scenario: nameScenario(place), seed: index.seedOf(place) }));
     for (const notice of listBusyLoads(work)) progress.say(notice);
     const first = settings.findWarmWorker?.();
     const onLost = (text: string): void => progress.say(text);

@@ -36,6 +36,8 @@ import { resolveTimingSeed } from "./timing-seed.ts";
 import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
 import { describeSimulation, listingSimulations } from "../output/console/simulation-lines.ts";
 import { examine } from "../examine/examine.ts";
+import { drawsFaults } from "../examine/draw-faults.ts";
+import { STORM_ROW } from "../lab/scenario/suite-schema.ts";
 import { asInconclusive } from "../lab/run/outcome.ts";
 import { listUnreached } from "../results/properties.ts";
 
@@ -192,6 +194,8 @@ async function runResolved(
   const { name, duration, isOpenEnded } = loaded.scenario;
   const ofDuration = isOpenEnded ? "" : ` of ${formatSeconds(duration)}`;
   let verification: Verification | undefined;
+  /** The run that was asked for, and the one that is shown, which may be its shrunk form. */
+  let judged: RunResult;
   let result: RunResult;
   let trace: Trace | undefined;
   const describe = (simulation: Simulation): string => {
@@ -248,11 +252,19 @@ async function runResolved(
       result = { ...asInconclusive(result, reason), unproven: [reason] };
     }
     if (doubt !== undefined) result = asInconclusive(result, doubt);
-    if (result.files !== undefined || result.outcome === "violated") {
-      const { explainRun } = await import("../examine/explain-run.ts");
-      showProgress = announceFailure(result, line) ?? showProgress;
-      ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
-    }
+    judged = result;
+    const detail = { isForPage: args.report, signal };
+    const known = { result, ...(trace && { trace }) };
+    const isStorm = result.outcome === "violated" && (drawsFaults(loaded) || row?.name === STORM_ROW);
+    showProgress = announceFailure(result, line, { isStorm }) ?? showProgress;
+    if (isStorm) {
+      const { explainStorm } = await import("../search/shrink/shrink-storm.ts");
+      const place = { origin: planned.loaded, folder: args.report ? args.reports : undefined };
+      const told = await explainStorm(loaded, { ...detail, ...place, seed, known });
+      result = { ...told.result, ...(row && { row }) };
+      trace = told.trace;
+    } else if (result.files !== undefined || result.outcome === "violated")
+      ({ result } = await examine({ ...detail, run: known }, "explanation"));
   } finally {
     unwatch();
     line.clear();
@@ -261,7 +273,7 @@ async function runResolved(
   const place = args.report ? placeOfRun(args.reports, result, trace !== undefined, folder) : undefined;
   await onTest({
     result,
-    verification,
+    verification: result.digest === judged.digest ? verification : undefined,
     reportPath: place?.html ?? place?.directory,
     trace,
     wallMs: Date.now() - startedAt,
@@ -276,7 +288,7 @@ async function runResolved(
       line.say(`Writing the report of ${name}. Press Ctrl-C to skip it.`);
     await writing(args.reports, () => writeRun(args.reports, result, trace, { name: folder, isBare: args.bare }));
   }
-  return { exitCode: result.exitCode, run: result, html: place?.html, isCut: signal.aborted };
+  return { exitCode: judged.exitCode, run: judged, html: place?.html, isCut: signal.aborted };
 }
 
 /** Judges a kept case as `corpus` does. A bug that has returned gets the story and the report of any failed run. */

@@ -1,4 +1,5 @@
 // Concludes a suite whose rows have run: it updates the accepted results, and writes `suite.json` and the suite's page.
+import { mkdir } from "node:fs/promises";
 import { adviseOnListing } from "../lab/run/listed-rules.ts";
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import { asChecked } from "../lab/run/warnings.ts";
@@ -7,7 +8,7 @@ import { writeWhole } from "../report/write-whole.ts";
 import { stderr } from "../output/console/output.ts";
 import { StatusLine } from "../output/console/progress.ts";
 import { formatPage } from "../output/html.ts";
-import { makeFolder, writing } from "../output/reports-folder.ts";
+import { ReportsError, writing } from "../output/reports-folder.ts";
 import { fromSuite } from "../output/results/from-suite.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
@@ -84,9 +85,18 @@ export async function endSuite(
   };
   if (page === undefined) return ended;
   const html = formatPage({ tests: [fromSuite(ended)], planned: 1 }, { folder, isBare: bare });
-  await makeFolder(folder);
-  await writing(folder, () => writeWhole(join(folder, "suite.json"), `${JSON.stringify(result)}\n`));
-  await writing(folder, () => writeWhole(page, html));
+  try {
+    await writing(folder, async () => {
+      await mkdir(folder, { recursive: true });
+      await writeWhole(join(folder, "suite.json"), `${JSON.stringify(result)}\n`);
+      await writeWhole(page, html);
+    });
+  } catch (error) {
+    // A full disk must not hide the table of a failure.
+    if (!(error instanceof ReportsError) || result.exitCode === 0) throw error;
+    stderr.write(`${error.message}\n`);
+    return { ...ended, page: undefined };
+  }
   return ended;
 }
 

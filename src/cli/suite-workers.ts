@@ -4,7 +4,7 @@ import { createLocalJobs, type DoJob } from "../suite/suite-jobs.ts";
 import { createSweepPlan } from "../search/sweep/plan.ts";
 import { WorkerPool } from "../search/sweep/worker-pool.ts";
 import { findWorkerOptions } from "./survey-worker.ts";
-import { shrinkStorm } from "../search/shrink/shrink-storm.ts";
+import { explainStorm } from "../search/shrink/shrink-storm.ts";
 
 export interface SentJob {
   /** Its index in the worker's plan. */
@@ -30,7 +30,7 @@ export function openSuiteWorkers(
 ): SuiteWorkers {
   // A single row cannot use a second core.
   if (scenarios.length === 1 && scenarios[0]?.input.incidents === undefined)
-    return { jobsOf: (loaded) => createLocalJobs(loaded, signal, shrinkStorm), close: () => Promise.resolve() };
+    return { jobsOf: (loaded) => createLocalJobs(loaded, signal, explainStorm), close: () => Promise.resolve() };
   const plan = createSweepPlan(scenarios, { seeds: "1", plans: "written" });
   const pool = new WorkerPool({ ...options, ...findWorkerOptions(scenarios), plan });
   signal.addEventListener("abort", () => pool.stop());

@@ -1,7 +1,6 @@
 import { rm } from "node:fs/promises";
-import { explainRun } from "../examine/explain-run.ts";
-import { maskRun } from "../catalog/find-secrets.ts";
-import { isWhole, findQuickest, scenarioAt, sweepJson, type SweepResult } from "../search/sweep/result.ts";
+import { examine } from "../examine/examine.ts";
+import { isWhole, scenarioAt, sweepJson, type SweepResult } from "../search/sweep/result.ts";
 import { createRerun } from "../runner/failures/trial.ts";
 import { takesSeed } from "../search/strategies/pairs/pair-seeds.ts";
 import { findStrategy } from "../search/sweep/run-batch.ts";
@@ -12,17 +11,15 @@ import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
 import { sweepHtml } from "../output/sweep-reporters.ts";
 import { folderNames, writing } from "../output/reports-folder.ts";
-import type { ReportedSweep, Rerun, WarnedRun } from "../output/console/sweep-report.ts";
+import type { ReportedSweep, WarnedRun } from "../output/console/sweep-report.ts";
 import { join } from "../text/paths.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { RunIndex, type SweepPlan } from "../search/sweep/plan.ts";
 import { StatusLine } from "../output/console/progress.ts";
 import { formatCsv } from "../output/csv.ts";
-import { watchSimulations } from "../lab/run/simulations.ts";
+import { explainFailures } from "./sweep-stories.ts";
 
-/** Limit on the failure signatures for which a run is written with its timeline. */
-const WRITTEN_RUNS = 20;
 const WARNED_RUNS_MAX = 3;
 
 /** Holds what was done of a sweep, until the sweep is whole. */
@@ -39,40 +36,28 @@ interface SweepFiles {
   /** True if the sweep can be resumed. Its journal stays, and its failures are not written yet. */
   readonly isCut: boolean;
   readonly isBare: boolean;
+  readonly isBailing?: boolean;
 }
 
 /** Writes the files of a sweep. @returns its report data, with the paths of those files. */
 export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promise<ReportedSweep> {
   const { result } = told;
-  const { directory, reports, scenarios, isCut } = files;
+  const { directory, reports, isCut } = files;
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
   const table = join(directory, "matrix.csv");
   if (result.plan.scenarios.some(({ variant }) => variant !== undefined))
     await writing(table, () => writeWhole(table, formatCsv(result)));
-  const causes = result.groups.filter(({ isSecondary }) => isSecondary !== true);
-  const quickest = causes.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
-  // A search has written its own, shrunk runs.
-  const shown = isCut || told.findings !== undefined ? [] : quickest.filter(({ recipe }) => recipe === undefined);
-  const reruns: Rerun[] = [];
   const line = new StatusLine();
+  let explained: Pick<ReportedSweep, "reruns" | "stories"> = { reruns: [] };
   if (!isCut) {
     if (isWhole(result)) {
       await rm(journalIn(directory), { force: true });
       await rm(fleetFile(directory), { force: true });
     }
-    // The quickest run of each failure signature, as `run` writes it.
-    for (const [index, failure] of shown.entries()) {
-      const onProgress = (): void =>
-        line.update(() => `writing report ${index + 1} of ${shown.length}, for seed ${failure.seed}`);
-      const unwatch = watchSimulations({ onProgress });
-      const scenario = scenarioAt(result, failure);
-      const strategy = await findStrategy({ plan: result.plan, scenarios }, scenario);
-      const repeated = strategy.run({ purpose: "timeline", seed: failure.seed, keepTrace: true });
-      const run = await repeated.then((trial) => explainRun(trial)).finally(unwatch);
-      const folder = await writeSweptRun(run, { ...files, scenario, plans: result.plan.plans });
-      reruns.push({ failure, result: maskRun(run).result, folder });
-    }
+    const write = (run: FinishedRun, scenario: number): Promise<string> =>
+      writeSweptRun(run, { ...files, scenario, plans: result.plan.plans });
+    explained = await explainFailures(told, { ...files, output: { directory, write } });
     const { plans } = result.plan;
     const failed = result.failures.map((failure) => {
       const { path = "", name = "", checks, strict } = result.plan.scenarios[scenarioAt(result, failure)] ?? {};
@@ -83,7 +68,7 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   const page = join(directory, "index.html");
   const warnedRuns = isCut ? [] : await writeWarnedRuns(result, files, line);
   line.clear();
-  const whole = { ...told, reruns, warnedRuns, writtenTo, page };
+  const whole = { ...told, ...explained, warnedRuns, writtenTo, page };
   await writing(page, () => writeWhole(page, sweepHtml(whole, directory)));
   return whole;
 }
@@ -107,7 +92,7 @@ async function writeWarnedRuns(result: SweepResult, files: SweepFiles, line: Sta
     if (list !== undefined && takesSeed(list, seed)) continue;
     line.update(() => `writing the report of seed ${seed}`);
     const written = (await (await findStrategy({ plan, scenarios }, scenario)).run({ seed })).written();
-    const run = await explainRun(await createRerun(seed, undefined, { isForPage: true })(written));
+    const run = await examine({ run: await createRerun(seed, undefined, { isForPage: true })(written) }, "explanation");
     warnedRuns.push({ place, seed, folder: await writeSweptRun(run, { ...files, scenario, plans: plan.plans }) });
   }
   return warnedRuns;

@@ -15,7 +15,7 @@ import { resolveTimingSeed } from "./timing-seed.ts";
 import { findByName } from "../plans/matrix-variants.ts";
 import type { VersionJob } from "./version-jobs.ts";
 import { examine } from "../examine/examine.ts";
-import { shrinkStorm } from "../search/shrink/shrink-storm.ts";
+import { explainStorm } from "../search/shrink/shrink-storm.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
@@ -30,7 +30,7 @@ async function doSuiteJob(
   if ("origin" in sent) return (await import("./version-jobs.ts")).doVersionJob(sent, signal);
   const { scenario, type, job } = sent;
   const { createLocalJobs } = await import("../suite/suite-jobs.ts");
-  return createLocalJobs(scenarios[scenario] as LoadedScenario, signal, shrinkStorm)(type, job, onProgress);
+  return createLocalJobs(scenarios[scenario] as LoadedScenario, signal, explainStorm)(type, job, onProgress);
 }
 
 /** Runs a scenario once, for a comparison with another run. */

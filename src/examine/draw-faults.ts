@@ -6,6 +6,11 @@ import { drawVariations } from "../plans/variation.ts";
 import { surveyScenario } from "./discovery.ts";
 import { measureScale } from "./reactions.ts";
 
+/** True if each seed gives the scenario other faults. */
+export function drawsFaults(loaded: LoadedScenario): boolean {
+  return loaded.scenario.plan !== undefined && !drawsNoFaults(loaded);
+}
+
 /** The scenario that a seed runs: of one with a `plan`, its faults drawn; any other as it is. */
 export async function generatePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
   return loaded.scenario.plan === undefined ? loaded : regeneratePlan(loaded, seed);

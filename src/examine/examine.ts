@@ -6,12 +6,13 @@
 //    and the scenario is an ordinary one.
 // 2. `runs` simulates it. Its rules may consult further runs before their verdicts, such as the baseline.
 // 3. `failure` names what has failed. Every command shows, groups and shrinks a run by that one name.
-// 4. `explain-run.ts` repeats the run for its lines of code, and asks `without.ts` which faults the failure needs.
+// 4. The command prints that verdict. The drawn faults are then shrunk, and the small run comes back here for its explanation.
+// 5. `explain-run.ts` repeats that run for its lines of code. Faults that the user wrote stay, and `needed-faults.ts` marks them.
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { assumePromises } from "../plans/assumed-promises.ts";
 import { generatePlan } from "./draw-faults.ts";
-import { toLoadedScenario, type RunOptions, type RunSpec } from "./run-spec.ts";
+import { toLoadedScenario, type KnownRun, type RunOptions, type RunSpec } from "./run-spec.ts";
 import { startRun } from "./runs/runs.ts";
 
 /**
@@ -24,13 +25,18 @@ import { startRun } from "./runs/runs.ts";
 export type Depth = "verdict" | "identity" | "explanation";
 
 /** @throws {ScenarioError} as {@link runScenario} does. */
-export async function examine({ scenario, ...options }: RunSpec, depth: Depth = "verdict"): Promise<FinishedRun> {
+export async function examine(spec: RunSpec, depth?: Depth): Promise<FinishedRun>;
+/** Deepens a run whose verdict is known. */
+export async function examine<Run extends FinishedRun>(known: KnownRun<Run>, depth: "explanation"): Promise<Run>;
+export async function examine(spec: RunSpec | KnownRun<FinishedRun>, depth: Depth = "verdict"): Promise<FinishedRun> {
+  if ("run" in spec) return (await import("./explain-run.ts")).explainRun(spec.run, spec);
+  const { scenario, ...options } = spec;
   const loaded = toLoadedScenario(scenario);
   // A live run refuses a plan by name.
   const written = options.live ? loaded : await generatePlan(loaded, options.seed);
   const run = await startRun(written, options);
   if (depth === "verdict") return run;
-  if (depth === "explanation") return (await import("./explain-run.ts")).explainRun(run, options);
+  if (depth === "explanation") return examine({ run, isForPage: options.isForPage, signal: options.signal }, depth);
   if (run.result.exitCode === 0 || run.trace !== undefined || options.signal?.aborted === true) return run;
   // Most runs pass, so it is cheaper to repeat one that fails than to keep the records of all.
   return startRun(written, { ...options, keepTrace: true });

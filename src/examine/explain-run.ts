@@ -1,11 +1,10 @@
-// Makes the further runs that an explanation needs. A fault is shown as a cause only if a record links it to the violation, or if the
-// failure vanishes without it. The shrinker may have shown that already. For any other fault in doubt, this file makes one run without it.
+// Makes the further runs that an explanation needs: for its faults, its requests and its lines of code. Their number is fixed, and each is
+// about as large as the failed run, so they need no limit of time.
 import { readAccount } from "../results/account.ts";
 import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Explanation } from "../results/explanation.ts";
-import { CRASH_RULES, isHopelessStart, listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
-import type { FaultOutcome, RunResult } from "../results/result.ts";
-import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
+import { CRASH_RULES, isHopelessStart } from "../results/findings.ts";
+import type { RunResult } from "../results/result.ts";
 import type { Origins } from "../trace/origins.ts";
 import type { Trace } from "../trace/trace.ts";
 
@@ -18,16 +17,13 @@ import { type RelatedRuns, openRelatedRuns } from "./runs/related-runs.ts";
 import { addAccount } from "../explain/add-account.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
-import { EXPLANATION_CPU_MS, withCpuLimit } from "./cpu-limit.ts";
+import { markNeededFaults } from "./needed-faults.ts";
+import { canNoteOrigins, type ExplainOptions } from "./run-spec.ts";
 import { startRun } from "./runs/runs.ts";
-import { failsWithout, type FailedScenario, recordWithoutFaults, openControlCache } from "./without.ts";
+import { type FailedScenario, recordWithoutFaults, openControlCache } from "./without.ts";
 
 /** The size of a run that is worth a comparison with one that passes. */
 const CONTRAST_RECORDS_MAX = 100_000;
-/** Runs that each leave one fault out, to see whether it is a cause. */
-const TRIALS_MAX = 4;
-/** The records of all those runs together, if each is as large as the failed run. */
-const TRIAL_RECORDS_MAX = TRIALS_MAX * CONTRAST_RECORDS_MAX;
 
 /** The same limit for programs on ports, whose runs are otherwise so quick that stacks cost most of the time. */
 const PORT_RECORDS_MAX = 200_000;
@@ -37,46 +33,53 @@ const LEAD_US = 50_000;
 
 const SHOWN = { isBare: false };
 
-export interface ExplainOptions {
-  /** Also repeat a run that passes, for the requests of its page, and a failed run of programs on ports, for its lines of code. */
-  readonly isForPage?: boolean;
-  readonly signal?: AbortSignal;
-  /** @internal Limit on the CPU time of the further runs. */
-  readonly cpuMsMax?: number;
-}
-
 /**
  * Gives a violation its explanation: that of a service, and that of a cluster if one failed. A run of Node.js programs without origins is repeated
  * first, to note the request and the line of code behind each step. A run with `status` commands is repeated for those.
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
+  if (options.hasLateVerdict === true) return { ...run, result: await explainExpiredWait(run) };
   // A run may be explained again, as when a finding has been shrunk further.
   const { account: _, ...unexplained } = run.result;
-  const { cpuMsMax: limitMs = EXPLANATION_CPU_MS } = options;
-  const { value, isReached } = await withCpuLimit({ limitMs, signal: options.signal }, (signal) =>
-    addExplanations({ ...run, result: unexplained }, { ...options, signal }),
-  );
-  const { result } = addAccount(value);
-  const note = `The explanation lacks details, because its further runs reached their limit of ${limitMs / 1_000} CPU seconds.`;
-  return { ...run, result: isReached ? { ...result, notes: [...(result.notes ?? []), note] } : result };
+  return { ...run, result: addAccount(await addExplanations({ ...run, result: unexplained }, options)).result };
 }
 
 async function addExplanations(run: FinishedRun, options: ExplainOptions): Promise<FinishedRun> {
   if (isHopelessStart(run.result)) return addReactions(run);
   const findRelated = createRelatedFinder(run.result, options);
-  const { result, trace, addCode } = await addOrigins(await addRecords(run, findRelated), findRelated, options);
-  // The cheaper runs come first, in case the CPU limit is reached. The trial of a single fault costs less than the runs for the code.
-  const isCodeFirst = result.faults.length !== 1;
-  if (isCodeFirst) await addCode?.();
+  const noted = await addOrigins(await addRecords(run, findRelated), findRelated, options);
+  const { trace, addCode } = noted;
+  const result = await addNeeds(noted, findRelated);
+  if (options.signal?.aborted !== true) await addCode?.();
   const related = addCode && result.outcome === "violated" ? findRelated() : undefined;
   const explanation = related && trace && (await explain({ result, trace }, related));
   const told = await addReactions({
     result: explanation ? { ...result, explanation } : result,
     ...(trace && { trace }),
   });
-  const explained = await addClusterParts({ ...run, ...told }, findRelated, options);
-  if (!isCodeFirst && options.signal?.aborted !== true) await addCode?.();
-  return explained;
+  return addClusterParts({ ...run, ...told }, findRelated, options);
+}
+
+async function addNeeds(
+  { result, trace, addCode }: NotedRun,
+  findRelated: () => Related | undefined,
+): Promise<RunResult> {
+  const related = result.outcome === "violated" && result.faults.length > 0 ? findRelated() : undefined;
+  if (related === undefined) return result;
+  // The run without faults is also the contrast of a service's answers, so it keeps its records if those will be read.
+  if (addCode !== undefined && trace !== undefined && isComparable(related.loaded, trace)) await findControl(related);
+  return markNeededFaults({ ...related.failed, result }, { signal: related.signal, cache: related.cache });
+}
+
+/** The clients of a history draw their operations, so another run has other requests. */
+function isComparable({ scenario }: LoadedScenario, trace: Trace): boolean {
+  return !scenario.workload.some(hasGenerator) && !hasComparedStep(scenario) && trace.count <= CONTRAST_RECORDS_MAX;
+}
+
+function readTrials({ faults }: RunResult): Explanation["trials"] {
+  const marked = faults.filter(({ isNeeded }) => isNeeded !== undefined);
+  if (marked.length === 0) return undefined;
+  return Object.fromEntries(marked.map(({ id, isNeeded }) => [id, isNeeded === true ? "needed" : "unneeded"]));
 }
 
 async function addClusterParts(
@@ -93,7 +96,7 @@ async function addClusterParts(
 }
 
 /** For a script whose wait has expired, in a run that {@link explainRun} has seen before it had that verdict. */
-export async function explainExpiredWait({ result, trace }: FinishedRun): Promise<RunResult> {
+async function explainExpiredWait({ result, trace }: FinishedRun): Promise<RunResult> {
   if (trace === undefined || result.files === undefined) return result;
   const clusterExplanation = await explainAsCluster({ result, trace }, createRelatedFinder(result, {}));
   const isUseful = clusterExplanation?.steps.some(({ isBad }) => !isBad) === true;
@@ -159,7 +162,6 @@ function createRelatedFinder(result: RunResult, { signal }: ExplainOptions): () 
   };
 }
 
-/** A fault that no record links to the violation may still be needed. Runs without each fault show that. */
 async function explainAsCluster(
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
   findRelated: () => Related | undefined,
@@ -167,7 +169,6 @@ async function explainAsCluster(
   const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
   const { isStall } = await import("../explain/service/stall.ts");
   const verdict = readAccount(result)?.main;
-  const { checker: rule, violation } = verdict ?? {};
   const canRepeat = result.live === undefined && result.error === undefined;
   const needsControl =
     canRepeat &&
@@ -176,26 +177,10 @@ async function explainAsCluster(
     verdict !== undefined &&
     isStall(verdict);
   const run = { result, trace, control: needsControl ? await findControl(findRelated()) : undefined };
-  const first = explainCluster(run, result.explanation);
-  if (first?.context?.[0] === undefined || violation === undefined) return first;
-  const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt <= violation.time);
-  // A further run has no script, so it could never fail that rule.
-  const related = canRepeat && rule !== SCRIPT_RULE ? findRelated() : undefined;
-  if (related === undefined || hasComparedStep(related.loaded.scenario)) return first;
-  const known = listNeededFaults(result);
-  const isContext = ({ startedAt }: FaultOutcome): number =>
-    Number(first.context?.some(({ time }) => time === startedAt));
-  // The latest faults that no record links to the violation are tried in any case.
-  const ranked = acted.filter(({ id }) => !known.includes(id)).sort((a, b) => isContext(a) - isContext(b));
-  const suspects = ranked.slice(-TRIALS_MAX).map(({ id }) => id);
-  if (suspects.length * trace.count > TRIAL_RECORDS_MAX) return first;
-  const trials = await tryWithout(suspects, result, related);
-  const tried = trials === undefined ? first : explainCluster(run, result.explanation, trials);
-  if (tried?.context?.[0] === undefined || tried.steps.some(({ marks }) => marks.some(({ type }) => type === "fault")))
-    return tried;
-  // Each of several faults may be enough by itself, or the failure may need none.
-  const necessity = await failsWithout(related.failed, "all", { signal: related.signal, cache: related.cache });
-  return necessity === "unknown" ? tried : { ...tried, failsWithoutFaults: necessity === "fails too" };
+  const trials = readTrials(result);
+  const explanation = explainCluster(run, result.explanation, trials);
+  const needsNone = trials !== undefined && !Object.values(trials).includes("needed");
+  return explanation && needsNone ? { ...explanation, failsWithoutFaults: true } : explanation;
 }
 
 async function addStatus(result: RunResult, signal: AbortSignal | undefined): Promise<RunResult> {
@@ -234,17 +219,6 @@ async function addPortLines(result: RunResult, trace: Trace, signal: AbortSignal
   const again = await startRun(loaded, { ...options, purpose: "explanation" });
   const origins = again.trace?.origins;
   if (origins !== undefined && again.result.digest === result.digest) trace.origins = origins;
-}
-
-/** True for a whole run of a project's files that is small enough to be made with its origins. */
-export function canNoteOrigins({ error, exitCode, counts, files, live }: RunResult): boolean {
-  return (
-    live === undefined &&
-    error === undefined &&
-    exitCode < 70 &&
-    counts.records <= FOLLOWED_RECORDS_MAX &&
-    files !== undefined
-  );
 }
 
 interface NotedRun extends FinishedRun {
@@ -303,25 +277,15 @@ async function explain(
   related: Related,
 ): Promise<Explanation | undefined> {
   const { buildRequestLog } = await import("../explain/request-log.ts");
-  const { explainViolation, listSuspects } = await import("../explain/explain.ts");
+  const { explainViolation } = await import("../explain/explain.ts");
   const { compareAnswers } = await import("../explain/contrast.ts");
   const { origins } = trace;
   if (origins === undefined) return undefined;
-  const { loaded } = related;
   const log = buildRequestLog({ result, trace });
-  // The clients of a history draw their operations, so another run has other requests.
-  const isGenerated = loaded.scenario.workload.some(hasGenerator);
-  const isComparable = !isGenerated && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX;
-  const suspects = isComparable ? listSuspects({ result, log, origins }).slice(0, TRIALS_MAX) : [];
-  const needsContrast = (explanation: Explanation | undefined): boolean =>
-    isComparable && explanation?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
-  // The run without faults comes first if it can, since it is also the trial of a single fault.
-  const untried = explainViolation({ result, log, origins }, SHOWN);
-  const contrast = needsContrast(untried) ? findPassingRun(related) : undefined;
-  await contrast;
-  const trials = await tryWithout(suspects, result, related);
-  const first = trials === undefined ? untried : explainViolation({ result, log, origins, trials }, SHOWN);
-  const passing = needsContrast(first) ? await (contrast ?? findPassingRun(related)) : undefined;
+  const trials = readTrials(result);
+  const first = explainViolation({ result, log, origins, trials }, SHOWN);
+  const hasNumberedCall = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
+  const passing = hasNumberedCall && isComparable(related.loaded, trace) ? await findPassingRun(related) : undefined;
   if (first === undefined || passing === undefined) return first;
   const calm = buildRequestLog(passing);
   const sources = { ...passing.trace.origins?.sources, ...origins.sources };
@@ -333,24 +297,6 @@ async function explain(
   return differences.length === 0
     ? explanation
     : { ...explanation, contrast: { run: "same seed, no fault", differences } };
-}
-
-/** Repeats a failed run without each of these faults in turn. */
-/** Faults that began after the violation are left out too, since one of them could bring about the same failure later. */
-async function tryWithout(
-  ids: readonly string[],
-  result: RunResult,
-  { failed, cache, signal }: Related,
-): Promise<Explanation["trials"]> {
-  const { time = Infinity } = readAccount(result)?.main.violation ?? {};
-  const later = result.faults.flatMap(({ id, startedAt }) => (startedAt > time ? id : []));
-  const trials: Record<string, "needed" | "unneeded"> = {};
-  for (const id of ids) {
-    const necessity = await failsWithout(failed, [...new Set([id, ...later])], { signal, cache });
-    if (signal?.aborted === true) break;
-    if (necessity !== "unknown") trials[id] = necessity === "fails too" ? "unneeded" : "needed";
-  }
-  return Object.keys(trials).length === 0 ? undefined : trials;
 }
 
 /** The same seed without its faults, if it has any and then passes. */

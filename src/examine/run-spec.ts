@@ -4,6 +4,9 @@ import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import type { ReliableRunOptions } from "../lab/run/run-reliably.ts";
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import type { RunResult } from "../results/result.ts";
+import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
 import { analyseService, type ServiceOptions } from "../service/analyse-service.ts";
 
 export interface LiveOptions {
@@ -39,6 +42,30 @@ export interface RunOptions extends ReliableRunOptions {
 export interface RunSpec extends RunOptions {
   /** If it has a `plan`, its faults are drawn from the seed. */
   readonly scenario: LoadedScenario | ScenarioInput;
+}
+
+export interface ExplainOptions {
+  /** Also repeat a run that passes, for the requests of its page, and a failed run of programs on ports, for its lines of code. */
+  readonly isForPage?: boolean | undefined;
+  /** The run has been explained, and has since got the verdict of a script whose wait has expired. */
+  readonly hasLateVerdict?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A run that `examine` has returned before. Its caller may have printed its verdict, or added one of its own. */
+export interface KnownRun<Run extends FinishedRun> extends ExplainOptions {
+  readonly run: Run;
+}
+
+/** True for a whole run of a project's files that is small enough to be made with its origins. */
+export function canNoteOrigins({ error, exitCode, counts, files, live }: RunResult): boolean {
+  return (
+    live === undefined &&
+    error === undefined &&
+    exitCode < 70 &&
+    counts.records <= FOLLOWED_RECORDS_MAX &&
+    files !== undefined
+  );
 }
 
 /** For a repetition with its records and their origins, whose verdicts the caller already has. */

@@ -4,12 +4,14 @@ import type { KnownFailure } from "../examine/failure/failure-ids.ts";
 import type { Survey } from "../survey/survey.ts";
 import { countNeededTimings, judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, JobProgress, PlayedTiming } from "./suite-jobs.ts";
-import type { ExplainedTiming, TimelineJob } from "./timeline-jobs.ts";
+import { isShrunk, type ExplainedTiming, type TimelineJob } from "./timeline-jobs.ts";
 import type { Cost, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 import type { Blame, Regression } from "../results/regression.ts";
 import { listGrownCounts } from "./causes.ts";
 import { listAcceptedPromises, listAllKnownFailures } from "./known-failures.ts";
 import { judgeSample, listSampledTimings } from "./sample-row.ts";
+import type { RunResult } from "../results/result.ts";
+import { judgeResult } from "./incidents/judge-timing.ts";
 import { findCulprit } from "./culprit.ts";
 
 export interface RowSettings extends RowContext, Pick<TimelineJob, "output"> {
@@ -74,11 +76,12 @@ export class RowRun {
 
   judge(): RowResult {
     const row = this.#bySample ?? judgeRow(this.planned, this.outcomes, this.#settings);
+    const shown = this.explained?.result.seed === row.worst?.seed ? this.explained : undefined;
     return {
-      ...row,
+      ...(shown !== undefined && isShrunk(shown) ? withHeadlineOf(row, shown.result) : row),
       ...(this.#culpritText !== undefined && { culprit: this.#culpritText }),
       ...(this.stormOnBase !== undefined && { stormOnBase: this.stormOnBase }),
-      report: this.explained?.result.seed === row.worst?.seed ? this.explained?.report : undefined,
+      report: shown?.report,
     };
   }
 
@@ -169,6 +172,12 @@ export class RowRun {
         this.#failed = progress.failed;
       })
       .finally(() => (this.progress = undefined));
+}
+
+/** The keys and times in the headline of a storm are not those of its shrunk run, whose story follows it. */
+function withHeadlineOf(row: RowResult, shrunk: RunResult): RowResult {
+  const { reason } = judgeResult(shrunk, []);
+  return reason === undefined || row.worst === undefined ? row : { ...row, reason, worst: { ...row.worst, reason } };
 }
 
 export interface RunRowsOptions {

@@ -68,7 +68,10 @@ export async function runTests(
     if (end.isCut === true) break;
     if (end.exitCode !== 0 && ++failedCount === options.bail) break;
   }
-  const exitCode = signalExitCode === 0 ? worstExitCode(finished.map((end) => end.exitCode)) : signalExitCode;
+  const worst = worstExitCode(finished.map((end) => end.exitCode));
+  // A signal that has ended only the story of a failure changes no verdict.
+  const isWhole = worst !== 0 && ready.every((test) => test.kind === "suite" && !test.result.rows.some(isUnfinished));
+  const exitCode = signalExitCode === 0 || isWhole ? worst : signalExitCode;
   return { finished, planned: ready.length, split, exitCode };
 }
 

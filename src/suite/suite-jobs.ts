@@ -40,10 +40,17 @@ import { listHits } from "./hits.ts";
 import { nameControlSeed } from "../history/promises/control-seeds.ts";
 import { planSuite } from "./plan-suite.ts";
 import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
-import { sketchTiming, writeTimeline, type JobWatch, type WrittenTiming, type ShrinkStorm } from "./timeline-jobs.ts";
+import {
+  isShrunk,
+  sketchTiming,
+  writeTimeline,
+  type ExplainedTiming,
+  type JobWatch,
+  type WrittenTiming,
+} from "./timeline-jobs.ts";
 import { exportSharedRuns, importSharedRuns } from "../examine/runs/run-cache.ts";
 import { COVERAGE_VARIABLE } from "./coverage/coverage.ts";
-import { EXPLANATION_CPU_MS } from "../examine/cpu-limit.ts";
+import type { ExplainStorm } from "./storm-story.ts";
 import { failsWithout } from "../examine/without.ts";
 
 export interface TimingJob {
@@ -60,7 +67,7 @@ export interface TimingJob {
   readonly promises?: PlannedRow["promises"];
   /** True if the row has an accepted result. A failure is then no reason to leave it out. */
   readonly isAccepted?: boolean;
-  /** True if the ids of its failures are only shown, so that finding them may have a limit on its CPU time. */
+  /** True if the ids of its failures are only shown, so that an interrupted job may leave them rough. */
   readonly mayLackIds?: boolean;
   /** See {@link Incident.onlyBreaks}. */
   readonly onlyBreaks?: readonly string[];
@@ -116,7 +123,7 @@ export type DoJob = <Type extends keyof Jobs>(
   onProgress?: (progress: JobProgress) => void,
 ) => Promise<AnswerOf<Type> | undefined>;
 
-export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal, shrinkStorm?: ShrinkStorm): DoJob {
+export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal, explainStorm?: ExplainStorm): DoJob {
   return async (type, job, onProgress) => {
     const counter = process.env[COVERAGE_VARIABLE] === "on" ? await import("./coverage/count.ts") : undefined;
     await counter?.startCounting();
@@ -127,8 +134,9 @@ export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal, shr
     };
     const unwatch = watchSimulations({ onProgress: (simulation) => onProgress?.({ ...simulation, failed }) });
     try {
-      const answer = await SUITE_JOBS[type](loaded, job as never, { signal, shrinkStorm, onFailed });
-      if (signal.aborted) return undefined;
+      const answer = await SUITE_JOBS[type](loaded, job as never, { signal, explainStorm, onFailed });
+      // An interrupted storm still has its smallest run so far.
+      if (signal.aborted && !(type === "timeline" && isShrunk(answer as ExplainedTiming))) return undefined;
       const hasCoverage = counter !== undefined && (type === "timing" || type === "plan");
       return (hasCoverage ? { ...(answer as object), coverage: await counter.takeCoverage() } : answer) as never;
     } finally {
@@ -260,19 +268,17 @@ async function runPart(
     const reason = `it fails without faults too, which cannot be accepted: ${outcome.reason ?? ""}`;
     return { exitCode: result.exitCode, reason };
   };
-  const identify = (cpuMsMax: number): Promise<IdentifiedFailure[]> =>
-    identifyFailures(run.trial, { written, known, signal, cpuMsMax, isAimed: incident?.ways !== undefined });
+  const identify = (isProvisional: boolean): Promise<IdentifiedFailure[]> =>
+    identifyFailures(run.trial, { written, known, signal, isProvisional, isAimed: incident?.ways !== undefined });
 
   // The first failure of a row needs its proof whatever its ids are. With the proof first, the verdict does not wait for them.
   const isFirst = confirmed.length === 0;
   const ofFirst = isFirst ? await blameOthers() : undefined;
   if (ofFirst !== undefined) return finish(ofFirst);
-  if (isFirst && job.mayLackIds === true) watch.onFailed(finish({ failures: await identify(0) }));
+  if (isFirst && job.mayLackIds === true) watch.onFailed(finish({ failures: await identify(true) }));
 
   const failureKey = nameFailedCalls(result);
-  const named =
-    identified.find(({ key }) => key === failureKey)?.failures ??
-    (await identify(job.mayLackIds === true ? EXPLANATION_CPU_MS : Infinity));
+  const named = identified.find(({ key }) => key === failureKey)?.failures ?? (await identify(false));
   // Any other row has the faults under which it was accepted.
   const trials = job.isUpdate === true ? "all" : row.isStorm ? "known" : "none";
   const failures = await addFaultNeeds({ written, result }, named, { known, trials, signal });

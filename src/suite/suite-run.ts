@@ -35,12 +35,12 @@ export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate" | "
 /** Plans a suite whose jobs this process does. */
 export async function openSuite(
   loaded: LoadedScenario,
-  { shrinkStorm, ...options }: Omit<SuiteOptions, "doJob"> & Pick<JobTools, "shrinkStorm">,
+  { explainStorm, ...options }: Omit<SuiteOptions, "doJob"> & Pick<JobTools, "explainStorm">,
 ): Promise<SuiteRun> {
   const plan = await planSuite(loaded, { hasIncidents: loaded.input.incidents !== undefined, endsAtFailure: true });
   return new SuiteRun(loaded, plan, {
     ...options,
-    doJob: createLocalJobs(loaded, new AbortController().signal, shrinkStorm),
+    doJob: createLocalJobs(loaded, new AbortController().signal, explainStorm),
   });
 }
 

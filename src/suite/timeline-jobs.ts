@@ -1,5 +1,4 @@
 // The jobs of a suite that repeat one timing with its records, to explain it and to draw it.
-import { mkdir } from "node:fs/promises";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
@@ -9,32 +8,23 @@ import { writeRun } from "../report/write-run.ts";
 import { recheck } from "../plans/generate-plan.ts";
 import type { Regression, RunSketch } from "../results/regression.ts";
 import type { RunResult } from "../results/result.ts";
-import { focusViolation, listViolations } from "../results/violations.ts";
+import { focusViolation } from "../results/violations.ts";
 import { maskTexts } from "../text/secrets/secrets.ts";
 import type { Trace } from "../trace/trace.ts";
 import { isLossProven, type WorkCount } from "../results/work-counts.ts";
 import { leadsRulesOf } from "../lab/scenario/check-schema.ts";
 import { examine } from "../examine/examine.ts";
-import { explainRun } from "../examine/explain-run.ts";
+import { readShrinking } from "../results/shrinking.ts";
+import { noteUnwritten, type ExplainStorm } from "./storm-story.ts";
 
 /** The options with which the runs of a job are interrupted. */
 export interface JobWatch {
   readonly signal: AbortSignal;
 }
 
-/**
- * Removes the faults that the failure of a storm does not need, and writes the scenario into the folder if there is one.
- *
- * @returns the run of that scenario; `undefined` if the storm does not fail again.
- */
-export type ShrinkStorm = (
-  written: LoadedScenario,
-  options: JobWatch & { readonly origin: LoadedScenario; readonly seed: string; readonly folder: string | undefined },
-) => Promise<FinishedRun | undefined>;
-
 export interface JobTools extends JobWatch {
-  /** The shrinker builds on this folder, so the command hands it in. Without it, a storm is explained whole. */
-  readonly shrinkStorm?: ShrinkStorm | undefined;
+  /** Without it, a storm is explained whole. */
+  readonly explainStorm?: ExplainStorm | undefined;
 }
 
 /** A timing as an ordinary scenario. */
@@ -64,32 +54,45 @@ export interface ExplainedTiming {
   readonly report: string | undefined;
 }
 
+export function isShrunk({ result }: ExplainedTiming): boolean {
+  return readShrinking(result) !== undefined;
+}
+
 export async function writeTimeline(
   loaded: LoadedScenario,
   job: TimelineJob,
-  { signal, shrinkStorm }: JobTools,
+  tools: JobTools,
 ): Promise<ExplainedTiming> {
-  const { seed, output, regression, confirmedCounts } = job;
-  const detail = { isForPage: output !== undefined, signal };
-  const options = { ...detail, seed, keepTrace: true, purpose: "timeline", confirmedCounts } as const;
-  const checked = withCheck(loaded, job);
-  const confirmedRules = listProvenRules(checked, job);
-  if (job.isStorm && output !== undefined) await mkdir(output.reports, { recursive: true });
-  const shrunk =
-    job.isStorm && (await shrinkStorm?.(checked, { origin: loaded, seed, folder: output?.reports, signal }));
-  const { focus } = job;
-  const showsFocus = ({ result }: FinishedRun): boolean =>
-    focus === undefined || listViolations(result).some(({ identity }) => identity === focus);
-  const plain =
-    shrunk && showsFocus(shrunk) ? shrunk : await examine({ ...options, scenario: checked, confirmedRules });
-  const focused = focus === undefined ? plain : { ...plain, result: focusViolation(plain.result, focus) };
-  const run = await explainRun(focused, detail);
-  const result = { ...run.result, ...(regression && { regression }) };
+  const { output, regression } = job;
+  const run = await explainTiming(loaded, job, tools);
+  let result: RunResult = { ...run.result, ...(regression && { regression }) };
   // A replay of this seed compares nothing, and its page must not replace this one.
   const name = regression === undefined ? output?.name : `${output?.name ?? result.scenarioName}-worse`;
-  const files =
-    output && !signal.aborted ? await writeRun(output.reports, result, run.trace, { ...output, name }) : undefined;
-  return { result: maskRun(run).result, report: files?.html };
+  let report: string | undefined;
+  try {
+    if (output !== undefined && !tools.signal.aborted)
+      report = (await writeRun(output.reports, result, run.trace, { ...output, name })).html;
+  } catch (error) {
+    result = noteUnwritten(result, "The report", error);
+  }
+  const { regression: _, ...shown } = result;
+  return { result: maskRun({ ...run, result: shown }).result, report };
+}
+
+async function explainTiming(
+  loaded: LoadedScenario,
+  job: TimelineJob,
+  { signal, explainStorm }: JobTools,
+): Promise<FinishedRun> {
+  const { seed, output, focus, confirmedCounts } = job;
+  const detail = { isForPage: output !== undefined, signal };
+  const scenario = withCheck(loaded, job);
+  if (job.isStorm === true && explainStorm !== undefined)
+    return explainStorm(scenario, { ...detail, origin: loaded, seed, focus, folder: output?.reports });
+  const proof = { confirmedCounts, confirmedRules: listProvenRules(scenario, job) };
+  const plain = await examine({ ...detail, ...proof, scenario, seed, keepTrace: true, purpose: "timeline" });
+  const run = focus === undefined ? plain : { ...plain, result: focusViolation(plain.result, focus) };
+  return examine({ ...detail, run }, "explanation");
 }
 
 /** The rule of the job's check, if the timings have already waited for the whole time for its units. */

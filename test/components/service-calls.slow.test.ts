@@ -41,13 +41,12 @@ describe("late writes", () => {
     expect(verdict.warnings).toBeUndefined();
   });
 
-  it("keeps the verdict and an account if the explanation reaches its limit of CPU time", async () => {
+  it("keeps the verdict and an account if the explanation is interrupted", async () => {
     const run = await runScenario(createScenario("batch"), { seed: 1, keepTrace: true });
-    const { result } = await explainRun(run, { cpuMsMax: 0 });
+    const { result } = await explainRun(run, { signal: AbortSignal.abort(130) });
     expect(result).toMatchObject({ outcome: "violated", exitCode: 1, verdicts: run.result.verdicts });
-    expect(result.account).toBeDefined();
+    expect(result.account).toMatchObject({ neededFaults: [] });
     expect(result.clusterExplanation).toBeUndefined();
-    expect(result.notes).toContainEqual(expect.stringContaining("reached their limit of 0 CPU seconds"));
   });
 
   it("tells the story of a batch, with the fault as its cause", async () => {

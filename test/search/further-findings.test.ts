@@ -65,19 +65,15 @@ describe("the budget of shrinking", () => {
     expect(countShrinkRuns({ records: 500 } as Failure, "cause")).toBe(100);
     expect(countShrinkRuns({ records: 50_000 } as Failure, "cause")).toBe(40);
     expect(countShrinkRuns({ records: 5_000_000 } as Failure, "polish")).toBe(12);
-    expect(countShrinkRuns({ records: 500, disruptions: [] } as unknown as Failure, "cause")).toBe(24);
+    expect(countShrinkRuns({ records: 500, disruptions: [] } as unknown as Failure, "cause")).toBe(15);
   });
 
   it.each([
-    ["a cluster with a fault in doubt", [], ["cut"], true],
-    ["a cluster whose faults are all needed", [], ["cut", "kill"], false],
-    ["a service", undefined, ["cut"], false],
-  ])("decides on further trials for %s", (_, disruptions, needs, isRetried) => {
-    const faults = [
-      { id: "cut", kind: "partition", at: "1s" },
-      { id: "kill", kind: "kill", at: "2s" },
-    ];
-    const finding = { failure: { disruptions }, input: { faults, found: { needs } } };
+    ["a cluster with a fault in doubt", [], true, true],
+    ["a cluster whose faults are all needed", [], undefined, false],
+    ["a service", undefined, true, false],
+  ])("decides on further trials for %s", (_, disruptions, unfinished, isRetried) => {
+    const finding = { failure: { disruptions }, input: { found: { unfinished } } };
     expect(needsRetry(finding as unknown as SearchFinding)).toBe(isRetried);
   });
 

@@ -23,7 +23,6 @@ import type { FaultClass, FaultNeeds } from "./fault-needs.ts";
 import { ALWAYS_JUDGED } from "../../results/findings.ts";
 import { listViolations } from "../../results/violations.ts";
 import { FailureSubjects, isAboutCall, type Subject } from "./failure-subjects.ts";
-import { withCpuLimit } from "../cpu-limit.ts";
 import { startRun } from "../runs/runs.ts";
 
 const SUBJECT_MAX = 120;
@@ -72,8 +71,8 @@ export interface IdentifyOptions {
   /** True if the run has broken each call on purpose. A failure at one call is then no failure at another call of its task. */
   readonly isAimed?: boolean;
   readonly signal?: AbortSignal | undefined;
-  /** Limit on the CPU time for calls and lines, beyond which an id lacks them. Only for ids that nobody compares or stores. */
-  readonly cpuMsMax?: number | undefined;
+  /** True makes no further run, so an id may lack its call or line. Only for ids that nobody compares or stores. */
+  readonly isProvisional?: boolean;
 }
 
 /** The failures of a run. One of Node.js files is repeated for its calls and lines, unless it has its origins. */
@@ -175,20 +174,23 @@ export function nameFailedCalls({ verdicts, expects }: RunResult): string | unde
 
 async function followCode(
   { result, trace }: FinishedRun,
-  { written, signal, cpuMsMax: limitMs = Infinity }: IdentifyOptions,
+  { written, signal, isProvisional = false }: IdentifyOptions,
 ): Promise<FinishedRun["trace"]> {
   const hasCode = written.scenario.nodes.some(({ run }) => run !== undefined);
   if (!hasCode || result.counts.records > FOLLOWED_RECORDS_MAX) return undefined;
   if (trace?.origins !== undefined) return trace;
-  if (limitMs === 0) return undefined;
+  if (isProvisional) return undefined;
   const detail = { keepTrace: true, notesOrigins: true, createOtherRuns: undefined, strict: false };
   // A broken promise may come from a run of its own.
   const input = result.scenario as ScenarioInput;
   const failed = input.workload?.some(({ audit }) => audit?.alone) === true ? recheck(written, input) : written;
-  const { value, isReached } = await withCpuLimit({ limitMs, signal }, (limited) =>
-    startRun(failed, { ...detail, purpose: "trace of tasks", seed: result.seed, signal: limited }),
-  );
-  return isReached ? undefined : value.trace;
+  const again = await startRun(failed, {
+    ...detail,
+    purpose: "trace of tasks",
+    seed: result.seed,
+    ...(signal && { signal }),
+  });
+  return again.trace;
 }
 
 function findFamily(id: string): string {

@@ -11,7 +11,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createMask } from "../../catalog/find-secrets.ts";
-import { canNoteOrigins, explainExpiredWait, explainRun } from "../../examine/explain-run.ts";
+import { canNoteOrigins } from "../../examine/run-spec.ts";
 import { describeThrown, ScriptError } from "../../runner/script/script-error.ts";
 import type { ScriptFailure, ScriptOutcome } from "../../runner/script/script-run.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -76,11 +76,12 @@ export async function reportFailure(
   const recorded = await addRecords(failed);
   // A run in which only the script has failed needs its variables as a page does.
   const detail = { isForPage: recorded.result.outcome !== "violated" };
-  const judged = recorded.trace === undefined ? recorded : await explainRun(recorded, detail);
+  const judged = recorded.trace === undefined ? recorded : await examine({ ...detail, run: recorded }, "explanation");
   const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
   const whole = isOwn ? withVerdict(judged.result, failure) : judged.result;
   const isStall = isOwn && judged.result.exitCode === 0 && isExpiredWait(failure.error);
-  const result = isStall ? await explainExpiredWait({ ...judged, result: whole }) : whole;
+  const late = { ...judged, result: whole };
+  const { result } = isStall ? await examine({ run: late, hasLateVerdict: true }, "explanation") : late;
   const told = judged.trace === undefined ? result : completeResult(result, judged.trace);
   const run = { ...judged, result: { ...told, testCommand: formatTestCommand(test, variable) } };
   const write = (folder: string): Promise<string> =>

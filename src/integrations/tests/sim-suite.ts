@@ -13,7 +13,7 @@ import { ScenarioFailure } from "./scenario-failure.ts";
 import { loadSource } from "./scenario-source.ts";
 import { ignoreReports } from "../../report/ignore-reports.ts";
 import { reportsOf } from "./settings.ts";
-import { shrinkStorm } from "../../search/shrink/shrink-storm.ts";
+import { explainStorm } from "../../search/shrink/shrink-storm.ts";
 
 export interface SimSuiteOptions {
   /** A scenario file with `incidents` or `faults`. */
@@ -43,7 +43,7 @@ export function simSuiteBy(test: Declare & { readonly skip: Declare }): SimSuite
     const loaded = await loadSource(scenario);
     const reports = reportsOf(folder, process.env);
     const suite = await openSuite(loaded, {
-      shrinkStorm,
+      explainStorm,
       output: reports === undefined ? undefined : { reports, name: undefined, isBare: false },
       isUpdate: false,
     });

@@ -10,7 +10,8 @@
 import "../../catalog/all-packs.ts";
 import { asNonDeterministic, firstDivergence } from "../../runner/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { explainRun } from "../../examine/explain-run.ts";
+import { explainStorm } from "../../search/shrink/shrink-storm.ts";
+import { announceFailure, StatusLine } from "../../output/console/progress.ts";
 import type { SeedList } from "../../runner/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type RunningTest } from "./declare-test.ts";
@@ -23,7 +24,8 @@ import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { RunResult } from "../../results/result.ts";
 import { printWarnings } from "./judged-run.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
-import type { Runner } from "./test-identity.ts";
+import { formatRunCommand, type Runner } from "./test-identity.ts";
+import { drawsFaults } from "../../examine/draw-faults.ts";
 import { examine } from "../../examine/examine.ts";
 
 export interface SimTestOptions {
@@ -36,7 +38,7 @@ export interface SimTestOptions {
   readonly reports?: string | false;
   /** With `"always"`, a passing run gets a report too, as with `FAULTLINE_REPORT=always`. Default `"on-failure"`. */
   readonly report?: ReportWhen;
-  /** Of the whole test, ms of real time; default 30 s and 5 s more for each seed. */
+  /** Of the whole test, ms of real time; default 2 minutes, and 5 s more for each seed. */
   readonly timeout?: number;
 }
 
@@ -62,7 +64,8 @@ export interface SimTest {
   skip(name: string, scenario: ScenarioSource | SimTestOptions, body?: SimTestBody): void;
 }
 
-const TIMEOUT_MS = 30_000;
+/** It has room for shrinking a storm that fails. */
+const TIMEOUT_MS = 120_000;
 const TIMEOUT_OF_SEED_MS = 5_000;
 
 /** `simTest` for a runner, whose `test` it is given. */
@@ -117,7 +120,7 @@ async function runSeed(one: SeedRun): Promise<RunResult> {
   const isLast = place === seeds.count - 1;
   if (isLast && options.mustHold !== false) run = { ...run, result: requireListedRules(run.result, earlier) };
   if (run.result.exitCode !== 0 && options.mustHold !== false) {
-    const explained = await explainRun(run);
+    const explained = await explain(one, run);
     throw new ScenarioFailure(explained, await notesOf(one, explained));
   }
   if (options.mustHold !== false) printWarnings(run.result);
@@ -134,22 +137,41 @@ async function runSeed(one: SeedRun): Promise<RunResult> {
   return run.result;
 }
 
-/** A run with its records. A passing run has none unless the test needs them, because recording is slower. */
-async function recorded({ loaded, test: { signal } }: SeedRun, seed: string, keepTrace: boolean): Promise<FinishedRun> {
+async function explain({ loaded, options, test }: SeedRun, run: FinishedRun): Promise<FinishedRun> {
+  const { outcome, seed } = run.result;
+  if (!drawsFaults(loaded) || outcome !== "violated") return examine({ run }, "explanation");
+  // The test may time out before its error has the story.
+  announceFailure(run.result, new StatusLine(), { isStorm: true });
+  const folder = reportsOf(options.reports, process.env);
+  return whileRunning(test, (signal) => explainStorm(loaded, { origin: loaded, seed, known: run, folder, signal }));
+}
+
+/** @param work  Its signal aborts as by Ctrl-C when the runner ends the test. */
+async function whileRunning<Value>(
+  { signal }: RunningTest,
+  work: (signal: AbortSignal) => Promise<Value>,
+): Promise<Value> {
   const abort = new AbortController();
   const stop = (): void => abort.abort(130);
   signal.addEventListener("abort", stop);
   if (signal.aborted) stop();
   try {
-    const options = { seed, signal: abort.signal };
-    const first = await examine({ scenario: loaded, ...options, keepTrace });
-    if (keepTrace || first.result.exitCode === 0 || abort.signal.aborted) return first;
-    const again = await examine({ scenario: loaded, ...options, keepTrace: true });
-    if (again.result.digest === first.result.digest) return again;
-    return differing(again, await examine({ scenario: loaded, ...options, keepTrace: true }));
+    return await work(abort.signal);
   } finally {
     signal.removeEventListener("abort", stop);
   }
+}
+
+/** A run with its records. A passing run has none unless the test needs them, because recording is slower. */
+function recorded({ loaded, test }: SeedRun, seed: string, keepTrace: boolean): Promise<FinishedRun> {
+  return whileRunning(test, async (signal) => {
+    const spec = { scenario: loaded, seed, signal };
+    const first = await examine({ ...spec, keepTrace });
+    if (keepTrace || first.result.exitCode === 0 || signal.aborted) return first;
+    const again = await examine({ ...spec, keepTrace: true });
+    if (again.result.digest === first.result.digest) return again;
+    return differing(again, await examine({ ...spec, keepTrace: true }));
+  });
 }
 
 /** Two runs of one seed that are not the same. */
@@ -176,6 +198,9 @@ async function notesOf(
       ? []
       : [await reportLine("report  ", reports, () => writtenRun(reports, run, { test: running, variable }))];
   const replay = replayLines({ test: running, variable, loaded, seed });
+  const { source } = run.result;
+  if (source !== undefined && source.path !== loaded.source?.path)
+    replay.push(`shrunk  ${formatRunCommand(source.path, seed)}`);
   return {
     ...(seeds.count === 1 ? {} : { place: `${place + 1} of ${seeds.count}` }),
     foot: [...report, ...replay],

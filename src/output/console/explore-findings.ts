@@ -20,7 +20,7 @@ import { findExtension, nameFinding } from "../../search/findings/shrunk-file.ts
 import { writeFinding, writeScenario, type FindingFiles } from "../../search/shrink/write-finding.ts";
 import {
   countShrinkRuns,
-  limitShrinkRuns,
+  limitShrinking,
   mayPolish,
   needsRetry,
   ShrinkTurns,
@@ -128,7 +128,7 @@ export class Findings {
     const signatures = listSignatures(result).filter((one, i) => i < FINDINGS_MAX || this.#jobs.has(one));
     const findCause = async (failure: Failure, focus?: Focus): Promise<WrittenFinding | undefined> => {
       const finding = await this.#findCause(failure, focus);
-      return finding && needsRetry(finding) ? this.#goOn(finding, "retry") : finding;
+      return finding && needsRetry(finding) ? this.#goOn(finding, "cause") : finding;
     };
     const chosen = await Promise.all(signatures.map((one) => chooseFinding(result.failures, one, findCause)));
     const first = chosen.filter((finding) => finding !== undefined);
@@ -196,7 +196,7 @@ export class Findings {
   /** Goes on with the shrinking of a finding, and replaces its files. */
   async #goOn(finding: WrittenFinding, goal: ShrinkStage): Promise<WrittenFinding> {
     const { failure, input, state: earlier } = finding;
-    const knownCauses = goal === "retry" ? failure.disruptions && [] : undefined;
+    const knownCauses = goal === "cause" ? failure.disruptions && [] : undefined;
     return (await this.#runJob({ failure, name: input.name, goal, earlier, knownCauses })) ?? finding;
   }
 
@@ -214,7 +214,7 @@ export class Findings {
     const first = this.#smallest.get(failure.fingerprint);
     const smallest = first?.failure.place === failure.place ? first.input : undefined;
     const finding = await pool.shrink(
-      { ...job, ...(limitMs === undefined && { runs: limitShrinkRuns(failure, smallest, goal) }) },
+      { ...job, ...(limitMs === undefined && limitShrinking(failure, smallest, goal)) },
       leftMs,
       (news) => {
         if (news.type === "explaining") return show("locating its source lines");

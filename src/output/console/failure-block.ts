@@ -4,6 +4,9 @@ import { readAccount, type ReadAccount } from "../../results/account.ts";
 import { findError } from "../../results/findings.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
+import { describeShrinking, formatShrinkCommand } from "../../results/shrinking.ts";
+import { commandLine, shellWord } from "../../results/replay-line.ts";
+import { plural } from "../../text/words.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Violation } from "../../results/verdict.ts";
@@ -45,6 +48,7 @@ export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part
   const { comparison } = violation;
   return [
     { paragraph: "head", lines: hasTitle ? [rule + promise] : head },
+    { paragraph: "head", lines: formatShrinking(result, account) },
     ...(comparison === undefined ? listStatementParts(run, account) : []),
     ...listAccountParts(account),
     ...(comparison === undefined ? listEvidenceParts(result, account) : []),
@@ -55,6 +59,19 @@ export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part
     { paragraph: "evidence", rank: "other failures", linesMin: 1, ...keepFirst(formatOtherFailures(run, account)) },
     { paragraph: "status", rank: "status", ...keepFirst((result.status ?? []).flatMap(formatStatus)) },
   ];
+}
+
+function formatShrinking(result: RunResult, { shrinking }: ReadAccount): string[] {
+  if (shrinking === undefined) return [];
+  const text = describeShrinking(shrinking);
+  return [shrinking.isFinished ? `  ${pc.dim(text)}` : `  ${text} To go on: ${formatShrinkCommand(result)}`];
+}
+
+/** The command for the file of a shrunk storm, beside that of the storm itself. */
+export function formatShrunkFile(result: RunResult | undefined): string[] {
+  if (result?.source === undefined || result.shrunkFrom === undefined) return [];
+  const command = commandLine(`replay ${shellWord(result.source.path)}`);
+  return [`  shrunk ${command}  ${pc.dim(plural(result.faults.length, "fault"))}`];
 }
 
 /** The rule's own words, as far as the headline and the steps do not have them. */

@@ -4,7 +4,7 @@ import { readAccount } from "../../results/account.ts";
 import { isHopelessStart } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatCount, plural } from "../../text/words.ts";
-import { inert } from "./output.ts";
+import { inert, pc } from "./output.ts";
 import type { Simulation } from "../../lab/run/simulations.ts";
 import { describeSimulation } from "./simulation-lines.ts";
 
@@ -71,16 +71,26 @@ export class StatusLine {
   }
 }
 
+/** It has no headline, since the story that follows may be that of a shrunk run. */
+export function formatFailedSeed(scenario: string, seed: string, rule: string): string {
+  return `${pc.red("✗")} ${scenario} › seed ${seed}  ${rule} failed`;
+}
+
 /**
- * Shows the verdict while further runs explain it.
+ * Shows the verdict while further runs explain it. Shrinking takes long, so the verdict of a storm stays on the screen.
  *
  * @returns a function that shows the progress of those runs.
  */
-export function announceFailure(result: RunResult, line: StatusLine): ((simulation: Simulation) => void) | undefined {
+export function announceFailure(
+  result: RunResult,
+  line: StatusLine,
+  { isStorm = false } = {},
+): ((simulation: Simulation) => void) | undefined {
   const account = readAccount(result);
   if (account === undefined || isHopelessStart(result)) return undefined;
+  if (isStorm) line.say(formatFailedSeed(result.scenarioName, result.seed, account.checker));
   const verdict = `${result.scenarioName} seed ${result.seed}: ${account.checker} failed; looking for the cause`;
-  line.replace(verdict);
+  if (!isStorm) line.replace(verdict);
   return (simulation) => line.update(() => `${verdict}, ${describeSimulation(simulation)}`, "looking for the cause");
 }
 
@@ -125,6 +135,7 @@ export class Progress {
   /** The time that the workers have spent on other work, as a mean over all of them, and when that was last counted. */
   #otherMs = 0;
   #countedAt = Date.now();
+  #announce: ((failed: RunEvent) => void) | undefined;
   #endHeartbeat: (() => void) | undefined;
   #total = 0;
   #done = 0;
@@ -141,8 +152,18 @@ export class Progress {
     this.#endHeartbeat ??= this.#line.keepAlive(() => this.#format());
   }
 
-  run({ exitCode, what, sites = [], found = [] }: RunEvent): void {
+  /** Prints the first seed at which each rule fails, as soon as that is known. A search prints its findings instead. */
+  announceFailures(findRun: (place: number) => { readonly scenario: string; readonly seed: string }): void {
+    this.#announce = ({ place, what }) => {
+      const { scenario, seed } = findRun(place);
+      this.say(formatFailedSeed(scenario, seed, what));
+    };
+  }
+
+  run(event: RunEvent): void {
+    const { exitCode, what, sites = [], found = [] } = event;
     this.#done++;
+    if (exitCode === exitCodeOf("violated") && !this.#failures.has(what)) this.#announce?.(event);
     for (const site of sites) this.#sites.add(site);
     for (const signature of found) this.#findings.add(signature);
     if (exitCode === exitCodeOf("inconclusive") || exitCode === exitCodeOf("inert-fault")) this.#inconclusive++;

@@ -14,8 +14,8 @@ import type { EndedSuite } from "../../suite/tests.ts";
 import { commandLine, shellWord } from "../../results/replay-line.ts";
 import { plural } from "../../text/words.ts";
 import { describeChecked } from "./checked.ts";
-import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { formatProblems } from "./console-report.ts";
+import { formatShrunkFile } from "./failure-block.ts";
 import { formatIncidents, MARKS } from "./incident-lines.ts";
 import { joinParts, keepFirst, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
@@ -126,12 +126,10 @@ function formatCommands(
   );
   const example = alike[0]?.run?.command;
   const others = `${plural(alike.length, "more row")} failed in the same way. Open the timeline of such a row by its seed:`;
-  const { source, scenario } = explained.find(({ seed }) => seed === run.seed) ?? {};
-  const { found, faults = [] } = (scenario ?? {}) as Partial<ScenarioInput>;
-  const shrunk = found && source && commandLine(`replay ${shellWord(source.path)}`);
+  const shown = explained.find(({ seed }) => seed === run.seed);
   return [
     `  replay ${run.command}`,
-    ...(shrunk === undefined ? [] : [`  shrunk ${shrunk}  ${pc.dim(plural(faults.length, "fault"))}`]),
+    ...formatShrunkFile(shown),
     ...(run.report === undefined ? [] : [`  report ${run.report}`]),
     ...(example === undefined ? [] : [`  ${others}`, `    ${example} --open`]),
   ];

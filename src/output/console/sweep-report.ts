@@ -22,6 +22,9 @@ import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
 import { listComparisons } from "../../search/sweep/comparisons.ts";
 import { formatComparison } from "./metric-lines.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
+import { readAccount } from "../../results/account.ts";
+import { formatProblems } from "./console-report.ts";
+import { formatShrunkFile } from "./failure-block.ts";
 import { formatProperties } from "./property-lines.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
@@ -31,6 +34,8 @@ export interface ReportedSweep extends SweepEnding {
   readonly startedAt: string;
   /** Of a sweep: one run of each signature. */
   readonly reruns?: readonly Rerun[];
+  /** The explained runs whose steps the console prints: those that were shrunk, and with `--bail` all. */
+  readonly stories?: readonly Story[];
   /** The runs with a warning that were written, in the order of the sweep. */
   readonly warnedRuns?: readonly WarnedRun[];
   /** Its page quotes nothing that a program sent or printed. */
@@ -51,6 +56,9 @@ export interface Rerun {
   readonly result: RunResult;
   readonly folder: string;
 }
+
+/** Its folder is absent without a report. */
+export type Story = Omit<Rerun, "folder"> & { readonly folder: string | undefined };
 
 /** The only run of a sweep, or the first with some kind of warning, made again with its records. */
 export interface WarnedRun extends Pick<NotedRuns, "place" | "seed"> {
@@ -100,6 +108,7 @@ export function repeatLine(result: SweepResult, { place, seed }: Pick<Failure, "
 
 const GROUPS_SHOWN = 10;
 const HEADLINES_SHOWN = 5;
+const STORY_LINES_MAX = 20;
 const SEEDS_SHOWN = 12;
 
 /** The reason of undecided runs, their seeds, and the command that repeats the first. */
@@ -227,15 +236,20 @@ function failures(told: ReportedSweep): string[] {
     const name = readMainItem(group) || group.fingerprint;
     // The headline of a run is that of the rule which broke first.
     const quickest = findQuickest(result, group);
-    const headline = group.isSecondary ? undefined : quickest.headline;
+    const ofRun = told.stories?.find(({ failure }) => failure.place === quickest.place);
+    const story = group.isSecondary ? undefined : ofRun;
+    const headline = group.isSecondary ? undefined : ((story && readAccount(story.result)) ?? quickest).headline;
     const runs = result.failures.filter((one) => isInGroup(one, group.fingerprint));
     const mark = isInconclusive(quickest.outcome) ? pc.yellow("? inconclusive:") : pc.red("✗");
     lines.push(
       `${mark} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, shortest run at seed ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had failed" : group.fingerprint)}`,
-      ...(group.message === `${headline ?? ""}.` ? [] : [`  ${group.message}`]),
+      ...(story === undefined ? [] : formatProblems(story, { hasTitle: true, linesMax: STORY_LINES_MAX })),
+      ...(ofRun !== undefined || group.message === `${headline ?? ""}.` ? [] : [`  ${group.message}`]),
       ...formatHeadlines(group.isSecondary ? [] : runs),
       ...[...describeVariants(result, runs), ...describeDrawn(runs)].map((text) => `  with   ${text}`),
       `  replay ${replayOf(told, quickest)}`,
+      ...formatShrunkFile(story?.result),
+      ...(story?.folder === undefined ? [] : [`  report ${join(story.folder, "timeline.html")}`]),
     );
   }
   const more = result.groups.length - GROUPS_SHOWN;

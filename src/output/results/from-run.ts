@@ -26,7 +26,7 @@ export function fromRun(reported: ReportedRun): TestResult {
   return {
     kind: "run",
     scenario: scenarioName,
-    file: source?.path,
+    file: result.shrunkFrom ?? source?.path,
     seeds: `seed ${seed}`,
     startedAt: timing.startedAt,
     wallMs: timing.wallMs,
@@ -106,6 +106,6 @@ function listNotes(result: RunResult, run: RunLink): TestNote[] {
 }
 
 /** Runs of one scenario share a failure or a note if the same rules are behind it. Two files may use one name. */
-function identify({ source, scenarioName }: RunResult, what: readonly string[]): string {
-  return JSON.stringify([source?.path, scenarioName, what]);
+function identify({ source, shrunkFrom, scenarioName }: RunResult, what: readonly string[]): string {
+  return JSON.stringify([shrunkFrom ?? source?.path, scenarioName, what]);
 }

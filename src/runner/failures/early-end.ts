@@ -12,17 +12,25 @@ export interface EarlyEnd {
   readonly signal: AbortSignal;
   readonly extension: RunExtension;
   readonly hasEnded: () => boolean;
+  /** True if it has ended at its deadline, without the violation. */
+  readonly isOverdue: () => boolean;
 }
 
 /**
  * @param rule  The rule whose violation ends the run; `undefined` for any rule.
  * @param interruption  Also ends the run.
+ * @param deadline  The time at which a run without the violation ends.
  */
-export function endAtViolation(rule: string | undefined, interruption: AbortSignal | undefined): EarlyEnd {
+export function endAtViolation(
+  rule: string | undefined,
+  interruption: AbortSignal | undefined,
+  deadline: Micros = Infinity,
+): EarlyEnd {
   const controller = new AbortController();
   return {
     signal: interruption === undefined ? controller.signal : AbortSignal.any([interruption, controller.signal]),
     hasEnded: () => controller.signal.aborted,
+    isOverdue: () => controller.signal.reason === exitCodeOf("inconclusive"),
     extension: () => {
       let isJudged = false;
       return {
@@ -32,7 +40,8 @@ export function endAtViolation(rule: string | undefined, interruption: AbortSign
             const { now } = cluster.kernel;
             // The reason is the exit code of the run.
             if (listViolated(rule).length > 0) controller.abort(exitCodeOf("violated"));
-            else cluster.at(now + Math.max(POLL_MIN_US, Math.floor(now * POLL_SHARE)), poll);
+            else if (now >= deadline) controller.abort(exitCodeOf("inconclusive"));
+            else cluster.at(Math.min(deadline, now + Math.max(POLL_MIN_US, Math.floor(now * POLL_SHARE))), poll);
           };
           cluster.at(cluster.kernel.now + POLL_MIN_US, poll);
         },

@@ -5,6 +5,7 @@ import { createFailure } from "../../examine/failure/failure.ts";
 import { createJudgedFailure, separateCrash } from "../../examine/failure/signatures.ts";
 import type { Judge, Judgement, Rerun, Trial } from "./trial.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
+import { focusViolation, listViolations } from "../../results/violations.ts";
 
 export const NON_DETERMINISTIC = "non-deterministic";
 
@@ -79,4 +80,17 @@ export function reconcile(first: RunResult, second: RunResult): RunResult | unde
   if (second.digest === first.digest) return first;
   // A starved run is incomplete, and a message that was changed after it was sent is an error only where messages are frozen.
   return second.error !== undefined || first.error?.code === "STARVED" ? second : undefined;
+}
+
+/** Only one violation counts, whichever others its run has, and whatever record has triggered it. */
+export function judgeViolation(identity: string): Judge {
+  return {
+    async judge(trial, rerun) {
+      const isShown = listViolations(trial.result).some((own) => own.identity === identity);
+      if (!isShown || trial.result.error !== undefined) return { result: trial.result, failures: [] };
+      const result = focusViolation(trial.result, identity);
+      const judged = createJudgedFailure(result, trial.trace ?? (await rerun(trial.written())).trace);
+      return { result, failures: [{ ...judged, identity, failure: { ...judged.failure, fingerprint: identity } }] };
+    },
+  };
 }

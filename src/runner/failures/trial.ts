@@ -69,7 +69,7 @@ export function createRerun(
   signal?: AbortSignal,
   more: Pick<
     RunOptions,
-    "purpose" | "notesOrigins" | "isForPage" | "extensions" | "confirmedRules" | "soughtRule"
+    "purpose" | "strict" | "notesOrigins" | "isForPage" | "extensions" | "confirmedRules" | "soughtRule"
   > = {},
 ): Rerun {
   return async (scenario) =>

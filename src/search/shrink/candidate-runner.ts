@@ -1,30 +1,31 @@
 // Runs changed forms of a failed scenario, and recognises its failure in them.
 import type { RunCache } from "../../examine/runs/run-cache.ts";
 import { assert } from "../../ports/errors.ts";
-import { canonicalJson } from "../../data/plain.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { RunResult } from "../../results/result.ts";
+import type { RunExtension } from "../../lab/run/extension.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { dropFaults } from "../../lab/scenario/drop-faults.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { findWorkload } from "../../lab/pack/lookups.ts";
-import { canNoteOrigins } from "../../examine/explain-run.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { canNoteOrigins } from "../../examine/run-spec.ts";
 import { createRerun, type Judge, type Rerun } from "../../runner/failures/trial.ts";
 import type { JudgedFailure } from "../../examine/failure/signatures.ts";
 import { listCollisions, withEvenLatency, type SearchedScenario, isCrowd } from "../../plans/variations.ts";
 import { hasAnomaly, openControlCache, blameClients } from "../../examine/without.ts";
 import { withFaults } from "./candidates.ts";
 import { endAtViolation } from "../../runner/failures/early-end.ts";
-import { collectEvidence, type Evidence } from "./evidence.ts";
-import { pinFiles, removeFaults, withoutAbsentNodes } from "./refit.ts";
-import { listTidyForms } from "./tidy.ts";
+import { readCourse, type Course } from "./course.ts";
+import type { Attempt } from "./shrink.ts";
+import { listTidyForms, withoutAbsentNodes } from "./tidy.ts";
 import { isMissedAfterLoad } from "../strategies/overtime.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
 
 const COLLISIONS_TRIED = 3;
+/** Starting and judging a run costs about as much as so many of its events. */
+const START_EVENTS = 2_000;
 
 export interface CandidateOptions {
   readonly seed: string;
@@ -45,7 +46,7 @@ export interface CandidateRun {
   readonly loaded: LoadedScenario;
   readonly run: Required<FinishedRun>;
   readonly failures: readonly JudgedFailure[];
-  /** False if it ended at the violation. */
+  /** False if it ended at the violation, or at its deadline. */
   readonly isWhole: boolean;
 }
 
@@ -54,8 +55,6 @@ export interface Start {
   readonly input: ScenarioInput;
   readonly judged: CandidateRun;
   readonly target: JudgedFailure;
-  /** True if it lacks only faults that cannot have mattered. */
-  readonly isTrimmed?: boolean;
 }
 
 /** The failure that is kept. Plain data. */
@@ -100,11 +99,13 @@ export async function openRunner(
 
 export class CandidateRunner {
   readonly aim: Aim;
+  /** The work of its trials so far. The further runs of their rules do not count, since a process may have those already. */
+  events = 0;
   readonly #written: LoadedScenario;
   readonly #options: CandidateOptions;
   /** Many candidates share one control. */
   #controls: RunCache | undefined;
-  readonly #evidence = new WeakMap<CandidateRun, Evidence>();
+  readonly #courses = new WeakMap<CandidateRun, Course>();
 
   constructor(written: LoadedScenario, aim: Aim, options: CandidateOptions) {
     this.aim = aim;
@@ -113,43 +114,53 @@ export class CandidateRunner {
   }
 
   /** True if the faults belong to times and leaders, and not to the calls of single requests. */
-  get isCluster(): boolean {
-    const standing = this.#options.searched?.survey.cluster?.standing;
-    const { workload, explore } = this.#written.scenario;
-    return standing === "subject" || workload.some(hasGenerator) || explore?.tail !== undefined;
+  get isTimed(): boolean {
+    const { searched } = this.#options;
+    const { workload, explore, faults } = this.#written.scenario;
+    if (workload.some(hasGenerator) || explore?.tail !== undefined) return true;
+    // Outside a search, only a storm has several generated faults.
+    if (searched === undefined) return faults.filter(({ optional }) => optional).length > 1;
+    return searched.survey.cluster?.standing === "subject";
   }
 
   /** @param judged  A run with the failure. */
-  findEvidence(judged: CandidateRun): Evidence {
-    const failedAt = this.select(judged)?.failure.time ?? judged.run.result.endTime;
-    const evidence = this.#evidence.get(judged) ?? collectEvidence(judged.loaded.scenario, judged.run, failedAt);
-    this.#evidence.set(judged, evidence);
-    return evidence;
+  findCourse(judged: CandidateRun): Course {
+    return this.#courses.getOrInsertComputed(judged, ({ loaded, run, isWhole }) => {
+      const failedAt = this.select(judged)?.failure.time ?? run.result.endTime;
+      return readCourse(loaded.scenario, run, { failedAt, hasEndedEarly: !isWhole });
+    });
   }
 
   /** Runs a trial, which ends at the violation unless it must be whole. @returns `undefined` for an invalid scenario. */
   async run(
     input: ScenarioInput,
-    { signal, isWhole = false }: { readonly signal?: AbortSignal | undefined; readonly isWhole?: boolean } = {},
+    { signal, isWhole = false, deadline }: Partial<Attempt> & { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<CandidateRun | undefined> {
     const { seed, judge, searched } = this.#options;
-    const { rule, ignored } = this.aim;
+    const { rule, ignored, isViolated } = this.aim;
     const { loaded } = checkScenario(input, this.#written.scenario.catalog);
     if (loaded === undefined) return undefined;
     const confirmedRules = rule === undefined || this.#options.isThorough === true ? [] : [rule];
     const rerun = createRerun(seed, signal, { purpose: "shrinking", confirmedRules });
-    const aimed = { purpose: "shrinking", confirmedRules, soughtRule: this.aim.isViolated ? rule : undefined } as const;
+    // Freezing every message costs a third of a run, and can only bring about an error.
+    const ofRule = isViolated ? { soughtRule: rule, strict: false } : {};
+    const simulate = async (own: AbortSignal | undefined, extensions: RunExtension[]): Promise<CandidateRun["run"]> => {
+      const run = await createRerun(seed, own, { purpose: "shrinking", confirmedRules, extensions, ...ofRule })(loaded);
+      this.events += START_EVENTS + run.result.counts.events;
+      return run;
+    };
     // A crowd's failure is judged by the share of all its requests, and a comparison by further runs.
     const needsEnd = isWhole || hasComparedStep(loaded.scenario) || (searched && isCrowd(input, searched.template));
     if (rule !== undefined && needsEnd !== true) {
-      const end = endAtViolation(rule, signal);
-      const run = await createRerun(seed, end.signal, { ...aimed, extensions: [end.extension] })(loaded);
+      const end = endAtViolation(rule, signal, deadline);
+      const run = await simulate(end.signal, [end.extension]);
+      if (end.isOverdue()) return { loaded, run, failures: [], isWhole: false };
       const judged = { ...(await judgeRun(loaded, run, { judge, rerun, ignored })), isWhole: !end.hasEnded() };
       // Another rule may take the early end itself for a failure.
       const isOwn = judged.failures.some(({ failure }) => readMainItem(failure) === rule);
       if (judged.isWhole || isOwn) return judged;
     }
-    return judgeRun(loaded, await createRerun(seed, signal, aimed)(loaded), { judge, rerun, ignored });
+    return judgeRun(loaded, await simulate(signal, []), { judge, rerun, ignored });
   }
 
   select({ failures }: CandidateRun): JudgedFailure | undefined {
@@ -190,43 +201,14 @@ export class CandidateRunner {
   async dropLateFaults(original: CandidateRun, { identity, failure }: JudgedFailure): Promise<Start | undefined> {
     const { input } = this.#written;
     const { faults = [] } = input;
-    const late = original.run.result.faults.filter(({ startedAt }) => startedAt < 0 || startedAt > failure.time);
-    const early = faults.filter((fault) => !late.some(({ id }) => id === fault.id));
-    const candidates =
-      early.length < faults.length
-        ? [
-            withFaults(
-              input,
-              dropFaults(
-                faults,
-                late.map(({ id }) => id),
-                { run: original.run.result },
-              ),
-            ),
-          ]
-        : [];
-    if (this.isCluster) {
-      const evidence = this.findEvidence(original);
-      // A run of a search goes on after its violation, and the load of its later faults would slow down every trial that passes.
-      const after = faults.filter((fault) => !early.includes(fault));
-      const trimmed = removeFaults(input, after, { evidence, timing: { closesGap: true } });
-      const hasLessLoad = canonicalJson(trimmed.workload ?? []) !== canonicalJson(input.workload ?? []);
-      if (after.length > 0 || hasLessLoad) candidates.unshift(trimmed);
-      const pinned = pinFiles(input, evidence, { isExact: false });
-      const idle = (pinned.faults ?? []).filter(
-        (fault) => late.some(({ id }) => id === fault.id) || !(evidence.of(fault).hadEffect || isStartOrder(fault)),
-      );
-      if (idle.length > 0 || hasLessLoad)
-        candidates.unshift(removeFaults(pinned, idle, { evidence, timing: { closesGap: true } }));
-      else if (canonicalJson(pinned) !== canonicalJson(input)) candidates.unshift(pinned);
-    }
-    for (const candidate of new Map(candidates.map((one) => [canonicalJson(one), one])).values()) {
-      const judged = await this.run(candidate);
-      const target = judged && this.select(judged);
-      if (judged === undefined || target?.identity !== identity) continue;
-      if (!this.isTooSmall(judged)) return { input: candidate, judged, target, isTrimmed: true };
-    }
-    return undefined;
+    const { result } = original.run;
+    const late = listLateFaults(result, failure.time);
+    if (late.length === 0) return undefined;
+    const candidate = withFaults(input, dropFaults(faults, late, { run: result }));
+    const judged = await this.run(candidate);
+    const target = judged && this.select(judged);
+    const isKept = judged !== undefined && target?.identity === identity && !this.isTooSmall(judged);
+    return isKept ? { input: candidate, judged, target } : undefined;
   }
 
   /**
@@ -240,7 +222,7 @@ export class CandidateRunner {
     const { seed, judge, searched } = this.#options;
     const { rule, ignored } = this.aim;
     const { result, trace } = judged.run;
-    const notesOrigins = searched !== undefined && canNoteOrigins(result) && !hasComparedStep(this.#written.scenario);
+    const notesOrigins = canNoteOrigins(result) && !hasComparedStep(this.#written.scenario);
     const rerun = createRerun(seed, undefined, { notesOrigins });
     const forms = searched === undefined ? [shrunk] : listTidyForms(shrunk, result, searched);
     const present = withoutAbsentNodes(forms[0] ?? shrunk, { scenario: judged.loaded.scenario, trace });
@@ -259,6 +241,11 @@ export class CandidateRunner {
     assert(last !== undefined, "a scenario that the shrinker kept is valid");
     return last;
   }
+}
+
+/** The ids of the faults that had not started by a time. */
+export function listLateFaults({ faults }: RunResult, time: number): string[] {
+  return faults.flatMap(({ id, startedAt }) => (startedAt < 0 || startedAt > time ? id : []));
 }
 
 /** Scenarios of a service that may fail in the same way without any fault. */

@@ -21,6 +21,7 @@ import type { JudgedFailure } from "../../examine/failure/signatures.ts";
 import { isExplained, listDisruptions, withPausesForRestarts } from "../strategies/disruptions.ts";
 import {
   CandidateRunner,
+  listLateFaults,
   openRunner,
   type Aim,
   type CandidateOptions,
@@ -66,6 +67,8 @@ export interface ShrinkState {
   readonly faultsBefore: number;
   /** The same without the faults after the failure. Their removal does not count as shrinking. */
   readonly faultsTried: number;
+  /** The events of the original run. */
+  readonly events: number;
   readonly shrinks: number;
   /** In the search of a cluster: each set of disruptions that was seen to be enough for the failure. */
   readonly causes: readonly (readonly Disruption[])[];
@@ -74,6 +77,8 @@ export interface ShrinkState {
 export interface ShrinkLimits {
   /** Runs at most; default 500. */
   readonly runs?: number | undefined;
+  /** True limits the trials to the work of about fifteen runs like the original one. Every machine then gets the same finding. */
+  readonly limitsEvents?: boolean | undefined;
   /** The last stage; default `polish`. */
   readonly goal?: ShrinkStage | undefined;
   /** Ends the shrinking, with the smallest scenario so far. */
@@ -89,11 +94,16 @@ export interface FindingOptions extends ShrinkLimits, CandidateOptions {
   readonly known?: Required<FinishedRun> | undefined;
   /** Default: the scenario, the seed and the rule. */
   readonly name?: string | undefined;
+  /** The ids of the faults that must keep their times. */
+  readonly writtenIds?: readonly string[] | undefined;
   /** Of an earlier finding, whose `state.input` the scenario is. */
   readonly earlier?: ShrinkState | undefined;
   /** Present in the search of a cluster: the causes of the findings with this signature. A failure with one of those is no finding. */
   readonly knownCauses?: ShrinkState["causes"] | undefined;
 }
+
+/** With `limitsEvents`. A storm that fails may be much shorter than a usual one, so the limit has a minimum. */
+const EVENTS = { perOriginal: 15, min: 400_000 };
 
 /**
  * Shrinks a failed run: its faults first, then its clients and requests. A searched stack keeps its nodes, which a fix may need.
@@ -104,12 +114,11 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   const { seed, earlier, knownCauses } = options;
   const begun = await (earlier === undefined ? begin(written, options) : resume(written, earlier, options));
   if (begun === undefined) return undefined;
-  const { runner, start } = begun;
+  const { runner, start, faultsTried, events } = begun;
   const faultsBefore = earlier?.faultsBefore ?? written.scenario.faults.length;
-  const faultsTried = earlier?.faultsTried ?? (start.isTrimmed === true ? countFaults(start.input) : faultsBefore);
   const what = readMainItem(start.target.failure);
   const name = options.name ?? nameShrunkScenario(written.scenario.name, seed, what);
-  const { shrunk, best, shrinks } = await runTrials(runner, start, { ...options, name, faultsTried });
+  const { shrunk, best, shrinks } = await runTrials(runner, start, { ...options, name, faultsTried, events });
 
   const causes = knownCauses === undefined ? [] : await listCauses(runner, best, options);
   if (causes.some((cause) => isExplained(cause, knownCauses ?? []))) return undefined;
@@ -150,7 +159,7 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     shrinks,
     isMinimal,
     isShrunk: reduction === "shrunk" || reduction === "minimal",
-    state: { input: shrunk.input, aim: runner.aim, progress, faultsBefore, faultsTried, shrinks, causes },
+    state: { input: shrunk.input, aim: runner.aim, progress, faultsBefore, faultsTried, events, shrinks, causes },
   };
 }
 
@@ -158,7 +167,7 @@ function isProvisional({ run }: CandidateRun): boolean {
   return run.result.verdicts.some(({ violation }) => violation?.facts?.isProvisional === true);
 }
 
-interface Beginning {
+interface Beginning extends Pick<ShrinkState, "faultsTried" | "events"> {
   readonly runner: CandidateRunner;
   readonly start: Start;
 }
@@ -167,29 +176,36 @@ async function begin(written: LoadedScenario, options: FindingOptions): Promise<
   const opened = await openRunner(written, options);
   if (opened === undefined) return undefined;
   const { runner, original } = opened;
-  if (options.runs === 0) return { runner, start: original };
-  const start = (await runner.findMilder()) ?? (await runner.dropLateFaults(original.judged, original.target));
-  return { runner, start: start ?? original };
+  const { result } = original.judged.run;
+  const faultsTried = result.faults.length - listLateFaults(result, original.target.failure.time).length;
+  const sizes = { faultsTried, events: result.counts.events };
+  if (options.runs === 0) return { runner, start: original, ...sizes };
+  // A storm loses its late faults together with its time.
+  const trim = (): Promise<Start | undefined> | undefined =>
+    runner.isTimed ? undefined : runner.dropLateFaults(original.judged, original.target);
+  return { runner, start: (await runner.findMilder()) ?? (await trim()) ?? original, ...sizes };
 }
 
 async function resume(
   written: LoadedScenario,
-  { input, aim }: ShrinkState,
+  { input, aim, faultsTried, events }: ShrinkState,
   options: FindingOptions,
 ): Promise<Beginning | undefined> {
   const runner = new CandidateRunner(written, aim, options);
   const judged = await runner.run(input);
   const target = judged && runner.select(judged);
-  return judged && target && { runner, start: { input, judged, target } };
+  return judged && target && { runner, start: { input, judged, target }, faultsTried, events };
 }
 
 async function runTrials(
   runner: CandidateRunner,
   start: Start,
-  options: FindingOptions & { readonly name: string; readonly faultsTried: number },
+  options: FindingOptions & Pick<ShrinkState, "faultsTried" | "events"> & { readonly name: string },
 ): Promise<{ readonly shrunk: Shrunk; readonly best: Start; readonly shrinks: number }> {
   const { seed, name, searched, earlier, faultsTried, runs: runsMax, goal, signal, onStep, onSmaller } = options;
   const { target } = start;
+  const eventsMax =
+    options.limitsEvents === true ? Math.max(EVENTS.min, EVENTS.perOriginal * options.events) : Infinity;
   let best = start.judged;
   let shrinks = earlier?.shrinks ?? 0;
   /** The candidates since `best` that failed in the same way. The shrinker keeps one of them, or none. */
@@ -197,11 +213,13 @@ async function runTrials(
   const shrunk = await shrink({
     input: start.input,
     target: toCandidateFailure(target),
-    async attempt(input, isWhole) {
-      const judged = await runner.run(input, { signal, isWhole });
+    async attempt(input, attempt) {
+      const judged = await runner.run(input, { ...attempt, signal });
       if (judged === undefined) return "invalid";
       const failure = await runner.confirm(judged);
       if (failure === undefined || runner.isTooSmall(judged)) return "passes";
+      // A control is never kept, and its records would pile up.
+      if (failed.size > 1) failed.delete(failed.keys().next().value as ScenarioInput);
       if (failure.identity === target.identity) failed.set(input, judged);
       return toCandidateFailure(failure);
     },
@@ -213,8 +231,10 @@ async function runTrials(
       keepsNodes: isServiceStack(searched.template.scenario, searched.survey),
     }),
     ...(signal && { signal }),
-    isTimed: runner.isCluster,
-    findEvidence: () => runner.findEvidence(best),
+    hasEventsLeft: () => runner.events < eventsMax,
+    isTimed: runner.isTimed,
+    written: options.writtenIds,
+    findCourse: () => runner.findCourse(best),
     listLostPaths: () => listLostPaths(best.run.trace),
     onStep: (step, input) => {
       shrinks++;
@@ -262,7 +282,7 @@ function findReduction(
 }
 
 /** True if the cause of a failure is established. */
-export function areAllNeeded(input: ScenarioInput, needs: readonly string[] = []): boolean {
+function areAllNeeded(input: ScenarioInput, needs: readonly string[] = []): boolean {
   return listTestedFaults(input).every(({ id = "" }) => needs.includes(id));
 }
 

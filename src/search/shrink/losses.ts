@@ -1,7 +1,7 @@
 // Reduces the damage of power losses to the changes that matter, with the key `loses` of a crash.
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import { ddmin } from "./ddmin.ts";
+import { ddmin } from "../../data/ddmin.ts";
 
 /** More changes of one path than a run leaves unsynced. */
 const ALL_CHANGES = 1_000_000;

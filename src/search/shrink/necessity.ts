@@ -1,9 +1,5 @@
-// The shrinker's test of whether a failure needs a fault, for services and for clusters.
+// The evidence that a failure needs a fault: the trials in which it vanished without that one.
 import type { FaultInput } from "../../lab/scenario/model.ts";
-import { listTestedFaults } from "../../lab/scenario/start-order.ts";
-
-/** A failure that may vanish by chance must do so in so many runs without a fault. */
-const RUNS_OF_DOUBT = 3;
 
 /** A trial that lacked some faults, and in which the failure vanished. */
 export interface LostTrial {
@@ -31,18 +27,14 @@ export function countRunsWithout(faults: readonly FaultInput[], trials: readonly
   return Object.fromEntries(ids.map((id) => [id, count(id)] as const).filter(([, runs]) => runs > 0));
 }
 
-/**
- * Any removal shifts the timing of what follows, which alone may lose a rare race. So one trial is enough only for the last fault, and
- * for a failure that is known to survive such shifts.
- *
- * @param evidence.isSteady  True for such a failure.
- */
-export function listNeeded(
-  faults: readonly FaultInput[],
-  { runsWithout, isSteady }: { readonly runsWithout: Readonly<Record<string, number>>; readonly isSteady: boolean },
-): string[] {
-  const isOneEnough = isSteady || listTestedFaults({ faults }).length === 1;
-  return Object.entries(runsWithout).flatMap(([id, runs]) => (isOneEnough || runs >= RUNS_OF_DOUBT ? id : []));
+/** A kill in place of a power loss has another id, and keeps the evidence of that fault. */
+export function followRenames(
+  trials: readonly LostTrial[],
+  { before, after }: Record<"before" | "after", readonly FaultInput[]>,
+): LostTrial[] {
+  if (before.length !== after.length) return [...trials];
+  const rename = (id: string): string => after[before.findIndex((fault) => fault.id === id)]?.id ?? id;
+  return trials.map(({ had, lacked }) => ({ had: had.map(rename), lacked: lacked.map(rename) }));
 }
 
 function listIds(faults: readonly FaultInput[]): string[] {

@@ -1,95 +1,203 @@
-// Removes the faults that a failure does not need. A run of a real system takes many seconds, so there may be only ten of them, and
-// each tries the largest removal that is likely to keep the failure:
+// Removes the faults that a failure does not need. A storm is shrunk in time first, since a trial costs as much as the time that it simulates:
 //
-//   1. whole episodes, which are faults that overlap or follow each other at once
-//   2. a kill in place of each power loss
-//   3. ever smaller parts of the rest, which also shows the faults that the failure needs
+//   1. The faults after the failure and those without an effect go, and the load ends when the failure is due.
+//   2. If only the final reads saw the failure, a bisection finds the fault that completed the damage. These trials repeat the run up
+//      to their cut, so they need no luck.
+//   3. Cuts of time and removals of faults compete. The one that promises most for its cost is tried next, each time with another timing.
+//      So the last few faults, moved to the start, get many trials before a long run gets one.
 //
-// A later stage tries the single faults again with other timings.
+// A change of timing alone can lose a rare race. So the remaining faults also run with other timings, and the rarer the failure is in
+// those *controls*, the more often it must vanish without a fault before that fault counts as needed.
 import { dropFaults } from "../../lab/scenario/drop-faults.ts";
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { listTestedFaults } from "../../lab/scenario/start-order.ts";
+import { withoutPowerLoss } from "../../plans/harshness.ts";
 import { microsOf } from "../../sim/faults/drawing.ts";
 import { formatDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
-import { withoutPowerLoss } from "../../plans/harshness.ts";
 import { withFaults, withoutFaults } from "./candidates.ts";
-import { ddmin } from "./ddmin.ts";
-import type { Evidence } from "./evidence.ts";
-import { pinFiles, removeFaults, type Timing } from "./refit.ts";
+import { chooseTiming, cutOut, listBreaks, listProposals, nameFaults, type Proposal } from "./changes.ts";
+import type { Course } from "./course.ts";
+import { ddmin } from "../../data/ddmin.ts";
+import { endWhenDue, retime, type Change, type Timing } from "./retime.ts";
+import { pinFiles } from "./tidy.ts";
+
+export interface TrialOptions {
+  /** A run that has not failed by then passes. */
+  readonly deadline?: Micros | undefined;
+  /** True if it must also pass without its faults. */
+  readonly isCheckedWithoutFaults?: boolean;
+}
 
 /** The shrinker, as these steps see it. */
 export interface Trials {
-  /** The smallest scenario so far, and the evidence of its run. */
-  readonly current: () => { readonly input: ScenarioInput; readonly evidence: Evidence };
+  /** The smallest scenario so far, and the course of its run. */
+  readonly current: () => { readonly input: ScenarioInput; readonly course: Course };
   /** Runs a candidate, and keeps it if it fails in the same way. @returns true if it was kept. */
   readonly tryChanged: (candidate: ScenarioInput, what: string) => Promise<boolean>;
   /** The same for a candidate that lacks some faults. If the failure vanishes, that counts as evidence for them. */
-  readonly tryFewer: (candidate: ScenarioInput, what: string) => Promise<boolean>;
-  /** Runs the same faults at other times. @returns false once the failure has vanished in such a run. */
-  readonly tryShifted: (candidate: ScenarioInput) => Promise<boolean>;
-  /** True if the failure has vanished in a run without this fault of the current scenario. */
-  readonly isTried: (fault: FaultInput) => boolean;
-  /** False if the faults follow the calls of single requests, so that the removal of one does not move the others. */
-  readonly isTimed: boolean;
+  readonly tryFewer: (candidate: ScenarioInput, what: string, options?: TrialOptions) => Promise<boolean>;
+  /** Runs a candidate, and does not keep it. */
+  readonly fails: (candidate: ScenarioInput, options: TrialOptions) => Promise<boolean>;
+  /** False once a further trial would end the shrinking. */
+  readonly hasBudget: () => boolean;
+  /** The ids of the faults that the user wrote. They may go, but keep their times. */
+  readonly written: readonly string[];
 }
 
-type Episode = readonly FaultInput[];
+/** The trials without a needed fault. */
+const EVIDENCE = {
+  /** They are enough once the same number of controls would have failed so often. */
+  expectedFailures: 2,
+  /** For a failure that no control repeats. */
+  max: 48,
+  /** When the budget is over, so many are accepted for any failure. */
+  enough: 8,
+};
+/** A cut that removes no fault only saves time, so it gets no more trials than these. */
+const PLAIN_CUT_TRIALS = 3;
 
-/** A storm rests for longer than this between two episodes. */
-const EPISODE_GAP: Micros = 90_000;
-/** So many faults are tried one by one, and more in parts. */
-const SINGLES_MAX = 6;
-/** A violation points at the episode before it for so long. A later one is found by the final reads, whichever episode caused it. */
-const AFTERMATH: Micros = 2_000_000;
+/** For faults that follow the calls of single requests, so that the removal of one does not move the others. */
+export async function reduceUntimedFaults(trials: Trials): Promise<void> {
+  await removeParts(trials);
+  if (await joinNeighbours(trials)) await removeParts(trials);
+}
 
-const MOVED_UP: Timing = { closesGap: true };
-const IN_PLACE: Timing = {};
-const MOVED_UP_LATER: Timing = { closesGap: true, offset: 137_000 };
-/** The offsets meet periodic timers in other phases. */
-const RETRIES: readonly Timing[] = [IN_PLACE, { offset: 137_000, keepsNodes: true }, { offset: 291_000 }];
+/** Ends when each remaining fault is known to be needed. */
+export async function reduceStorm(trials: Trials): Promise<void> {
+  const { current, tryChanged, tryFewer, hasBudget } = trials;
+  await trim(trials);
+  if (!current().course.isSeenInLoad) await bisectEnd(trials);
+  await new Contest(trials).run();
+  if (listTestedFaults(current().input).length === 1) await tryFewer(withoutFaults(current().input), "no fault");
 
-/** Ends when the failure has vanished without each remaining fault. */
-export async function reduceFaults(trials: Trials): Promise<void> {
-  if (!trials.isTimed) {
-    await removeParts(trials);
-    if (await joinNeighbours(trials)) await removeParts(trials);
-    return;
+  const tidy = async (change: (input: ScenarioInput, course: Course) => ScenarioInput | undefined, what: string) => {
+    const { input, course } = current();
+    const changed = change(input, course) ?? input;
+    if (hasBudget() && JSON.stringify(changed) !== JSON.stringify(input)) await tryChanged(changed, what);
+  };
+  await tidy(
+    (input, { scenario }) => (scenario.explore?.without.includes("kills") ? undefined : withoutPowerLoss(input)),
+    "a kill in place of a power loss",
+  );
+  await tidy(endWhenDue, "a shorter load");
+  await tidy((input, course) => pinFiles(input, course, { isExact: true }), "a named file");
+}
+
+/** Takes out what cannot have mattered. The first candidate changes most, and the last one least. */
+async function trim({ current, tryChanged }: Trials): Promise<void> {
+  const { input, course } = current();
+  const { of, failedAt } = course;
+  const pinned = pinFiles(input, course, { isExact: false });
+  const isLate = (fault: FaultInput): boolean => of(fault).from < 0 || of(fault).from > failedAt;
+  const without = (whole: ScenarioInput, isGone: (fault: FaultInput) => boolean): ScenarioInput =>
+    retime(whole, course, { removed: listTestedFaults(whole).filter(isGone) }).input;
+  const effective = without(pinned, (fault) => isLate(fault) || !of(fault).hadEffect);
+  const early = without(input, isLate);
+  // Even the same scenario is worth a trial, which shows whether a run can end at its violation.
+  for (const candidate of [endWhenDue(effective, course), endWhenDue(early, course), early])
+    if (await tryChanged(candidate, "no fault after the failure")) return;
+}
+
+async function bisectEnd(trials: Trials): Promise<void> {
+  for (let tooFew = 0; ;) {
+    const { input, course } = trials.current();
+    const breaks = listBreaks(input, course);
+    if (breaks.length - tooFew < 2) return;
+    const count = Math.floor((tooFew + breaks.length) / 2);
+    const end = Math.max(...listTestedFaults(input).map((fault) => course.of(fault).to));
+    const change = cutOut(input, course, { from: breaks[count] as Micros, to: end + 1 });
+    if (!(await tryChange(trials, change, {}))) tooFew = count;
+    else if (listBreaks(trials.current().input, trials.current().course).length >= breaks.length) return;
   }
-  await guessEpisodes(trials);
-  await removeEachEpisode(trials);
-  const { input, evidence } = trials.current();
-  const killed = evidence.scenario.explore?.without.includes("kills") === true ? undefined : withoutPowerLoss(input);
-  if (killed !== undefined) await trials.tryChanged(killed, "a kill in place of a power loss");
-  if (listTestedFaults(trials.current().input).length > SINGLES_MAX) await removeParts(trials);
-  await removeSingleFaults(trials, { timings: [IN_PLACE], isSettled: trials.isTried });
-  await shiftFaults(trials);
-  const last = trials.current();
-  const pinned = pinFiles(last.input, last.evidence, { isExact: true });
-  if (JSON.stringify(pinned) !== JSON.stringify(last.input)) await trials.tryChanged(pinned, "a named file");
 }
 
-export async function retryFaults(trials: Trials): Promise<void> {
-  await removeSingleFaults(trials, { timings: RETRIES, isSettled: () => false });
+function tryChange({ current, tryFewer, written }: Trials, change: Change, timing: Timing): Promise<boolean> {
+  const { input, course } = current();
+  const { cut, removed } = change;
+  const kept = listTestedFaults(input).filter((fault) => !removed.includes(fault));
+  const movesWritten = kept.some(
+    (fault) => written.includes(fault.id ?? "") && course.of(fault).to > (cut?.from ?? Infinity),
+  );
+  if (movesWritten) return Promise.resolve(false);
+  const { input: candidate, deadline } = retime(input, course, { ...change, ...timing, written });
+  // A check that counts requests fails with fewer of them, whatever the faults.
+  const countsRequests = (input.finally ?? []).length + (input.expect ?? []).length > 0;
+  const isCheckedWithoutFaults = cut !== undefined && countsRequests;
+  return tryFewer(candidate, `faults ${nameFaults(kept)}`, { deadline, isCheckedWithoutFaults });
+}
+
+const CONTROL = "control";
+
+/** The third step. */
+class Contest {
+  readonly #trials: Trials;
+  /** By the name of a proposal: all its trials, and those since the scenario last changed. */
+  readonly #tries = new Map<string, number>();
+  readonly #recentTries = new Map<string, number>();
+  /** The recent controls that have failed. */
+  #recurrences = 0;
+
+  constructor(trials: Trials) {
+    this.#trials = trials;
+  }
+
+  async run(): Promise<void> {
+    const { current, fails, written } = this.#trials;
+    for (let next = this.#choose(); next !== undefined; next = this.#choose()) {
+      const attempt = this.#countRecent(next.name);
+      this.#tries.set(next.name, (this.#tries.get(next.name) ?? 0) + 1);
+      this.#recentTries.set(next.name, attempt + 1);
+      if (next.name === CONTROL) {
+        const timing = chooseTiming(current(), next, attempt + 1);
+        const { input, deadline } = retime(current().input, current().course, { ...next, ...timing, written });
+        if (await fails(input, { deadline })) this.#recurrences++;
+      } else if (await tryChange(this.#trials, next, chooseTiming(current(), next, attempt))) {
+        // The trials of this change were the first controls of its result.
+        this.#recentTries.clear();
+        this.#recentTries.set(CONTROL, attempt + 1);
+        this.#recurrences = 1;
+      }
+    }
+  }
+
+  /** @returns `undefined` if nothing is left to try. */
+  #choose(): Proposal | undefined {
+    const { current, hasBudget } = this.#trials;
+    const { input, course } = current();
+    const proposals = listProposals(input, course);
+    const singles = proposals.filter(({ cut, removed }) => cut === undefined && removed.length === 1);
+    const rate = this.#recurrences / (this.#countRecent(CONTROL) + 1);
+    const wanted = Math.min(Math.ceil(EVIDENCE.expectedFailures / rate), hasBudget() ? EVIDENCE.max : EVIDENCE.enough);
+    const needed = singles.flatMap(({ name, removed }) => (this.#countRecent(name) >= wanted ? removed : []));
+    const isDecided = needed.length === singles.length;
+    if (isDecided && !hasBudget()) return undefined;
+    const open = proposals.filter(({ name, removed }) =>
+      removed.length === 0
+        ? this.#countRecent(name) < PLAIN_CUT_TRIALS
+        : !isDecided && !removed.some((fault) => needed.includes(fault)),
+    );
+    // A control tells nothing before each single fault has been tried, and it needs no more trials than those have had.
+    const leastTries = Math.min(...singles.map(({ name }) => this.#countRecent(name)));
+    if (!isDecided && this.#countRecent(CONTROL) < leastTries) return { name: CONTROL, removed: [], cost: 1, worth: 1 };
+    // Each miss makes it less likely that a change can keep the failure at all.
+    const price = ({ name, cost, worth }: Proposal): number => (cost * ((this.#tries.get(name) ?? 0) + 1)) / worth;
+    return open.sort((a, b) => price(a) - price(b))[0];
+  }
+
+  #countRecent(name: string): number {
+    return this.#recentTries.get(name) ?? 0;
+  }
 }
 
 /** Delta debugging, from no fault at all. */
-export async function removeParts({ current, tryFewer, isTimed }: Trials): Promise<void> {
+export async function removeParts({ current, tryFewer }: Trials): Promise<void> {
   const ids = listTestedFaults(current().input).map(({ id }) => id);
   if (ids.length === 0 || (await tryFewer(withoutFaults(current().input), "no fault"))) return;
   await ddmin(ids, async (kept) => {
-    const { input, evidence } = current();
-    const gone = listTestedFaults(input).filter(({ id }) => !kept.includes(id));
-    const fewer = isTimed
-      ? removeFaults(input, gone, { evidence, timing: { keepsNodes: true } })
-      : withFaults(
-          input,
-          dropFaults(
-            input.faults ?? [],
-            gone.map(({ id }) => id),
-            evidence,
-          ),
-        );
+    const { input, course } = current();
+    const gone = listTestedFaults(input).flatMap(({ id }) => (kept.includes(id) ? [] : [id]));
+    const fewer = withFaults(input, dropFaults(input.faults ?? [], gone, course));
     return kept.length > 0 && (await tryFewer(fewer, `faults ${kept.join(", ")}`));
   });
 }
@@ -110,132 +218,4 @@ async function joinNeighbours({ current, tryChanged }: Trials): Promise<boolean>
     if (await tryChanged(withFaults(input, faults), "one longer fault")) return true;
   }
   return false;
-}
-
-/** The control for the trials without a fault: does the failure also vanish if only the timing changes? */
-async function shiftFaults({ current, tryShifted }: Trials): Promise<void> {
-  const { input, evidence } = current();
-  if (listTestedFaults(input).length < 2) return;
-  for (const timing of RETRIES.slice(1)) if (!(await tryShifted(removeFaults(input, [], { evidence, timing })))) return;
-}
-
-/** Keeps only the most promising episodes. It gives up before the guesses have cost as much as leaving out each episode once. */
-async function guessEpisodes({ current, tryFewer }: Trials): Promise<void> {
-  const tried = new Set<string>();
-  for (let misses = 0; ;) {
-    const { input, evidence } = current();
-    const episodes = listEpisodes(input, evidence);
-    const untried = listSelections(episodes, evidence)
-      .map(([kept, timing]) => ({ kept, timing, key: JSON.stringify([nameFaults(kept.flat()), timing]) }))
-      .find(({ kept, key }) => kept.length < episodes.length && !tried.has(key));
-    if (untried === undefined || misses >= Math.max(2, episodes.length - 2)) return;
-    const { kept, timing, key } = untried;
-    tried.add(key);
-    const removed = episodes.filter((episode) => !kept.includes(episode)).flat();
-    if (!(await tryFewer(removeFaults(input, removed, { evidence, timing }), `faults ${nameFaults(kept.flat())}`)))
-      misses++;
-  }
-}
-
-/** The least promising episode goes first. */
-async function removeEachEpisode({ current, tryFewer, isTried }: Trials): Promise<void> {
-  const tried = new Set<string>();
-  for (;;) {
-    const { input, evidence } = current();
-    const episodes = listEpisodes(input, evidence);
-    const gone = rankEpisodes(episodes, evidence).ranked.findLast(
-      (episode) => !tried.has(nameFaults(episode)) && !episode.some(isTried),
-    );
-    if (gone === undefined || episodes.length < 2) return;
-    tried.add(nameFaults(gone));
-    const kept = episodes.filter((episode) => episode !== gone).flat();
-    await tryFewer(removeFaults(input, gone, { evidence, timing: MOVED_UP }), `faults ${nameFaults(kept)}`);
-  }
-}
-
-/** In the order of the run. The climate of a dense storm, which outlasts the starts of all other faults, belongs to none. */
-function listEpisodes(input: ScenarioInput, { of }: Evidence): Episode[] {
-  const episodes: FaultInput[][] = [];
-  let end = -Infinity;
-  const faults = listTestedFaults(input).sort((a, b) => of(a).from - of(b).from);
-  const lastStart = Math.max(...faults.map((fault) => of(fault).from));
-  const first = faults.findIndex((fault) => of(fault).to < lastStart);
-  for (const fault of faults.slice(Math.max(0, first))) {
-    if (of(fault).from > end + EPISODE_GAP) episodes.push([]);
-    episodes.at(-1)?.push(fault);
-    end = Math.max(end, of(fault).to);
-  }
-  return episodes;
-}
-
-/** The most promising first, and of equal ones the latest. */
-function rankEpisodes(
-  episodes: readonly Episode[],
-  evidence: Evidence,
-): { readonly ranked: Episode[]; readonly scoreOf: (episode: Episode) => number } {
-  const scores = scoreEpisodes(episodes, evidence);
-  const scoreOf = (episode: Episode): number => scores[episodes.indexOf(episode)] ?? 0;
-  return { ranked: episodes.toReversed().sort((a, b) => scoreOf(b) - scoreOf(a)), scoreOf };
-}
-
-/** The sets of episodes to keep, the most promising first. */
-function listSelections(episodes: readonly Episode[], evidence: Evidence): [readonly Episode[], Timing][] {
-  const { ranked, scoreOf } = rankEpisodes(episodes, evidence);
-  const [top, second] = ranked;
-  if (top === undefined || second === undefined) return [];
-  const index = episodes.indexOf(top);
-  // Nothing before the first episode changes, so another timing would not help it.
-  const again = (timing: Timing): [Episode[], Timing][] => (index === 0 ? [] : [[[top], timing]]);
-  return [
-    [[top], MOVED_UP],
-    [episodes.slice(0, index + 1), MOVED_UP],
-    ...again(IN_PLACE),
-    [[second], MOVED_UP],
-    [episodes.filter((episode) => episode === top || scoreOf(episode) > 0), MOVED_UP],
-    ...again(MOVED_UP_LATER),
-    [episodes.slice(Math.max(0, index - 1), index + 1), MOVED_UP],
-  ];
-}
-
-/** A cited record counts for the episode in which it lies, or else for the next one, which may have lost it. */
-function scoreEpisodes(episodes: readonly Episode[], { of, citedTimes, failedAt }: Evidence): number[] {
-  const ends = episodes.map((faults) => Math.max(...faults.map((fault) => of(fault).to)));
-  const cited = citedTimes.map((time) => ends.findIndex((end) => end >= time));
-  return episodes.map((faults, i) => {
-    const isAtViolation = i === episodes.length - 1 && failedAt < (ends[i] ?? 0) + AFTERMATH;
-    const isOnCausalChain = faults.some((fault) => of(fault).isOnCausalChain);
-    return 2 * cited.filter((index) => index === i).length + Number(isAtViolation) + Number(isOnCausalChain);
-  });
-}
-
-/** Every fault is tried once before any is tried again. Those outside the causal chain come first. */
-async function removeSingleFaults(
-  { current, tryFewer }: Trials,
-  { timings, isSettled }: { readonly timings: readonly Timing[]; readonly isSettled: (fault: FaultInput) => boolean },
-): Promise<void> {
-  const tries = new Map<string | undefined, number>();
-  const countTries = ({ id }: FaultInput): number => tries.get(id) ?? 0;
-  for (;;) {
-    const { input, evidence } = current();
-    const { of } = evidence;
-    const faults = listTestedFaults(input);
-    // Without any fault, there is no other timing to try.
-    if (faults.length === 1) {
-      await tryFewer(withoutFaults(input), "no fault");
-      return;
-    }
-    const weigh = (fault: FaultInput): number => Number(of(fault).hadEffect) + Number(of(fault).isOnCausalChain);
-    const [fault] = faults
-      .filter((one) => countTries(one) < timings.length && !isSettled(one))
-      .sort((a, b) => countTries(a) - countTries(b) || weigh(a) - weigh(b) || of(b).from - of(a).from);
-    if (fault === undefined) return;
-    const timing = timings[countTries(fault)] ?? IN_PLACE;
-    tries.set(fault.id, countTries(fault) + 1);
-    const others = faults.filter((other) => other !== fault);
-    await tryFewer(removeFaults(input, [fault], { evidence, timing }), `faults ${nameFaults(others)}`);
-  }
-}
-
-function nameFaults(faults: readonly FaultInput[]): string {
-  return faults.map(({ id }) => id ?? "?").join(", ");
 }

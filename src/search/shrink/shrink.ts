@@ -1,13 +1,13 @@
 // Reduces a failing scenario in the stages of `SHRINK_STAGES`, for as long as it fails in the same way. The progress is plain data, so
-// shrinking can take turns with a search. `necessity.ts` decides which faults the failure needs, which a finding stores as `found.needs`.
-import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
+// shrinking can take turns with a search. The first stage decides which faults the failure needs, which a finding stores as `found.needs`.
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { hashText } from "../../data/hash.ts";
 import { isRepetition, withoutFaults, type Reducer } from "./candidates.ts";
 import { aimAlone, aimAtRecovery, aimPairs, dropShifting, keepOneSite, weakenFaults } from "./change-faults.ts";
-import type { Evidence } from "./evidence.ts";
+import type { Course } from "./course.ts";
 import { shrinkLosses } from "./losses.ts";
-import { countRunsWithout, describeLostTrial, listNeeded, type LostTrial } from "./necessity.ts";
-import { reduceFaults, removeParts, retryFaults, type Trials } from "./reduce-faults.ts";
+import { countRunsWithout, describeLostTrial, followRenames, type LostTrial } from "./necessity.ts";
+import { reduceStorm, reduceUntimedFaults, removeParts, type TrialOptions, type Trials } from "./reduce-faults.ts";
 import { cutTail, dropExpects, dropRules, dropSurroundings } from "./surroundings.ts";
 
 /** Result of a candidate's run. */
@@ -18,13 +18,20 @@ export interface CandidateFailure {
   readonly time: number;
 }
 
+export interface Attempt extends Pick<TrialOptions, "deadline"> {
+  /** True if the candidate has less load or fewer nodes, so that its run must not end at the violation. */
+  readonly isWhole: boolean;
+}
+
 interface ShrinkOptions {
   /** The scenario that fails, its faults with their ids. */
   readonly input: ScenarioInput;
   /** Failure to preserve. */
   readonly target: CandidateFailure;
-  /** Runs a candidate. @param isWhole  True if it has less load or fewer nodes, so that its run must not end at the violation. */
-  attempt(input: ScenarioInput, isWhole: boolean): Promise<CandidateFailure | "passes" | "invalid">;
+  /** Runs a candidate. */
+  attempt(input: ScenarioInput, attempt: Attempt): Promise<CandidateFailure | "passes" | "invalid">;
+  /** False once the trials have simulated all the events that they may. */
+  readonly hasEventsLeft?: () => boolean;
   /** Runs at most, without those of an earlier call; default 500. */
   readonly runsMax?: number;
   /** The last stage; default `polish`. */
@@ -37,10 +44,12 @@ interface ShrinkOptions {
   readonly sites?: readonly string[];
   /** Returns the paths that power losses have damaged in the run of the smallest scenario so far. */
   readonly listLostPaths?: () => readonly string[];
-  /** Returns the evidence from the run of the smallest scenario so far. */
-  readonly findEvidence?: () => Evidence;
-  /** See {@link Trials.isTimed}. It needs the evidence. */
+  /** Returns the course of that run. */
+  readonly findCourse?: () => Course;
+  /** True if the faults belong to times and leaders, and not to the calls of single requests. It needs the course. */
   readonly isTimed?: boolean;
+  /** See {@link Trials.written}. */
+  readonly written?: readonly string[] | undefined;
   readonly signal?: AbortSignal;
   onStep?(step: ShrinkStep, kept: ScenarioInput): void;
 }
@@ -57,7 +66,7 @@ export interface Shrunk {
   readonly runs: number;
   /** True if no fault can be removed; false if the run limit was reached or the user interrupted. */
   readonly isMinimal: boolean;
-  /** Ids of the remaining faults without which the failure disappeared. */
+  /** Ids of the remaining faults without which the failure disappeared. Empty until the stage `cause` has finished. */
   readonly needs: readonly string[];
   /** For each fault that was left out, the number of those runs. The failure vanished in all of them. */
   readonly runsWithout: Readonly<Record<string, number>>;
@@ -66,10 +75,9 @@ export interface Shrunk {
 
 /**
  * `cause`: removes faults, until the failure has vanished without each of the others.
- * `retry`: tries those of a cluster again with other timings, because one run may have lost the failure by chance.
  * `polish`: weaker faults, a shorter load, and fewer clients and nodes.
  */
-export const SHRINK_STAGES = ["cause", "retry", "polish"] as const;
+export const SHRINK_STAGES = ["cause", "polish"] as const;
 export type ShrinkStage = (typeof SHRINK_STAGES)[number];
 
 /** All that the trials so far have shown. Plain data, so that another process can go on from it. */
@@ -81,18 +89,12 @@ export interface ShrinkProgress {
   /** The hashes of the candidates that were rejected. */
   readonly refused: readonly (readonly [string, Refusal])[];
   readonly lost: readonly LostTrial[];
-  /** The trials of a cluster with another timing in which the failure stayed. */
-  readonly shifts: number;
-  /** True if it has vanished although only the timing changed. */
-  readonly isFragile: boolean;
 }
 
 /** `lost` if the candidate ran to its end. */
 type Refusal = "lost" | "invalid";
 
 const RUNS_MAX = 500;
-/** A failure that has survived so many changes of its timing is taken not to vanish by chance. */
-const SHIFTS_MIN = 2;
 
 /**
  * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
@@ -105,8 +107,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
     if (!(error instanceof NoMoreRuns)) throw error;
   }
   const { best, runs, runsWithout, progress } = shrinker;
-  const isSteady = options.isTimed !== true || (progress.shifts >= SHIFTS_MIN && !progress.isFragile);
-  const needs = listNeeded(best.faults ?? [], { runsWithout, isSteady });
+  const needs = progress.finished.includes("cause") ? Object.keys(runsWithout) : [];
   const isMinimal = progress.finished.includes("polish");
   return { input: best, runs, isMinimal, needs, runsWithout, progress };
 }
@@ -120,12 +121,10 @@ const NO_PROGRESS: ShrinkProgress = {
   isCounted: false,
   refused: [],
   lost: [],
-  shifts: 0,
-  isFragile: false,
 };
 
 /** Faults that depend on no other one need none. */
-const NO_EVIDENCE = { run: { faults: [], endTime: 0 } } as unknown as Evidence;
+const NO_COURSE = { run: { faults: [], endTime: 0 } } as unknown as Course;
 
 function hashCandidate(candidate: ScenarioInput): string {
   return hashText(JSON.stringify(candidate)).join();
@@ -136,8 +135,6 @@ class Shrinker implements Reducer {
   runs: number;
   failedAt: number;
   #isCounted: boolean;
-  #shifts: number;
-  #isFragile: boolean;
   /** True while the candidates lose load or nodes. */
   #runsWhole = false;
   readonly #options: ShrinkOptions;
@@ -145,7 +142,7 @@ class Shrinker implements Reducer {
   readonly #finished: ShrinkStage[];
   /** Later passes would try most of these again. */
   readonly #refused: Map<string, Refusal>;
-  readonly #lost: LostTrial[];
+  #lost: LostTrial[];
 
   constructor(options: ShrinkOptions) {
     const { input, target, progress = NO_PROGRESS, runsMax = RUNS_MAX } = options;
@@ -156,8 +153,6 @@ class Shrinker implements Reducer {
     this.#runsMax = progress.runs + runsMax;
     this.#finished = [...progress.finished];
     this.#isCounted = progress.isCounted;
-    this.#shifts = progress.shifts;
-    this.#isFragile = progress.isFragile;
     this.#refused = new Map(progress.refused);
     this.#lost = [...progress.lost];
   }
@@ -169,8 +164,6 @@ class Shrinker implements Reducer {
       isCounted: this.#isCounted,
       refused: [...this.#refused],
       lost: this.#lost,
-      shifts: this.#shifts,
-      isFragile: this.#isFragile,
     };
   }
 
@@ -179,7 +172,7 @@ class Shrinker implements Reducer {
   }
 
   async shrinkUntil(goal: ShrinkStage): Promise<void> {
-    const stages = { cause: () => this.#findCause(), retry: () => this.#retry(), polish: () => this.#polish() };
+    const stages = { cause: () => this.#findCause(), polish: () => this.#polish() };
     for (const stage of SHRINK_STAGES.slice(0, SHRINK_STAGES.indexOf(goal) + 1)) {
       if (this.#finished.includes(stage)) continue;
       await stages[stage]();
@@ -190,23 +183,20 @@ class Shrinker implements Reducer {
   }
 
   async #findCause(): Promise<void> {
+    const { isTimed = false } = this.#options;
     // Cheap reductions come first: fewer faults and a shorter run make every later step faster.
-    await cutTail(this);
+    if (!isTimed) await cutTail(this);
     await dropExpects(this);
     await dropRules(this);
     this.#isCounted = await keepOneSite(this);
-    if (!this.#isCounted) await reduceFaults(this.#trials);
-  }
-
-  async #retry(): Promise<void> {
-    if (this.#options.isTimed === true && !this.#isCounted) await retryFaults(this.#trials);
+    if (!this.#isCounted) await (isTimed ? reduceStorm : reduceUntimedFaults)(this.#trials);
   }
 
   async #polish(): Promise<void> {
     let before = "";
     while (before !== JSON.stringify(this.best)) {
       before = JSON.stringify(this.best);
-      if (!this.#isCounted) await removeParts(this.#trials);
+      if (!this.#isCounted && this.#options.isTimed !== true) await removeParts(this.#trials);
       if (!isRepetition(this.best)) {
         await dropShifting(this);
         await aimAtRecovery(this, this.#options.sites ?? []);
@@ -225,13 +215,19 @@ class Shrinker implements Reducer {
     );
   }
 
-  async tryChanged(candidate: ScenarioInput, what: string, isCheckedWithoutFaults = false): Promise<boolean> {
-    const outcome = await this.#run(candidate);
+  tryChanged(candidate: ScenarioInput, what: string, isCheckedWithoutFaults = false): Promise<boolean> {
+    return this.#tryChanged(candidate, what, { isCheckedWithoutFaults });
+  }
+
+  async #tryChanged(candidate: ScenarioInput, what: string, options: TrialOptions): Promise<boolean> {
+    const { isCheckedWithoutFaults = false } = options;
+    const outcome = await this.#run(candidate, options);
     if (outcome === undefined) return false;
     // A failure that needed faults, and now occurs without them, is another one: a part that the programs need is missing.
     const faultless = withoutFaults(candidate);
     const hasFaults = faultless.faults?.length !== candidate.faults?.length;
     if (isCheckedWithoutFaults && hasFaults && (await this.#run(faultless)) !== undefined) return false;
+    this.#lost = followRenames(this.#lost, { before: this.best.faults ?? [], after: candidate.faults ?? [] });
     this.best = candidate;
     this.failedAt = outcome.time;
     this.#options.onStep?.({ runs: this.runs, faults: candidate.faults?.length ?? 0, what }, candidate);
@@ -239,11 +235,11 @@ class Shrinker implements Reducer {
   }
 
   /** @returns `undefined` unless the candidate fails in the same way. */
-  async #run(candidate: ScenarioInput): Promise<CandidateFailure | undefined> {
+  async #run(candidate: ScenarioInput, { deadline }: TrialOptions = {}): Promise<CandidateFailure | undefined> {
     const hash = hashCandidate(candidate);
     if (this.#refused.has(hash)) return undefined;
-    if (this.runs >= this.#runsMax || this.#isAborted()) throw new NoMoreRuns();
-    const outcome = await this.#options.attempt(candidate, this.#runsWhole);
+    if (!this.#hasBudget() || this.#isAborted()) throw new NoMoreRuns();
+    const outcome = await this.#options.attempt(candidate, { isWhole: this.#runsWhole, deadline });
     if (outcome !== "invalid") this.runs++;
     if (typeof outcome === "object" && outcome.fingerprint === this.#options.target.fingerprint) return outcome;
     // An interrupted run proves nothing.
@@ -252,37 +248,31 @@ class Shrinker implements Reducer {
   }
 
   /** Tries a candidate that lacks some faults, and keeps what its run shows about those. */
-  async #tryFewer(candidate: ScenarioInput, what: string): Promise<boolean> {
+  async #tryFewer(candidate: ScenarioInput, what: string, options: TrialOptions = {}): Promise<boolean> {
     const hash = hashCandidate(candidate);
     if (this.#refused.has(hash)) return false;
-    const { faults = [] } = this.best;
-    const trial = describeLostTrial(faults, candidate.faults ?? []);
-    const evidence = this.#options.isTimed === true ? this.#options.findEvidence?.() : undefined;
-    const isShifting = (fault: FaultInput): boolean =>
-      trial.lacked.includes(fault.id ?? "") &&
-      evidence?.of(fault).hadEffect === true &&
-      evidence.of(fault).from < this.failedAt;
-    const isShifted = faults.some(isShifting);
-    const isKept = await this.tryChanged(candidate, what);
-    if (isKept && isShifted) this.#shifts++;
+    const trial = describeLostTrial(this.best.faults ?? [], candidate.faults ?? []);
+    const isKept = await this.#tryChanged(candidate, what, options);
+    // The earlier trials of a storm had other times, and say nothing about this run.
+    if (isKept && this.#options.isTimed === true) this.#lost = [];
     if (this.#refused.get(hash) === "lost") this.#lost.push(trial);
     return isKept;
   }
 
   get #trials(): Trials {
-    const { findEvidence = () => NO_EVIDENCE, isTimed = false } = this.#options;
+    const { findCourse = () => NO_COURSE, written = [] } = this.#options;
     return {
-      isTimed,
-      current: () => ({ input: this.best, evidence: findEvidence() }),
+      written,
+      current: () => ({ input: this.best, course: findCourse() }),
       tryChanged: (candidate, what) => this.tryChanged(candidate, what),
-      tryFewer: (candidate, what) => this.#tryFewer(candidate, what),
-      tryShifted: async (candidate) => {
-        if ((await this.#run(candidate)) !== undefined) this.#shifts++;
-        else this.#isFragile ||= this.#refused.get(hashCandidate(candidate)) === "lost";
-        return !this.#isFragile;
-      },
-      isTried: ({ id = "" }) => Object.hasOwn(this.runsWithout, id),
+      tryFewer: (candidate, what, options) => this.#tryFewer(candidate, what, options),
+      fails: async (candidate, options) => (await this.#run(candidate, options)) !== undefined,
+      hasBudget: () => this.#hasBudget(),
     };
+  }
+
+  #hasBudget(): boolean {
+    return this.runs < this.#runsMax && this.#options.hasEventsLeft?.() !== false;
   }
 
   #isAborted(): boolean {

@@ -3,7 +3,7 @@ import { isStateRule } from "../../lab/scenario/check-schema.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";
 import { formatDuration, parseDuration } from "../../text/units.ts";
 import { endingAt, HISTORY_MIN, listSmallerCounts, withoutKey, type Reducer } from "./candidates.ts";
-import { ddmin } from "./ddmin.ts";
+import { ddmin } from "../../data/ddmin.ts";
 import { listShorterDurations } from "./weaken.ts";
 
 /** The shortest load, µs. */

@@ -1,6 +1,6 @@
 // How much of a search goes into shrinking. Nothing here reads a clock, so a busy machine saves the same finding.
 import type { Failure } from "../../examine/failure/failure.ts";
-import { areAllNeeded } from "../shrink/finding.ts";
+import type { ShrinkLimits } from "../shrink/finding.ts";
 import type { ShrinkStage } from "../shrink/shrink.ts";
 import { RunIndex, type SweepPlan } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
@@ -9,9 +9,9 @@ import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 
-/** A service's retries are a part of its polishing. */
-const RUNS_OF_SERVICE = { cause: 100, retry: 0, polish: 100 };
-const RUNS_OF_CLUSTER = { cause: 24, retry: 12, polish: 16 };
+const RUNS_OF_SERVICE = { cause: 100, polish: 100 };
+/** The trials for the cause of a cluster's failure are short, and limited by their events. Together they cost about so many runs. */
+const RUNS_OF_CLUSTER = { cause: 15, polish: 16 };
 const RUNS_OF_SINGLE_FAULT = 6;
 /** Long runs get fewer trials: in each stage, as many as write so many records, but at least `runsMin`. */
 const WORK = { records: 2_000_000, runsMin: 12 };
@@ -23,15 +23,20 @@ export function countShrinkRuns({ disruptions, records }: Failure, stage: Shrink
 }
 
 /** The single fault of an incident is its cause already, so further trials could only make it a little shorter. */
-export function limitShrinkRuns(failure: Failure, input: ScenarioInput | undefined, stage: ShrinkStage): number {
+export function limitShrinking(
+  failure: Failure,
+  input: ScenarioInput | undefined,
+  stage: ShrinkStage,
+): Pick<ShrinkLimits, "runs" | "limitsEvents"> {
   const faults = input && listTestedFaults(input);
   const isPlain = parseTimingSeed(failure.seed) !== undefined && faults?.length === 1;
-  return Math.min(countShrinkRuns(failure, stage), isPlain ? RUNS_OF_SINGLE_FAULT : Infinity);
+  if (failure.disruptions !== undefined && stage === "cause" && !isPlain) return { limitsEvents: true };
+  return { runs: Math.min(countShrinkRuns(failure, stage), isPlain ? RUNS_OF_SINGLE_FAULT : Infinity) };
 }
 
-/** True for a cluster's finding with a fault that is not yet known to be needed. */
+/** True for a cluster's finding whose faults are not yet known to be needed. It gets a second turn after the search. */
 export function needsRetry({ failure, input }: SearchFinding): boolean {
-  return failure.disruptions !== undefined && !areAllNeeded(input, input.found.needs);
+  return failure.disruptions !== undefined && input.found.unfinished === true;
 }
 
 /** The time for weaker faults and shorter loads is better spent on a cluster's recipes, until each has had a run. */

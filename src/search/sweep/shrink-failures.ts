@@ -3,7 +3,7 @@ import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { recheck, withoutWrittenFaults } from "../../plans/generate-plan.ts";
 import type { Survey } from "../../survey/survey.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { explainRun } from "../../examine/explain-run.ts";
+import { examine } from "../../examine/examine.ts";
 import type { Failure } from "../../examine/failure/failure.ts";
 import { takeFailedRun, type FailedRun } from "../findings/failed-runs.ts";
 import { haveSameDisruptions } from "../findings/groups.ts";
@@ -21,6 +21,7 @@ import { RunIndex } from "./plan.ts";
 import { isRepetition } from "../shrink/candidates.ts";
 import { findMildFamily } from "../../plans/variations.ts";
 
+/** Where no limit on events applies. */
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
 const FAULTS_WANTED = 3;
@@ -158,7 +159,7 @@ export interface ShrinkRunOptions extends ShrinkLimits, Focus, Pick<FindingOptio
 export async function shrinkRun(
   source: SweepSource,
   failure: Failure,
-  { runs = SHRINK_RUNS, onExplain, input, ...options }: ShrinkRunOptions = {},
+  { onExplain, input, ...options }: ShrinkRunOptions = {},
 ): Promise<SearchFinding | undefined> {
   const { seed, symptom: signature = failure.fingerprint } = failure;
   const index = new RunIndex(source.plan).resolveScenario(failure.place);
@@ -169,7 +170,7 @@ export async function shrinkRun(
     const { schedule } = failure.recipe;
     let family: SearchFamily = "collisions";
     if (schedule.type === "interrupt") family = schedule.by === "kill" ? "kills" : "losses";
-    return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
+    return finding && { ...finding, failure, family, run: await examine({ run: finding.run }, "explanation") };
   }
   const { earlier } = options;
   const given = earlier?.input ?? input;
@@ -179,6 +180,7 @@ export async function shrinkRun(
   if (written === undefined) return undefined;
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
   const judge = await createJudge(source, index, { groupsCrashes: false });
+  const runs = options.runs ?? (options.limitsEvents === true ? undefined : SHRINK_RUNS);
   const settings = { ...options, seed, judge, signature, searched, runs, known: failed?.confirmation };
   const finding = await shrinkFailure(written, settings);
   if (finding === undefined) return undefined;
@@ -188,7 +190,7 @@ export async function shrinkRun(
     faults.length > 0
       ? findFamily(faults, loaded.scenario.catalog.faultKinds)
       : findMildFamily(recheck(loaded, finding.input), searched);
-  return { ...finding, failure, family, run: await explainRun(finding.run) };
+  return { ...finding, failure, family, run: await examine({ run: finding.run }, "explanation") };
 }
 
 /** @param index  Of the scenario in the plan. */

@@ -15,7 +15,8 @@ import { assert } from "../../ports/errors.ts";
 import { watchSimulations, type EndedSimulation, type Simulation } from "../../lab/run/simulations.ts";
 
 /** A failed run of a search that is to be shrunk, and the name of the result. */
-export interface ShrinkJob extends Focus, Pick<ShrinkRunOptions, "runs" | "goal" | "earlier" | "input"> {
+export interface ShrinkJob
+  extends Focus, Pick<ShrinkRunOptions, "runs" | "limitsEvents" | "goal" | "earlier" | "input"> {
   readonly failure: Failure;
   readonly name: string;
 }

@@ -1,11 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../src/catalog/catalog.ts";
+import { hashText } from "../../../src/data/hash.ts";
 import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { asFound } from "../../../src/search/findings/shrunk-file.ts";
+import { chooseTiming, cutOut } from "../../../src/search/shrink/changes.ts";
+import type { Course, PlayedFault } from "../../../src/search/shrink/course.ts";
+import { endWhenDue, retime } from "../../../src/search/shrink/retime.ts";
 import { shrink, type ShrinkProgress, type ShrinkStage } from "../../../src/search/shrink/shrink.ts";
-import type { Evidence, FaultEvidence } from "../../../src/search/shrink/evidence.ts";
-import { pinFiles, removeFaults } from "../../../src/search/shrink/refit.ts";
+import { pinFiles } from "../../../src/search/shrink/tidy.ts";
 import { findTypicalFailover } from "../../../src/runner/faults/failover.ts";
 import { parseDuration } from "../../../src/text/units.ts";
 
@@ -19,53 +22,90 @@ const { scenario } = checkScenario(BASE, createCatalog()).loaded!;
 const withFaults = (...faults: object[]): ScenarioInput => ({ ...BASE, faults: faults as FaultInput[] });
 const outage = (id: string, second: number, kind = "pause") => ({ id, kind, node: "n1", at: `${second}s`, for: "1s" });
 
-/** Each fault lasts a second from its `at`, unless `facts` says otherwise. */
-function createEvidence(facts: Record<string, Partial<FaultEvidence>> = {}, citedTimes: number[] = []): Evidence {
-  const of = ({ id, at }: FaultInput): FaultEvidence => {
+const SECOND = 1_000_000;
+
+/** Each fault acts from its `at` for its `for`, unless `facts` says otherwise. Each second of the run has a thousand records. */
+function createCourse(
+  input: ScenarioInput,
+  facts: Record<string, Partial<PlayedFault>> = {},
+  more: Partial<Course> = {},
+): Course {
+  const of = ({ id }: FaultInput): PlayedFault => {
+    const { at, for: length = "1s" } = input.faults!.find((fault) => fault.id === id)!;
     const from = facts[id!]?.from ?? parseDuration(at as string)!;
-    return { from, to: from + 1_000_000, hadEffect: true, isOnCausalChain: false, damage: [], ...facts[id!] };
+    return { from, to: from + parseDuration(length as string)!, hadEffect: true, damage: [], ...facts[id!] };
   };
-  return { scenario, run: { faults: [], endTime: 0 }, failedAt: 59_000_000, citedTimes, of };
+  const faults = input.faults!.map((fault) => ({ id: fault.id, startedAt: of(fault).from, stoppedAt: of(fault).to }));
+  const failedAt = Math.max(0, ...faults.map(({ stoppedAt }) => stoppedAt)) + SECOND;
+  const run = { faults, endTime: failedAt } as unknown as Course["run"];
+  const countRecords = (time: number): number => Math.min(time, failedAt) / 1_000;
+  return {
+    scenario,
+    run,
+    readyAt: SECOND,
+    failedAt,
+    isSeenInLoad: true,
+    hasEndedEarly: true,
+    of,
+    countRecords,
+    ...more,
+  };
 }
 
-describe("the faults after a removed one", () => {
+describe("the faults after a cut", () => {
   const atCall = { id: "b", kind: "crash", node: "n2", at: { answered: "c1 -> n2 PUT /*", nth: 24 }, for: "1s" };
-  const cut = { id: "c", kind: "partition", shape: "split", groups: [["n2"], ["n1", "n3"]], at: "9s", until: "11s" };
-  const input = withFaults(outage("a", 2), atCall, cut);
-  const evidence = createEvidence({ a: { leader: "n1" }, b: { from: 8_000_000, leader: "n2" } });
-  const removeFirst = (timing: object) => removeFaults(input, input.faults!.slice(0, 1), { evidence, timing }).faults;
+  const split = { id: "c", kind: "partition", shape: "split", groups: [["n2"], ["n1", "n3"]], at: "9s", until: "11s" };
+  const input = withFaults(outage("a", 2), atCall, split);
+  const course = createCourse(input, {
+    a: { leader: "n1" },
+    b: { from: 8 * SECOND, leader: "n2" },
+    c: { to: 11 * SECOND },
+  });
+  const change = cutOut(input, course, { from: 2 * SECOND, to: 8 * SECOND });
 
-  it("follow the leader, and count their calls from a time", () => {
-    expect(removeFirst({})).toEqual([
-      { ...atCall, node: "n1", at: { answered: "c -> n1 PUT /*", since: "7950ms" } },
-      { ...cut, groups: [["n1"], ["n2", "n3"]] },
+  it("move up together, count their calls from a time, and have a shorter run with a deadline", () => {
+    const { input: shorter, deadline } = retime(input, course, change);
+    expect(shorter.faults).toEqual([
+      { ...atCall, at: { answered: "c -> n2 PUT /*", since: "1950ms" } },
+      { ...split, at: "3s", until: "5s" },
     ]);
+    expect(shorter.duration).toBe("54s");
+    expect(deadline).toBe(9 * SECOND);
   });
 
-  it("move up together", () => {
-    expect(removeFirst({ closesGap: true })).toMatchObject([{ at: { since: "1950ms" } }, { at: "3s", until: "5s" }]);
-  });
-
-  it("can keep their nodes", () => {
-    expect(removeFirst({ keepsNodes: true })).toMatchObject([{ node: "n2" }, cut]);
+  it("follow the leader at their first trial, and keep their nodes at the second", () => {
+    const place = (attempt: number) =>
+      retime(input, course, { ...change, ...chooseTiming({ input, course }, change, attempt) });
+    expect(place(0).input.faults).toMatchObject([{ node: "n1" }, { groups: [["n1"], ["n2", "n3"]] }]);
+    expect(place(1).input.faults).toMatchObject([{ node: "n2" }, { groups: split.groups }]);
   });
 
   it("are the only ones that change", () => {
-    expect(removeFaults(input, input.faults!.slice(2), { evidence, timing: {} }).faults).toEqual([
-      outage("a", 2),
-      atCall,
+    expect(retime(input, course, { removed: input.faults!.slice(2) }).input.faults).toEqual([outage("a", 2), atCall]);
+  });
+
+  it("lose the part of their time that lay in it, and their links across it", () => {
+    const jitter = { id: "j", kind: "jitter", upTo: "9ms", at: "2s", for: "20s" };
+    const linked = withFaults(jitter, { id: "k", kind: "kill", node: "n1", since: "j.start", at: "15s", for: "1s" });
+    const played = createCourse(linked, { k: { from: 17 * SECOND } });
+    expect(retime(linked, played, cutOut(linked, played, { from: SECOND, to: 17 * SECOND })).input.faults).toEqual([
+      { ...jitter, at: "1s", for: "5s" },
+      { id: "k", kind: "kill", node: "n1", at: "1s", for: "1s" },
     ]);
+  });
+
+  it("get no deadline if only the end of a run shows the failure", () => {
+    expect(retime(input, { ...course, hasEndedEarly: false }, change).deadline).toBeUndefined();
   });
 });
 
 it.each([
-  ["ends soon after a violation at the faults", 3_000_000, "8s"],
-  ["stays for a violation that came much later", 29_000_000, "30s"],
-])("the load of a trial %s", (_, failedAt, until) => {
+  ["ends soon after a violation that it showed", true, "7s"],
+  ["stays for a violation that only the final reads showed", false, "30s"],
+])("the load of a trial %s", (_, isSeenInLoad, until) => {
   const { duration: __, ...open } = withFaults(outage("a", 2));
   const input = { ...open, workload: [{ kind: "counter", client: "./client.js", until: "30s" }] };
-  const evidence = { ...createEvidence(), failedAt };
-  expect(removeFaults(input, [], { evidence, timing: { closesGap: true } }).workload).toMatchObject([{ until }]);
+  expect(endWhenDue(input, createCourse(input, {}, { isSeenInLoad })).workload).toMatchObject([{ until }]);
 });
 
 it("pins the file and the bytes that a fault has chosen", () => {
@@ -73,99 +113,114 @@ it("pins the file and the bytes that a fault has chosen", () => {
     { id: "a", kind: "damage", how: "truncate", at: "1s" },
     { id: "b", kind: "bit-rot", path: "*", at: "1s" },
   );
-  const evidence = createEvidence({
+  const course = createCourse(input, {
     a: { damage: [{ path: "log", how: "truncate", bytes: 7 }] },
     b: { damage: [{ path: "index" }] },
   });
-  expect(pinFiles(input, evidence, { isExact: false }).faults).toMatchObject([
+  expect(pinFiles(input, course, { isExact: false }).faults).toMatchObject([
     { path: "log", bytes: 7 },
     { path: "index*" },
   ]);
-  expect(pinFiles(input, evidence, { isExact: true }).faults![1]).toMatchObject({ path: "index" });
+  expect(pinFiles(input, course, { isExact: true }).faults![1]).toMatchObject({ path: "index" });
 });
 
-describe("the first runs of shrinking", () => {
-  async function reduce(
-    input: ScenarioInput,
-    fails: (faults: FaultInput[]) => boolean,
-    {
-      citedTimes = [],
-      ...options
-    }: { citedTimes?: number[]; runsMax?: number; goal?: ShrinkStage; progress?: ShrinkProgress } = {},
-  ) {
-    const target = { fingerprint: "f", time: 59_990_000 };
+describe("shrinking a storm", () => {
+  interface Options {
+    readonly runsMax?: number;
+    readonly goal?: ShrinkStage;
+    readonly progress?: ShrinkProgress;
+    readonly written?: string[];
+    readonly isSeenInLoad?: boolean;
+  }
+
+  /** A candidate fails a second after its last fault. @returns also the seconds that all trials have simulated. */
+  async function reduce(input: ScenarioInput, fails: (faults: FaultInput[]) => boolean, options: Options = {}) {
+    const { isSeenInLoad = true } = options;
+    let best = input;
+    let simulated = 0;
     const shrunk = await shrink({
       input,
-      target,
+      target: { fingerprint: "f", time: createCourse(input).failedAt },
       goal: "cause",
       ...options,
-      attempt: (candidate) =>
-        Promise.resolve(
-          candidate.duration !== input.duration ? "invalid" : fails(candidate.faults!) ? target : "passes",
-        ),
+      attempt(candidate, { deadline }) {
+        const time = createCourse(candidate).failedAt;
+        const hasFailed = fails(candidate.faults!);
+        simulated += (hasFailed ? time : (deadline ?? time)) / SECOND;
+        return Promise.resolve(hasFailed ? { fingerprint: "f", time } : "passes");
+      },
       isTimed: true,
-      findEvidence: () => createEvidence({}, citedTimes),
+      findCourse: () => createCourse(best, {}, { isSeenInLoad, hasEndedEarly: isSeenInLoad }),
+      onStep: (_, kept) => (best = kept),
     });
-    return { ...shrunk, faults: shrunk.input.faults! };
+    return { ...shrunk, faults: shrunk.input.faults!, simulated };
   }
   const has = (faults: FaultInput[], ...ids: string[]) => ids.every((id) => faults.some((fault) => fault.id === id));
   const six = withFaults(...["a", "b", "c", "d", "e", "f"].map((id, i) => outage(id, 2 + 3 * i)));
+  const long = { ...withFaults(...Array.from({ length: 30 }, (_, i) => outage(`f${i}`, 2 + 4 * i))), duration: "130s" };
+  /** True for about one timing in five. */
+  const isLucky = (faults: FaultInput[]) => hashText(JSON.stringify(faults.at(-1)?.at))[0] % 5 === 0;
 
-  it("begin with the episode that the violation cites", async () => {
-    const shrunk = await reduce(six, (faults) => has(faults, "d"), { citedTimes: [10_900_000] });
-    expect(shrunk).toMatchObject({ runs: 2, runsWithout: { d: 1 }, isMinimal: false });
+  it("moves the last two of thirty faults to the start, for less than three runs of the storm", async () => {
+    const { faults, needs, simulated } = await reduce(long, (kept) => has(kept, "f28", "f29"));
+    expect(needs).toEqual(["f28", "f29"]);
+    expect(parseDuration(faults[1]!.at as string)).toBeLessThan(8 * SECOND);
+    expect(simulated).toBeLessThan(3 * 120);
   });
 
-  it("show within twelve runs which three of six faults are needed", async () => {
-    const { faults, needs } = await reduce(six, (kept) => has(kept, "a", "c", "e"), { runsMax: 12 });
-    expect(faults).toHaveLength(3);
-    expect(needs).toEqual(["a", "c", "e"]);
+  it("finds an early fault whose damage only the final reads show, for less than five runs of the storm", async () => {
+    const { needs, simulated } = await reduce(long, (kept) => has(kept, "f9"), { isSeenInLoad: false });
+    expect(needs).toEqual(["f9"]);
+    expect(simulated).toBeLessThan(5 * 120);
   });
 
-  it("take one run for proof only if the failure survives another timing", async () => {
-    const two = withFaults(outage("a", 2), outage("b", 5));
+  it.each([[["a", "c", "e"]], [["b", "e"]], [["a", "f"]]])("finds that %j of six faults are needed", async (ids) => {
+    const { faults, needs } = await reduce(six, (kept) => has(kept, ...ids));
+    expect(faults.map(({ id }) => id)).toEqual(ids);
+    expect(needs).toEqual(ids);
+  });
+
+  it("does not take a fault for needed whose removal only changes the timing", async () => {
+    const { needs } = await reduce(six, (kept) => kept.length === 6 || (has(kept, "f") && isLucky(kept)));
+    expect(needs).toEqual(["f"]);
+  });
+
+  it("asks for more trials without a fault, the rarer the failure is with other timings", async () => {
+    const two = withFaults(outage("a", 2), outage("b", 3));
     const steady = await reduce(two, (kept) => kept.length === 2);
-    expect(steady).toMatchObject({ needs: ["a", "b"], runsWithout: { b: 1 } });
-    const isExact = (kept: FaultInput[]) => JSON.stringify(kept) === JSON.stringify(two.faults);
-    expect(await reduce(two, isExact)).toMatchObject({ needs: [], runsWithout: { b: 1 } });
-    expect((await reduce(two, isExact, { goal: "retry" })).needs).toEqual(["a", "b"]);
+    const fragile = await reduce(two, (kept) => JSON.stringify(kept) === JSON.stringify(two.faults));
+    expect(steady).toMatchObject({ needs: ["a", "b"], runsWithout: { a: 3, b: 3 } });
+    expect(fragile.needs).toEqual(["a", "b"]);
+    expect(fragile.runsWithout["a"]).toBeGreaterThan(40);
   });
 
-  it("distrust single runs after a control has lost the failure, although it survived two removals", async () => {
-    const four = withFaults(...["a", "b", "c", "d"].map((id, i) => outage(id, 2 + 3 * i)));
-    const fails = (kept: FaultInput[]) => has(kept, "a", "b") && kept[0]!.at === "2s";
-    const { faults, needs, progress } = await reduce(four, fails);
+  it("names no fault as needed if its limit comes first", async () => {
+    const { needs, progress } = await reduce(six, (kept) => has(kept, "a", "c", "e"), { runsMax: 6 });
+    expect(needs).toEqual([]);
+    expect(progress.finished).toEqual([]);
+  });
+
+  it("leaves a written fault at its time", async () => {
+    const { faults } = await reduce(long, (kept) => has(kept, "f10", "f29"), { written: ["f10"] });
     expect(faults).toHaveLength(2);
-    expect(progress.isFragile).toBe(true);
-    expect(needs).not.toContain("b");
+    expect(faults[0]).toEqual(outage("f10", 42));
   });
 
-  it("go on after a pause as if there had been none", async () => {
+  it("goes on after a pause as if there had been none", async () => {
     const fails = (kept: FaultInput[]) => has(kept, "b", "e");
     const paused = await reduce(six, fails);
     const progress = JSON.parse(JSON.stringify(paused.progress)) as ShrinkProgress;
     const resumed = await reduce(paused.input, fails, { goal: "polish", progress });
+    const whole = await reduce(six, fails, { goal: "polish" });
     expect(resumed.runs).toBeGreaterThan(paused.runs);
-    expect(resumed).toEqual(await reduce(six, fails, { goal: "polish" }));
+    expect({ ...resumed, simulated: 0 }).toEqual({ ...whole, simulated: 0 });
   });
 
-  it("find two episodes that are needed together", async () => {
-    const { faults, needs } = await reduce(six, (kept) => has(kept, "b", "e"));
-    expect(faults.map(({ id }) => id)).toEqual(["b", "e"]);
-    expect(needs).toEqual(["b", "e"]);
-  });
-
-  it("try a kill in place of a power loss", async () => {
-    const { faults } = await reduce(withFaults(outage("a", 2, "crash")), (kept) => kept.length > 0);
-    expect(faults).toMatchObject([{ kind: "kill" }]);
-  });
-
-  it("do not take a fault for needed whose removal only changes the timing", async () => {
-    const fails = (faults: FaultInput[]) =>
-      has(faults, "a", "b") || faults.some(({ id, at }) => id === "b" && at === "2291ms");
-    const { faults, needs } = await reduce(withFaults(outage("a", 2), outage("b", 2)), fails, { goal: "retry" });
-    expect(faults).toHaveLength(1);
-    expect(needs).toEqual(["b"]);
+  it("tries a kill in place of a power loss, and keeps the evidence for both faults", async () => {
+    const input = withFaults(outage("a", 2), outage("crash-1", 4, "crash"));
+    const { faults, needs } = await reduce(input, (kept) => kept.length > 1);
+    expect(faults).toMatchObject([{ kind: "pause" }, { kind: "kill" }]);
+    expect(needs).toEqual(["a", "killed-1"]);
   });
 });
 

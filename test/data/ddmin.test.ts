@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ddmin } from "../../../src/search/shrink/ddmin.ts";
+import { ddmin } from "../../src/data/ddmin.ts";
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 

@@ -1,0 +1,52 @@
+// Marks each written fault of a failed run as needed or not. The faults keep their times, and the run that is shown keeps all of them.
+//
+// Leaving out one fault at a time would clear them all if either of two is enough. So the list is reduced, and the earlier faults
+// are preferred, since a run shows the first violation of its kind.
+import { ddmin } from "../data/ddmin.ts";
+import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
+import { isStartOrder } from "../lab/scenario/start-order.ts";
+import { readAccount } from "../results/account.ts";
+import { listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
+import type { RunResult } from "../results/result.ts";
+import { formatShrinkCommand, readShrinking } from "../results/shrinking.ts";
+import { failsWithout, type ControlOptions, type FailedScenario } from "./without.ts";
+
+/** The trials may simulate so many events together, if each is as large as the failed run. Their number stays within these bounds. */
+const TRIALS = { events: 1_000_000, min: 6, max: 60 };
+
+/** @returns the same result if the shrinker has judged its faults already, or if no further run can. */
+export async function markNeededFaults(failed: FailedScenario, options: ControlOptions): Promise<RunResult> {
+  const { written, result } = failed;
+  const main = readAccount(result)?.main;
+  const isShrunk = readShrinking(result) !== undefined || listNeededFaults(result).length > 0;
+  // A further run has no script, so it could never fail that rule.
+  const canRepeat = (result.live ?? result.error) === undefined && main?.checker !== SCRIPT_RULE;
+  if (main === undefined || isShrunk || !canRepeat || hasComparedStep(written.scenario)) return result;
+
+  const tested = result.faults.filter((_, i) => written.input.faults?.slice(i, i + 1).some(isStartOrder) !== true);
+  const suspects = tested
+    .filter(({ touched, startedAt }) => touched > 0 && startedAt <= main.violation.time)
+    .sort((a, b) => a.startedAt - b.startedAt)
+    .map(({ id }) => id);
+  if (suspects.length === 0) return result;
+
+  let trialsLeft = Math.min(TRIALS.max, Math.max(TRIALS.min, Math.floor(TRIALS.events / result.counts.events)));
+  let isDecided = true;
+  const failsWith = async (kept: readonly string[]): Promise<boolean> => {
+    if (!isDecided || trialsLeft-- <= 0) return (isDecided = false);
+    const removed = kept.length === 0 ? "all" : tested.flatMap(({ id }) => (kept.includes(id) ? [] : id));
+    const necessity = await failsWithout(failed, removed, options);
+    if (necessity === "unknown") isDecided = false;
+    return necessity === "fails too";
+  };
+  const needed = (await failsWith([])) ? [] : await ddmin(suspects, async (kept) => kept.length > 0 && failsWith(kept));
+  if (isDecided) {
+    const faults = result.faults.map((fault) =>
+      tested.includes(fault) ? { ...fault, isNeeded: needed.includes(fault.id) } : fault,
+    );
+    return { ...result, faults };
+  }
+  if (trialsLeft >= 0) return result;
+  const note = `It is not known which of its faults the failure needs. To find out: ${formatShrinkCommand(result)}`;
+  return { ...result, notes: [...(result.notes ?? []), note] };
+}
