@@ -23,6 +23,7 @@ import { listOpeningRuns, reachesIncidents } from "../search/strategies/incident
 import { withIncidentSurvey } from "../suite/incidents/incident-base.ts";
 import { readKnown } from "./explore-known.ts";
 import { adviseOnSnapshot } from "./snapshot-advice.ts";
+import { probeSurvey } from "../search/strategies/probed-survey.ts";
 
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
 const RUNS_OF_BROKEN = 10;
@@ -87,7 +88,8 @@ async function chooseSeeds(
   const upTo = async (count: number): Promise<string> => {
     const prepared = [];
     for (const loaded of scenarios) {
-      const { survey } = await surveyScenario(loaded);
+      // The rows of a leader, which the scenario may name, exist only once the probes have found it.
+      const survey = await probeSurvey(loaded, (await surveyScenario(loaded)).survey);
       prepared.push([
         loaded,
         reachesIncidents([loaded, survey], count) ? await withIncidentSurvey(loaded, survey) : survey,
