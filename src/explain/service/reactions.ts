@@ -195,8 +195,14 @@ function tellWork(activity: Activity, faultGroup: FaultGroup, trouble: Trouble |
 function describeOutage({ trace }: Activity, pause: Span, qualifier = ""): string {
   const { downtime = [], others = [] } = trace.annotations.outage ?? {};
   const outages = [downtime, ...others].map((ofWork) => ofWork.filter((outage) => overlaps(outage, pause)));
-  const length = outages.find((ofWork) => ofWork.length > 0)?.reduce((sum, { from, to }) => sum + to - from, 0);
-  return length === undefined ? "" : ` The outage lasts ${qualifier}${formatRounded(length)}.`;
+  const own = outages.find((ofWork) => ofWork.length > 0);
+  if (own === undefined) return "";
+  const length = own.reduce((sum, { from, to }) => sum + to - from, 0);
+  const end = Math.max(...own.map(({ to }) => to));
+  // The share of a replica that is still down is missing, unless the others work faster.
+  const isLonger = formatRounded(end) !== formatRounded(Math.min(end, pause.to));
+  const reason = isLonger ? `, because a part of this work is missing until ${formatSeconds(end)}` : "";
+  return ` The outage lasts ${qualifier}${formatRounded(length)}${reason}.`;
 }
 
 function nameSuccess({ type, label }: WorkSeries): string {
