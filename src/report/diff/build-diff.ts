@@ -14,6 +14,7 @@ import { whoWords } from "../words.ts";
 import { shorten } from "../../text/words.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";
 import type { Decoder } from "../../trace/decoder.ts";
+import { describeChange } from "./diff-change.ts";
 
 /** Rows a list has of one mark and group. */
 const LISTED_MAX = 60;
@@ -145,7 +146,12 @@ function detailOf(
   const record = a >= 0 ? inWords(first, a, decoders) : inWords(second, b, decoders);
   if (a < 0 || b < 0) return { record, by: 0, other: "" };
   const other = inWords(second, b, decoders);
-  return { record, by: other.time - record.time, other: other.text === record.text ? "" : other.text };
+  const by = other.time - record.time;
+  if (other.text !== record.text) return { record, by, other: other.text };
+  if (by !== 0) return { record, by, other: "" };
+  // The words leave out what has changed.
+  const [own, others] = describeChange(first.record(a), second.record(b));
+  return { record: { ...record, text: `${record.text} (${own})` }, by, other: others };
 }
 
 const MARK_NUMBERS: Readonly<Record<DiffMark, number>> = { "only-first": 0, "only-second": 0, changed: 1, moved: 2 };
