@@ -1,4 +1,4 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, globSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import "../catalog/all-packs.ts";
 import { mergeSweeps, type MergePart } from "../search/sweep/merge.ts";
@@ -47,16 +47,14 @@ async function mergeSweep({
 }: Flags): Promise<number> {
   const choice = reporterChoice(withJson(reporter, json), files, SWEEP_REPORTERS);
   await prepareFiles(choice);
-  if (paths.length > 0 && paths.map(String).every(lacksResult)) {
+  const results = paths.map(String).map(findSweepFiles);
+  if (paths.length > 0 && results.every(({ length }) => length === 0)) {
     const message = `All shards are missing: there is no result in ${listWords(paths.map(String))}. Look at the logs of their jobs, and run them again.`;
     const expected = "files such as shard-1-of-2.json, or a sweep.json";
     throw new ScenarioError({ code: "MERGE_MISSING", file: "merge", message, expected });
   }
   const parts: MergePart[] = [];
-  for (const path of paths.map(String)) {
-    const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-    parts.push(await readPart(isFolder ? join(path, "sweep.json") : path));
-  }
+  for (const file of results.flat()) parts.push(await readPart(file));
   const result = mergeSweeps(parts);
   const metrics = parseMetrics(
     shown,
@@ -70,10 +68,19 @@ async function mergeSweep({
   return exitCode;
 }
 
-/** A CI job that has nothing to download may not even create the folder. */
-function lacksResult(path: string): boolean {
+/**
+ * The results at a path: that file, the `sweep.json` of that folder, or else those of its subfolders and of theirs. The reports of a shard
+ * have its result in a subfolder, and CI downloads each artifact into a folder of its own.
+ */
+function findSweepFiles(path: string): string[] {
+  // A CI job that has nothing to download may not even create the folder.
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? !path.endsWith(".json");
-  return isFolder && !existsSync(join(path, "sweep.json"));
+  if (!isFolder) return [path];
+  if (existsSync(join(path, "sweep.json"))) return [join(path, "sweep.json")];
+  const found = existsSync(path) ? globSync(["*/sweep.json", "*/*/sweep.json"], { cwd: path }).sort() : [];
+  // A folder of reports may also have whole sweeps, which are no parts of this one.
+  const ofShards = found.filter((file) => /-shard-\d+-of-\d+[\\/]/.test(file));
+  return (ofShards.length > 0 ? ofShards : found).map((file) => join(path, file));
 }
 
 async function readPart(file: string): Promise<MergePart> {
