@@ -12,7 +12,13 @@ export interface SystemFacts {
   readonly storage?: StorageByNode | undefined;
 }
 
-export function describeFacts(scenario: Scenario, { loads = [], cluster, storage }: SystemFacts): string[] {
+export interface FactLine {
+  readonly text: string;
+  /** True if the text says that the fact is unknown, so that the rules which need it judge nothing. */
+  readonly isUnknown: boolean;
+}
+
+export function describeFacts(scenario: Scenario, { loads = [], cluster, storage }: SystemFacts): FactLine[] {
   const nameGroups = (nodes: readonly string[]): string =>
     listWords(
       scenario.nodeList.groups.flatMap(({ label, ids }) => (ids.some((id) => nodes.includes(id)) ? label : [])),
@@ -24,17 +30,23 @@ export function describeFacts(scenario: Scenario, { loads = [], cluster, storage
     )
     .map(({ nodes, writers }) => {
       const head = `Writers of ${nameGroups(nodes)}`;
-      if (writers.source !== "unknown") return `${head}: ${writers.value} (${writers.evidence}).`;
-      return `${head}: unknown, because ${writers.reason}. The key writers decides it.`;
+      if (writers.source !== "unknown")
+        return { text: `${head}: ${writers.value} (${writers.evidence}).`, isUnknown: false };
+      return { text: `${head}: unknown, because ${writers.reason}. The key writers decides it.`, isUnknown: true };
     });
-  return [...new Set(ofWriters), ...describeFailover(scenario, cluster), ...describeStorage(storage, nameGroups)];
+  return [
+    ...new Map(ofWriters.map((line) => [line.text, line])).values(),
+    ...describeFailover(scenario, cluster),
+    ...describeStorage(storage, nameGroups).map((text) => ({ text, isUnknown: false })),
+  ];
 }
 
-function describeFailover(scenario: Scenario, cluster: Leadership | undefined): string[] {
+function describeFailover(scenario: Scenario, cluster: Leadership | undefined): FactLine[] {
   if (cluster?.hasLeader !== true) return [];
   const failover = findFailover(scenario, cluster);
-  if (failover.source !== "unknown") return [`Failover: ${failover.evidence}.`];
-  return [`Failover: not judged, because ${failover.reason}. To demand one, give fails-over a bound under checks.`];
+  if (failover.source !== "unknown") return [{ text: `Failover: ${failover.evidence}.`, isUnknown: false }];
+  const text = `Failover: not judged, because ${failover.reason}. To demand one, give fails-over a bound under checks.`;
+  return [{ text, isUnknown: true }];
 }
 
 function describeStorage(

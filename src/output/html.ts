@@ -10,7 +10,8 @@ import {
 } from "../report/suite/suite-model.ts";
 import { renderSuite } from "../report/suite/suite-page.ts";
 import { addStatistics, EMPTY_STATISTICS } from "../search/sweep/statistics.ts";
-import { relative } from "../text/paths.ts";
+import { commandLine, shellWord } from "../results/replay-line.ts";
+import { join, relative } from "../text/paths.ts";
 import { listFacts } from "./page-facts.ts";
 import { isOfScenario } from "../results/properties.ts";
 import { listPropertyFacts } from "./results/suite-facts.ts";
@@ -29,17 +30,20 @@ export function formatPage(results: CommandResults, { folder, isBare = false }: 
 
 export function buildPage(results: CommandResults, folder: string): SuiteModel {
   const { tests, sweep } = results;
+  // A sweep keeps its timelines in its own folder, which no command writes to.
+  const link: Link = (run) => linkFrom(folder, sweep === undefined ? spareReport(run) : run);
   const failures = mergeEntries(tests.flatMap((test) => test.failures));
   const notes = mergeEntries(tests.flatMap((test) => test.notes)).map((note) => ({
     ...note,
-    run: note.run && link(note.run, folder),
+    run: note.run && link(note.run),
   }));
   const failureIndexes = new Map(failures.map(({ id }, index) => [id, index]));
   return {
     ...(sweep ?? describeFixedTests(results)),
-    failures: failures.map((failure): SuiteFailure => ({ ...failure, run: link(failure.run, folder) })),
+    failures: failures.map((failure): SuiteFailure => ({ ...failure, run: link(failure.run) })),
     notes: ["inconclusive", "warned"].flatMap((verdict) => notes.filter((note) => note.verdict === verdict)),
-    scenarios: groupByScenario(tests).map((own) => describeScenario(own, { folder, failureIndexes })),
+    systems: tests.flatMap(({ system }) => system ?? []),
+    scenarios: groupByScenario(tests).map((own) => describeScenario(own, { link, failureIndexes })),
   };
 }
 
@@ -79,12 +83,12 @@ function groupByScenario(tests: readonly TestResult[]): TestResult[][] {
 
 function describeScenario(
   tests: readonly TestResult[],
-  { folder, failureIndexes }: { readonly folder: string; readonly failureIndexes: ReadonlyMap<string, number> },
+  { link, failureIndexes }: { readonly link: Link; readonly failureIndexes: ReadonlyMap<string, number> },
 ): SuiteScenario {
   const { scenario, file, swept, incidents, facts } = tests[0] as TestResult;
   const cells = tests
     .flatMap((test) => test.cells)
-    .map((cell) => ({ ...link(cell, folder), failure: failureIndexes.get(cell.failure ?? "") }));
+    .map((cell) => ({ ...link(cell), failure: failureIndexes.get(cell.failure ?? "") }));
   const statistics = tests.map((test) => test.statistics ?? EMPTY_STATISTICS).reduce((a, b) => addStatistics(a, b));
   return {
     name: scenario,
@@ -95,22 +99,33 @@ function describeScenario(
     // The entries of the scenario's `sometimes` are in the coverage.
     properties: listPropertyFacts(statistics.properties?.filter((property) => !isOfScenario(property))),
     ...facts,
-    ...(incidents && { incidents: describeIncidents(incidents, folder) }),
+    ...(facts?.storms && { storms: facts.storms.map((storm) => ({ ...storm, run: storm.run && link(storm.run) })) }),
+    ...(incidents && { incidents: describeIncidents(incidents, link) }),
   };
 }
 
-function describeIncidents({ table, checkedOnly, advice }: TestIncidents, folder: string): TestIncidents["table"] {
+function describeIncidents({ table, advice }: TestIncidents, link: Link): TestIncidents["table"] {
   return {
     ...table,
     rows: table.rows.map((row) => ({
       ...row,
-      run: row.run && link(row.run, folder),
-      sameFailure: row.sameFailure && link(row.sameFailure, folder),
+      run: row.run && link(row.run),
+      sameFailure: row.sameFailure && link(row.sameFailure),
     })),
-    notes: [...table.notes, ...(checkedOnly === undefined ? [] : [checkedOnly]), ...advice],
+    notes: [...table.notes, ...advice],
   };
 }
 
-function link<Run extends Pick<RunLink, "report">>(run: Run, folder: string): Run {
+type LinkedRun = Partial<Pick<RunLink, "report" | "command">>;
+type Link = <Run extends LinkedRun>(run: Run) => Run;
+
+function linkFrom<Run extends LinkedRun>(folder: string, run: Run): Run {
   return run.report === undefined ? run : { ...run, report: relative(folder, run.report), folder: dirname(run.report) };
+}
+
+/** `run --seed` would replace the timeline that the page links to. So it writes where `replay` does. */
+function spareReport<Run extends LinkedRun>(run: Run): Run {
+  const { report, command = "" } = run;
+  if (report === undefined || !command.startsWith(commandLine("run "))) return run;
+  return { ...run, command: `${command} --reports ${shellWord(join(dirname(dirname(report)), "replay"))}` };
 }

@@ -53,6 +53,7 @@ export const INCIDENT_COUNTS = {
     title: "Calls during the outage, in percent of the usual rate",
     usual: 150,
     margin: 50,
+    sign: "%",
   },
   "skipped-runs": {
     label: "skipped runs",

@@ -200,6 +200,8 @@ export interface RunResult {
     readonly name: string;
     readonly verdict: string;
     readonly reason?: string;
+    /** What only a table counts, such as `cured failures 2`. */
+    readonly counts?: readonly string[];
     /** The costs of this timing that exceed the accepted ones by more than their margins, each with both figures. */
     readonly excess?: readonly string[];
   };

@@ -12,7 +12,7 @@ import {
 import type { GrownCost, Regression } from "../results/regression.ts";
 import { plural } from "../text/words.ts";
 import { describeMove, findShownValues, weighMove } from "./compare.ts";
-import { formatAmount } from "./incidents/row-words.ts";
+import { formatCost } from "./incidents/row-words.ts";
 import { labelRow, listShownDifferences, nameTest, type Move, type RowResult, type TimingOutcome } from "./suite.ts";
 import { readMove } from "./worst-timing.ts";
 
@@ -162,8 +162,8 @@ function describeCost(move: Move, outcomes: readonly TimingOutcome[]): GrownCost
     work,
     unit: after.unit,
     accepted: [before.least, before.most],
-    before: formatAmount(from, after.unit),
-    after: after.isOpen === true ? "no end" : formatAmount(to, after.unit),
+    before: formatCost(move.metric, from, after.unit),
+    after: after.isOpen === true ? "no end" : formatCost(move.metric, to, after.unit),
     values: outcomes.flatMap((outcome) => readMove(outcome, move) ?? []),
   };
 }

@@ -3,7 +3,7 @@ import { isDamage } from "../results/damage.ts";
 import { labelMetric, METRIC_UNITS, nameWork, type MetricDefinition } from "../results/metrics.ts";
 import { areSameFaults, areSameLoads, listResizedGroups } from "./conditions.ts";
 import { formatLength } from "./incidents/incident.ts";
-import { formatAmount } from "./incidents/row-words.ts";
+import { formatAmount, formatCost } from "./incidents/row-words.ts";
 import { listKnownFailures } from "./known-failures.ts";
 import { exceeds, findLimit, judgeRange, type Subject } from "./ranges.ts";
 import { findWorkRenames } from "./renames.ts";
@@ -306,7 +306,7 @@ export function describeMove(move: Move): string {
     from === 0 || to > 100 * from
       ? ""
       : ` (${to > from ? "+" : "−"}${Math.round((100 * Math.abs(to - from)) / from)}%)`;
-  const amounts = `${formatAmount(from, after.unit)} → ${formatAmount(to, after.unit)}`;
+  const amounts = `${formatCost(metric, from, after.unit)} → ${formatCost(metric, to, after.unit)}`;
   const ending = after.hasGivenUp === true && !isTypical ? ", and then the client gave up" : "";
   return `${label} ${amounts}${share}${isTypical ? " at a typical timing" : ""}${subject}${ending}`;
 }

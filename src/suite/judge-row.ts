@@ -9,7 +9,17 @@ import { isAddedSince, precedesPromises, REVISION, type Revision } from "./revis
 import { listKnownFailures } from "./known-failures.ts";
 import { countTimings, describeUncertain, hasOutgrown, sortFailures, type SortedFailures } from "./sort-failures.ts";
 import { hasLooseLimit, hasVaryingCost, measureCost } from "./row-cost.ts";
-import type { Accepted, Change, Cost, Margins, Move, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
+import type {
+  Accepted,
+  Change,
+  Cost,
+  Margins,
+  Move,
+  PlannedRow,
+  RowResult,
+  StormResult,
+  TimingOutcome,
+} from "./suite.ts";
 import { findHighest, findWorst, readMove } from "./worst-timing.ts";
 
 const FAILED = exitCodeOf("violated");
@@ -140,10 +150,10 @@ function judgeTimings(row: PlannedRow, { played, timings }: Timings, context: Ro
     failed: outcomes.filter(({ verdict }) => verdict === "failed").length,
     ...(endsEarly && { failedAt: outcomes.length }),
     worst,
-    highest: worst?.metrics && findHighest(all.filter(isDecided), worst.metrics),
+    ...(worst && findHighest(all.filter(isDecided), worst)),
     ...(uncompared.length > 0 && { uncompared }),
     ...(isUnnoticed(outcomes) && { isUnnoticed: true }),
-    ...(row.isStorm && { storms: outcomes.flatMap(({ storm }) => storm ?? []) }),
+    ...(row.isStorm && { storms: outcomes.map((outcome) => describeStorm(outcome, unexcused)) }),
     workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
     cost: endsEarly && refusals.length === 0 ? measureCost(row, outcomes.filter(isDecided)) : cost,
     change,
@@ -185,6 +195,12 @@ export function countNeededTimings(row: PlannedRow, outcomes: readonly TimingOut
   // A few timings may all meet the expensive case of a row that is known to vary.
   const varies = hasVaryingCost(cost, margins) || (!isUpdate && old !== undefined && hasVaryingCost(old, margins));
   return isOpen && varies ? FURTHER_FACTOR * timings : timings;
+}
+
+function describeStorm(outcome: TimingOutcome, unexcused: readonly IdentifiedFailure[]): StormResult {
+  const { storm, seed, verdict, failures } = outcome;
+  const isKnown = failures.length > 0 && failures.every((failure) => !unexcused.includes(failure));
+  return { ...storm, seed, verdict, ...(isKnown && { isKnown }) };
 }
 
 function isUnnoticed(outcomes: readonly TimingOutcome[]): boolean {

@@ -8,19 +8,21 @@ import { plural, shortSeconds } from "../text/words.ts";
 import { TIMINGS_FOR_A_RANGE } from "./judge-row.ts";
 import { groupByCause } from "./causes.ts";
 import { isUnfinished, SUITE_VERSION, type Cause, type RowResult, type SuiteResult } from "./suite.ts";
-import { describeUnhit, joinHits, type SystemParts } from "./hits.ts";
+import { describeUnhit } from "./hits.ts";
+import { sumHits, type SystemHits } from "../results/system.ts";
 import { linkTimelines, listExplainedRows } from "./timelines.ts";
 import { type Property, sumProperties, listUnreached } from "../results/properties.ts";
+import type { ShrunkTimeline } from "../report/suite/suite-model.ts";
 
 /** What is known of a suite apart from its rows. Plain data. */
 export interface SuiteFacts extends Pick<
   SuiteResult,
-  "scenario" | "path" | "flags" | "accepted" | "update" | "margins" | "notes" | "isDataUnjudged"
+  "scenario" | "path" | "flags" | "accepted" | "update" | "margins" | "notes" | "isDataUnjudged" | "system"
 > {
   /** The number of all its rows, whether or not the command has chosen them. */
   readonly rowCount: number;
-  /** See {@link SuitePlan.system}. */
-  readonly system?: SystemParts | undefined;
+  /** See {@link SuitePlan.shouldHitAll}. */
+  readonly shouldHitAll?: boolean | undefined;
   /** Absent without the key `incidents`. */
   readonly incidents?: {
     /** True if any row is expected to meet work. */
@@ -48,10 +50,12 @@ export interface JudgedRow {
   readonly checked: readonly string[];
   readonly properties?: readonly Property[] | undefined;
   /** Absent in the shards of earlier versions. */
-  readonly hits?: SystemParts;
+  readonly hits?: SystemHits;
   /** What has changed, if it got worse. */
   readonly details: readonly string[];
   readonly blame?: Blame | undefined;
+  /** Present if its timeline is that of a shrunk run. */
+  readonly shrunk?: ShrunkTimeline | undefined;
 }
 
 export interface SuiteParts {
@@ -79,9 +83,9 @@ export function judgeSuite(judged: SuiteParts, coverage: Coverage): SuiteResult 
     ...(mayPass ? listDoubts(parts, coverage) : []),
     ...required.map((name) => `No run has reached "${name}", which --require-coverage demands.`),
   ];
-  const { system } = parts.facts;
-  const hits = joinHits(parts.rows.flatMap((row) => row.hits ?? []));
-  const unhit = isWhole && system !== undefined ? describeUnhit(system, hits) : [];
+  const { system, shouldHitAll = false } = parts.facts;
+  const hits = sumHits(parts.rows.flatMap((row) => row.hits ?? []));
+  const unhit = mayPass && isWhole && shouldHitAll && system !== undefined ? describeUnhit(system, hits) : [];
   const notices = [
     ...listUnaccepted(parts),
     ...lost.map((name) => `No run reaches "${name}" any more. The accepted results did.`),
@@ -100,10 +104,12 @@ export function judgeSuite(judged: SuiteParts, coverage: Coverage): SuiteResult 
     causes: listCauses(parts.rows),
     doubts,
     // A fault that is too short weakens only a pass.
-    notes: [...notes, ...describeFewTimings(rows, update), ...(mayPass ? [...describeOutgrown(rows), ...unhit] : [])],
+    notes: [...notes, ...describeFewTimings(rows, update), ...(mayPass ? describeOutgrown(rows) : []), ...unhit],
     notices: update === undefined ? [...new Set(notices)] : [],
     checked,
     ...(properties.length > 0 && { properties }),
+    system: system && { ...system, unjudged: [...system.unjudged, ...unhit] },
+    hits,
     isDataUnjudged,
     exitCode: worstExitCode([
       ...rows.map(({ exitCode }) => exitCode),

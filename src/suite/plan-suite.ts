@@ -12,7 +12,8 @@ import { surveyScenario, type Surveyed } from "../examine/discovery.ts";
 import { hasPassed } from "../examine/without.ts";
 import { describeData } from "./incidents/audited-table.ts";
 import { learnPromises } from "./incidents/incident-run.ts";
-import { listSystemParts, type SystemParts } from "./hits.ts";
+import { describeSystem } from "./hits.ts";
+import type { KnownSystem } from "../results/system.ts";
 import { listAcceptedPromises, listAcceptedLeaders } from "./known-failures.ts";
 import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
 import { forgetRequests } from "../examine/runs/following.ts";
@@ -50,8 +51,9 @@ export interface SuitePlan extends Pick<Surveyed, "startUpShare"> {
   readonly notes: readonly string[];
   readonly acceptedPromises?: PlannedRow["promises"];
   readonly isDataUnjudged?: true | undefined;
-  /** What the rows should hit. Absent if the scenario has chosen some with `only`. */
-  readonly system?: SystemParts | undefined;
+  readonly system?: KnownSystem;
+  /** True if the rows are meant to hit every part of that system. They are not if the scenario has chosen some with `only`. */
+  readonly shouldHitAll?: boolean;
   /** With incidents: the run without faults, and what it has shown. */
   readonly faultless?: RunResult;
   readonly survey?: Survey;
@@ -130,6 +132,12 @@ async function planIncidents(
     promises: data?.promises,
     ...(writers && { writers }),
   };
+  const facts =
+    hasPassed(faultless) && incidents.length > 0
+      ? describeFacts(base.template.scenario, { ...base.survey, storage: data?.promises && base.survey.storage })
+      : [];
+  const { promiseLine = [], notes: ofData = [] } = data ?? {};
+  const unjudged = [...ofData, ...(only === undefined ? describeUnreadFiles(base) : [])];
   return {
     rows: [
       ...(controls ?? []).map((row) => ({ ...row, ...settings })),
@@ -156,14 +164,17 @@ async function planIncidents(
       ...(incidents.every(({ isStorm }) => isStorm) && !hasOnlyStorms
         ? [NO_INCIDENTS]
         : describeCommandServices(base.template.scenario)),
-      ...(hasPassed(faultless) && incidents.length > 0
-        ? describeFacts(base.template.scenario, { ...base.survey, storage: data?.promises && base.survey.storage })
-        : []),
-      ...(data?.notes ?? []),
-      ...(only === undefined ? describeUnreadFiles(base) : []),
+      ...facts.map(({ text }) => text),
+      ...(promiseLine.length === 0 ? [] : [promiseLine.join(" ")]),
+      ...unjudged,
       ...listScenarioNotes(faultless, { judgesData: data?.promises !== undefined && !data.isUnjudged }),
     ],
-    system: only === undefined && base.obstacle === undefined ? listSystemParts(scenario, base.survey) : undefined,
+    system: describeSystem(scenario, base.survey, [
+      ...facts,
+      ...promiseLine.map((text, i) => ({ text, isUnknown: i > 0 })),
+      ...unjudged.map((text) => ({ text, isUnknown: true })),
+    ]),
+    shouldHitAll: only === undefined && base.obstacle === undefined,
     acceptedPromises,
     ...(data?.isUnjudged === true && { isDataUnjudged: true }),
     faultless,

@@ -26,7 +26,7 @@ import {
   type IncidentRun,
 } from "./incidents/incident-run.ts";
 import { judgeLoad, judgeResult, judgeTiming } from "./incidents/judge-timing.ts";
-import { VERDICT_WORDS } from "./incidents/row-words.ts";
+import { listIncidentCounts, VERDICT_WORDS } from "./incidents/row-words.ts";
 import { fitRemedies } from "./incidents/fit-remedies.ts";
 import { nameTimingSeed, parseShortSeed, parseTimingSeed, shortenSeed } from "./incidents/timings.ts";
 import type { Incident } from "./incidents/incident.ts";
@@ -338,10 +338,12 @@ export function describeTiming(
   const old = accepted?.get(name);
   const moves = old ? compareCosts(old, measureCost(planned, [outcome]), margins, { row: name }).regressions : [];
   const excess = moves.filter(({ after, limit = 0 }) => after.most > limit).map(describeMove);
+  const counts = listIncidentCounts(outcome);
   const row = {
     name,
     verdict: VERDICT_WORDS[verdict].verdictText,
     ...(reason && { reason }),
+    ...(counts.length > 0 && { counts }),
     ...(excess.length > 0 && { excess }),
   };
   return { row, ...(verdict === "inconclusive" && { doubt: reason ?? "" }) };

@@ -9,7 +9,7 @@ import { writeWhole } from "../report/write-whole.ts";
 import { formatWarning, listWarnings } from "../results/warnings.ts";
 import { hasPassed } from "../examine/without.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
-import { joinHits } from "./hits.ts";
+import { sumHits } from "../results/system.ts";
 import { listNeverSeen } from "./ranges.ts";
 import { updateCost } from "./row-cost.ts";
 import { applyRenames } from "./renames.ts";
@@ -18,7 +18,7 @@ import { planSuite, type SuitePlan } from "./plan-suite.ts";
 import { createLocalJobs, withSharedRuns } from "./suite-jobs.ts";
 import type { Accepted, Cost, PlannedRow, RowResult, SuiteResult } from "./suite.ts";
 import type { JudgedRow, SuiteFacts, SuiteParts } from "./judge-suite.ts";
-import { findFirstAlike, listExplainedRows } from "./timelines.ts";
+import { describeShrunkTimeline, findFirstAlike, listExplainedRows } from "./timelines.ts";
 import { recheck, withoutPlan } from "../plans/generate-plan.ts";
 import type { Survey } from "../survey/survey.ts";
 import { findIncidentBase } from "./incidents/incident-base.ts";
@@ -219,9 +219,10 @@ export class SuiteRun {
         ...(run.outcomes.some(({ properties }) => properties) && {
           properties: sumProperties(run.outcomes.map(({ properties }) => properties)),
         }),
-        hits: joinHits(run.outcomes.flatMap(({ hits }) => hits ?? [])),
+        hits: sumHits(run.outcomes.flatMap(({ hits }) => hits ?? [])),
         details: result.change === "worse" ? describeCause(result, this.#causeContext) : [],
         blame: run.blame,
+        shrunk: result.report === undefined ? undefined : describeShrunkTimeline(run.explained?.result),
       };
     });
     return { facts: this.#facts, rows };
@@ -250,6 +251,7 @@ export class SuiteRun {
       isDataUnjudged: this.plan.isDataUnjudged,
       rowCount: this.all.length,
       system: this.plan.system,
+      shouldHitAll: this.plan.shouldHitAll,
       reached: listAcceptedReached(this.accepted),
       requiresCoverage: this.#requiresCoverage,
       ...(input.incidents !== undefined && { incidents }),

@@ -13,6 +13,7 @@ import {
   formatAmount,
   KNOWN_WORDS,
   listMeasuredWork,
+  nameColumn,
 } from "./incidents/row-words.ts";
 import {
   isUnfinished,
@@ -28,6 +29,8 @@ import { findShownValues, weighMove } from "./compare.ts";
 import { createRange } from "./ranges.ts";
 import { nameSite } from "./incidents/call-sweep.ts";
 import { listWords, plural } from "../text/words.ts";
+import { describeStorms, sumStorms, countStorm, type StormTotals } from "../results/storms.ts";
+import { parseTimingSeed } from "./incidents/timings.ts";
 
 type Origin = Pick<SuiteResult, "scenario" | "path" | "flags" | "causes"> & Partial<Pick<SuiteResult, "rows">>;
 
@@ -60,7 +63,7 @@ export function buildSuiteTable(
       ? { ...describeRow(row, suite), isExpensive: expensive.has(row) && suite.rows.length > EXPENSIVE_ROWS }
       : describeSearchedRow(row, suite, search),
   );
-  const { rows, notes } = arrangeRows(described);
+  const { rows, untried, notes } = arrangeRows(described);
   const counted = suite.rows.map(({ worst, workCounts }) => ({ ...worst, workCounts }));
   const isPartial = suite.rows.some(({ isSample }) => isSample);
   const words = search === undefined ? listSummaryWords(suite) : suite.rows.map(describeOnlyTiming).sort();
@@ -69,19 +72,26 @@ export function buildSuiteTable(
   const advice = suite.rows.some(({ promises }) => promises?.includes("kept")) ? [] : adviseOnIds(counted);
   // A reader with accepted results has seen this advice before, and one with a failure has more urgent work.
   const isAdviceDue = hasPassed && suite.rows.every(({ change }) => change === undefined);
+  const storms = suite.rows.find(({ isStorm, verdict }) => isStorm && verdict !== "failed");
+  const totals = storms && sumRowStorms(storms);
+  const unnoticed = describeUnnoticed(suite.rows);
+  const unmeasured = describeUnmeasured(counted);
+  const missed = hasPassed ? describeMissedBreaks(suite.rows) : [];
   return {
     rows,
+    untried,
+    gaps: [...unmeasured, ...advice, ...unnoticed, ...missed],
     measured: [...measured, ...(isAdviceDue ? [] : advice)],
     summary: `${countWords(words) || "no incident"}${isPartial ? " in a partial check" : ""}${suite.isDataUnjudged ? "; no data was judged" : ""}`,
     notices: suite.notices,
     notes: [
       ...(hasPassed && expensive.size > 0 ? [`Most expensive: ${[...expensive.values()].join("; ")}.`] : []),
-      ...describeStorms(suite.rows),
-      ...describeUnnoticed(suite.rows),
+      ...(totals === undefined ? [] : [describeStorms(totals)]),
+      ...unnoticed,
       ...notes,
-      ...describeUnmeasured(counted),
+      ...unmeasured,
       ...measured,
-      ...(hasPassed ? describeMissedBreaks(suite.rows) : []),
+      ...missed,
       ...advice,
       ...adviseOnUnused(suite.rows),
       ...suite.notes,
@@ -89,15 +99,12 @@ export function buildSuiteTable(
   };
 }
 
-/** A storm in which nothing works tests little, so a pass says how much room it has left. */
-function describeStorms(rows: readonly RowResult[]): string[] {
-  const { storms = [], verdict } = rows.find(({ isStorm }) => isStorm) ?? {};
-  if (storms.length === 0 || verdict === "failed") return [];
-  const faults = storms.reduce((sum, storm) => sum + storm.faults, 0);
-  const shares = storms.flatMap(({ servedPercent }) => servedPercent ?? []);
-  const range = [...new Set([Math.min(...shares), Math.max(...shares)])].join(" to ");
-  const served = shares.length === 0 ? "" : `, and clients were served for ${range}% of a storm's time`;
-  return [`${plural(storms.length, "storm")} had ${plural(faults, "fault")}${served}.`];
+/** @returns `undefined` if no storm of the row has proved anything. */
+export function sumRowStorms({ storms = [] }: RowResult): StormTotals | undefined {
+  const counted = storms.flatMap(({ faults, ...storm }) =>
+    faults === undefined ? [] : countStorm({ ...storm, faults }),
+  );
+  return counted.length === 0 ? undefined : sumStorms(counted);
 }
 
 /** Members without a failure detector never react. The others may only need a longer fault. */
@@ -181,8 +188,35 @@ export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
     metrics: describeCost({ ...worst, ...(row.highest && { metrics: row.highest }) }),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },
+    ...describeTimings(row, origin),
     ...(alike && { sameFailure: { title: alike.title, report: alike.report } }),
     change: change && { ...change, ...describeCause(row, origin) },
+  };
+}
+
+/** Names the timing of a row, and the other timings from which it has figures. */
+function describeTimings(
+  { worst, highest = {}, highestSeeds = {}, otherTimings = [], ran }: RowResult,
+  { path, flags }: Origin,
+): Pick<SuiteIncident, "timing" | "otherTimings"> {
+  if (worst === undefined) return {};
+  const numberTiming = (seed: string): number => parseTimingSeed(seed) ?? Number(seed);
+  const own = describeCost(worst);
+  const shown = describeCost({ metrics: highest });
+  // A figure that rounds to that of the row's own timing needs no other. The metrics of single breaks are sums, which no run has.
+  const borrowed = Object.entries(highestSeeds)
+    .map(([metric, seeds]) => ({ column: nameColumn(metric, highest[metric] ?? {}), seeds }))
+    .filter(({ column }) => column in shown && (own[column] !== shown[column] || worst.breaks !== undefined));
+  const others = otherTimings.flatMap(({ seed, metrics = {}, chart }) => {
+    const columns = borrowed.flatMap(({ column, seeds }) => (seeds.includes(seed) ? column : []));
+    const run = { seed, command: runLine({ path, seed, ...flags }) };
+    return columns.length === 0
+      ? []
+      : { timing: numberTiming(seed), columns, metrics: describeCost({ metrics }), chart, run };
+  });
+  return {
+    ...(ran > 1 && { timing: numberTiming(worst.seed) }),
+    ...(others.length > 0 && { otherTimings: others.sort((a, b) => a.timing - b.timing) }),
   };
 }
 

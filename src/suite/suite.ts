@@ -21,10 +21,11 @@ import type { Metrics, MetricUnit } from "../results/metrics.ts";
 import type { Micros } from "../trace/record.ts";
 import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import type { FaultClass } from "../examine/failure/fault-needs.ts";
-import type { IncidentOutcome, IncidentVerdict, StormFacts } from "../runner/failures/incident-outcome.ts";
+import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../results/replay-line.ts";
 import type { Blame } from "../results/regression.ts";
-import type { SystemParts } from "./hits.ts";
+import type { StormFacts } from "../results/storms.ts";
+import type { KnownSystem, SystemHits } from "../results/system.ts";
 import type { Property } from "../results/properties.ts";
 
 /** Version of `suite.json`. */
@@ -156,13 +157,17 @@ export interface PlannedRow extends Conditions, Pick<Settings, "checks" | "margi
   readonly outgrown?: { readonly length: Micros; readonly longestTimer: string };
 }
 
+export type MeasuredTiming = Pick<IncidentOutcome, "seed" | "metrics" | "chart">;
+
 export interface TimingOutcome extends IncidentOutcome {
   readonly failures: readonly IdentifiedFailure[];
   /** The rules that have judged something. */
   readonly judged: readonly string[];
   readonly properties?: readonly Property[];
   /** What its faults have acted on. */
-  readonly hits?: SystemParts;
+  readonly hits?: SystemHits;
+  /** If several runs have made it, and its metrics are their sums: those runs. */
+  readonly parts?: readonly MeasuredTiming[];
   /** Of a failure that cannot be accepted, such as an error of the run: its exit code. */
   readonly exitCode?: number;
 }
@@ -186,6 +191,10 @@ export interface RowResult extends PlannedRow {
   readonly worst?: WorstTiming | undefined;
   /** For each metric of `worst`: its measurement in the timing that has the highest value. */
   readonly highest?: Metrics | undefined;
+  /** For each of those metrics that is not that of the run of `worst`: the seed of its timing, or those of the runs that add up to it. */
+  readonly highestSeeds?: Readonly<Record<string, readonly string[]>>;
+  /** The runs with those seeds. */
+  readonly otherTimings?: readonly MeasuredTiming[];
   /** The metrics and known failures that have grown, but that another release has measured in another way. A base can decide them. */
   readonly uncompared?: readonly string[];
   /** Of a red row that breaks single calls: a sentence about the break that gives its finding alone. */
@@ -197,7 +206,7 @@ export interface RowResult extends PlannedRow {
   /** If its new failures all came before its fault: the row by its other timings. The result of a suite does not have it. */
   readonly withoutEarlyFailures?: RowResult;
   /** Of storms: those that have run. */
-  readonly storms?: readonly StormFacts[];
+  readonly storms?: readonly StormResult[];
   /** The work that any timing has lost or repeated. */
   readonly workCounts?: IncidentOutcome["workCounts"];
   /** Absent unless its timings have decided it: all of them, or those up to `failedAt`. */
@@ -223,6 +232,12 @@ export interface RowResult extends PlannedRow {
   readonly report?: string | undefined;
   /** The name of an earlier row whose timeline shows the same failures. This row then has no timeline of its own. */
   readonly sameFailureAs?: string;
+}
+
+/** One that proved nothing has no facts. Version 0.14 has stored only the facts. */
+export interface StormResult extends Partial<StormFacts>, Pick<IncidentOutcome, "seed" | "verdict"> {
+  /** True if it has failed, and all its failures are accepted. */
+  readonly isKnown?: true;
 }
 
 export interface WorstTiming extends IncidentOutcome {
@@ -268,6 +283,10 @@ export interface SuiteResult {
   readonly notices?: readonly string[];
   /** The rules that have judged something. */
   readonly checked: readonly string[];
+  /** Absent without incidents, and before version 0.15. */
+  readonly system?: KnownSystem | undefined;
+  /** What the faults of all its timings have hit. Absent before version 0.15. */
+  readonly hits?: SystemHits;
   /** Present for a cluster whose data no rule has judged. */
   readonly isDataUnjudged?: true | undefined;
   readonly exitCode: number;

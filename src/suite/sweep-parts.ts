@@ -2,7 +2,7 @@
 // *parts*, break the other sites. Together they are the row's one timing. Part 2 has the seed of timing 2, and so on.
 import { measureByWork, type Measurement, type Metrics, type WorkMeasurement } from "../results/metrics.ts";
 import { compareVerdicts, type CallBreaks } from "../runner/failures/incident-outcome.ts";
-import { joinHits } from "./hits.ts";
+import { sumHits } from "../results/system.ts";
 import type { TimingOutcome } from "./suite.ts";
 
 /** @param finishedSites  Those of the earlier parts. */
@@ -47,7 +47,8 @@ export function joinParts(parts: readonly TimingOutcome[]): TimingOutcome {
     ...shown,
     failures: [shown, ...others].flatMap(({ failures }) => failures),
     judged: [...new Set(parts.flatMap(({ judged }) => judged))],
-    hits: joinHits(parts.flatMap(({ hits }) => hits ?? [])),
+    hits: sumHits(parts.flatMap(({ hits }) => hits ?? [])),
+    parts: parts.map(({ seed, metrics = {}, chart }) => ({ seed, metrics, ...(chart && { chart }) })),
     metrics: addMetrics(parts.map(({ metrics = {} }) => metrics)),
     workCounts: shown.workCounts && [shown, ...others].flatMap(({ workCounts = [] }) => workCounts),
     breaks: { done, missed: [...new Set(missed)], shown: shown.breaks?.done ?? [] },

@@ -1,6 +1,11 @@
 // Decides which rows get a timeline. One bug often fails many rows, and a timeline takes several runs, so each failure gets only one.
 import { groupByCause } from "./causes.ts";
 import type { RowResult } from "./suite.ts";
+import { findReason } from "../examine/failure/failure.ts";
+import type { ShrunkTimeline } from "../report/suite/suite-model.ts";
+import type { RunResult } from "../results/result.ts";
+import { describeShrinking, readShrinking } from "../results/shrinking.ts";
+import { judgeResult } from "./incidents/judge-timing.ts";
 
 /** True for a row whose failure breaks the build. A row that only costs more gets the page of its cause instead. */
 function hasFailureToExplain({ exitCode, verdict, change, worseFailures }: RowResult): boolean {
@@ -29,4 +34,15 @@ export function linkTimelines(rows: readonly RowResult[]): RowResult[] {
     const first = hasFailureToExplain(row) ? findFirstAlike(row, rows) : undefined;
     return { ...row, report: undefined, ...(first && { sameFailureAs: first.name }) };
   });
+}
+
+/** @returns `undefined` unless the run behind a row's timeline is a shrunk one. */
+export function describeShrunkTimeline(result: RunResult | undefined): ShrunkTimeline | undefined {
+  const shrinking = result && readShrinking(result);
+  if (result === undefined || shrinking === undefined) return undefined;
+  return {
+    summary: describeShrinking(shrinking),
+    failedAt: findReason(result).time,
+    reason: judgeResult(result, []).reason,
+  };
 }

@@ -2,7 +2,7 @@
 import type { IdentifiedFailure } from "../examine/failure/failure-ids.ts";
 import { omitUsualDelay, selectOutageMetrics, type Measurement, type Metrics } from "../results/metrics.ts";
 import { findFloor } from "./ranges.ts";
-import type { Margins, Move, RowResult, TimingOutcome } from "./suite.ts";
+import type { Margins, MeasuredTiming, Move, RowResult, TimingOutcome, WorstTiming } from "./suite.ts";
 
 /** The weight of work that has stopped for good. Its time only says how long the run has waited. */
 const ENDLESS_WEIGHT = 1e6;
@@ -23,7 +23,7 @@ export function findWorst(outcomes: readonly TimingOutcome[], focus: Focus): Row
   const most = Math.max(...weights);
   const worst = most - (weights[0] ?? 0) < slack ? candidates[0] : candidates[weights.indexOf(most)];
   if (worst === undefined) return undefined;
-  const { failures, judged: _, exitCode: __, hits: ___, metrics, ...outcome } = worst;
+  const { failures, judged: _, exitCode: __, hits: ___, parts: ____, metrics, ...outcome } = worst;
   // A table has no room for the metrics of all components.
   const shown = [...Object.keys(margins.own), ...regressions.map(({ metric }) => metric)];
   const isNew = (failure: IdentifiedFailure): boolean => focus.fresh.includes(failure);
@@ -37,13 +37,34 @@ export function findWorst(outcomes: readonly TimingOutcome[], focus: Focus): Row
   };
 }
 
-/** Each of these metrics as in the timing in which it is highest. A table shows those, and the accepted results store them. */
-export function findHighest(outcomes: readonly TimingOutcome[], shown: Metrics): Metrics {
-  const entries = (Object.entries(shown) as [string, Measurement][]).map(([metric, first]) => {
-    const all = outcomes.flatMap(({ metrics }) => metrics?.[metric] ?? []);
-    return [metric, all.reduce((most, other) => (other.value > most.value ? other : most), first)] as const;
+/** Each metric of the worst timing as in the timing in which it is highest. A table shows those, and the accepted results store them. */
+export function findHighest(
+  outcomes: readonly TimingOutcome[],
+  { seed, metrics: shown }: WorstTiming,
+): Pick<RowResult, "highest" | "highestSeeds" | "otherTimings"> {
+  if (shown === undefined) return {};
+  const own = outcomes.find((outcome) => outcome.seed === seed) ?? { seed, metrics: shown };
+  const highest: Record<string, Measurement> = {};
+  const highestSeeds: Record<string, string[]> = {};
+  const others = new Set<MeasuredTiming>();
+  for (const [metric, measured] of Object.entries(shown) as [string, Measurement][]) {
+    const valueOf = ({ metrics }: MeasuredTiming): number => metrics?.[metric]?.value ?? 0;
+    const top = outcomes.reduce<Pick<TimingOutcome, "seed" | "metrics" | "parts">>(
+      (most, other) => (valueOf(other) > valueOf(most) ? other : most),
+      own,
+    );
+    highest[metric] = top.metrics?.[metric] ?? measured;
+    const runs = (top.parts ?? [top]).filter((run) => valueOf(run) > 0);
+    if (runs.every((run) => run.seed === seed)) continue;
+    highestSeeds[metric] = runs.map((run) => run.seed);
+    for (const run of runs) others.add(run);
+  }
+  if (others.size === 0) return { highest };
+  const otherTimings = [...others].map((run): MeasuredTiming => {
+    const metrics = Object.entries(run.metrics ?? {}).filter(([metric]) => Object.hasOwn(shown, metric));
+    return { seed: run.seed, metrics: Object.fromEntries(metrics), ...(run.chart && { chart: run.chart }) };
   });
-  return Object.fromEntries(entries);
+  return { highest, highestSeeds, otherTimings };
 }
 
 function selectCandidates(

@@ -20,6 +20,28 @@ const MODEL: SuiteModel = {
   kind: "sweep",
   seeds: "1..3",
   planned: 6,
+  systems: [
+    {
+      name: MARKUP,
+      runs: 5,
+      shape: { groups: [{ name: MARKUP, nodes: ["n1", MARKUP] }], links: [[MARKUP, MARKUP]] },
+      hits: { parts: [{ part: MARKUP, harm: "kills", runs: 2 }], nodes: ["n1"] },
+      facts: [`Writers: ${MARKUP}`],
+      gaps: [`No data was judged. Add ${MARKUP}`],
+      unreached: [{ name: MARKUP, place: MARKUP }],
+      storms: undefined,
+    },
+  ],
+  progress: {
+    runs: 5,
+    reached: 2,
+    total: 4,
+    kinds: [{ title: "recipes", reached: 2, total: 4 }],
+    steps: [{ run: 2, count: 2 }],
+    advice: "Search longer",
+    missedBug: undefined,
+    untried: undefined,
+  },
   failures: [
     {
       title: `Rule failed: ${MARKUP}`,
@@ -48,12 +70,34 @@ const MODEL: SuiteModel = {
       name: "calm",
       counts: { passed: 2, failed: 0, inconclusive: 0, warned: 1 },
       cells: [cell("1", "passed"), cell("2", "warned"), cell("3", "not-run")],
+      properties: [{ kind: "sometimes", name: "a retry", text: "never reached · log.mjs:10", state: "untested" }],
       rules: [],
       faults: [],
       coverage: [],
     },
   ],
 };
+
+/** Two metrics for each of some variants, whose seeds name their places. */
+function compare(variants: readonly (readonly string[])[]): SuiteModel {
+  const metrics = ["first", "second"].map((name) => ({ name, title: name, unit: "count" }) as const);
+  const rows = variants.map((values, index) => ({
+    values,
+    index,
+    counts: { passed: 1, failed: 0, inconclusive: 0 },
+    failure: undefined,
+    cells: metrics.map(({ name }) => {
+      const seed = `${name}-${values.join("-")}`;
+      const point = { value: 15_000 + index, isOpen: false, isFailed: false, seed, command: seed };
+      return { figures: { least: 1, median: point, p95: point, worst: point }, never: 0, none: 0, points: [] };
+    }),
+  }));
+  const settings = ["drift.ppm", "skew.offset"].slice(0, variants[0]?.length);
+  const comparison = { name: "clocks", about: undefined, settings, hasSameSeeds: true, metrics, rows };
+  return { ...MODEL, comparisons: [{ ...comparison, zeros: [], unmeasured: [], inert: [] }] };
+}
+
+const GRID = ["-200", "-100000"].flatMap((drift) => ["1s", "9s", "11s", "1min"].map((skew) => [drift, skew]));
 
 describe.skipIf(!hasChromium)("the suite page in a browser", () => {
   const folder = testFolder();
@@ -126,7 +170,7 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
         run,
       };
     });
-    const incidents = { rows, summary: "5 rows", runs: 2, notes: [] };
+    const incidents = { rows, untried: [{ ...rows[4]!, title: "row 5" }], summary: "5 rows", runs: 2, notes: [] };
     folder.write(
       "search.html",
       renderSuite({ ...MODEL, kind: "search", scenarios: [{ ...MODEL.scenarios[0]!, incidents }] }),
@@ -140,10 +184,11 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
       table.locator("tr:not(.remarks):visible > td:first-child").allInnerTexts();
 
     for (const [name, shown] of [
-      ["All 5", [0, 1, 2, 3, 4]],
-      ["Untested 1", [4]],
+      ["All 6", [0, 1, 2, 3, 4, 5]],
+      ["Untested 2", [4, 5]],
       ["Failed 1", [0]],
-      ["Passed 3", [1, 2, 3]],
+      ["Accepted 1", [3]],
+      ["Passed 2", [1, 2]],
     ] as const) {
       await table.getByRole("button", { name }).click();
       expect(await listRows()).toEqual(shown.map((i) => `row ${i}`));
@@ -152,7 +197,81 @@ describe.skipIf(!hasChromium)("the suite page in a browser", () => {
     await table.getByRole("button", { name: "Show command" }).first().click();
     expect(await table.locator(".picked code").innerText()).toBe(`${cell("1", "passed").command} --open`);
     await page.goBack();
-    await expect.poll(listRows).toEqual(["row 0"]);
+    await expect.poll(listRows).toEqual(["row 3"]);
+  });
+
+  const press = async (...keys: string[]): Promise<void> => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+
+  it("opens the folds in which the filter finds something", async () => {
+    await open();
+    for (const query of ["never reached", "sometimes", "log.mjs:10"]) {
+      await page.getByRole("searchbox").fill(query);
+      expect(await page.locator("#properties tr:visible").last().innerText(), query).toContain("a retry");
+      expect(await page.innerText(".no-match")).toBe(
+        "No rows of this table match this filter. The lists below have 1 match.",
+      );
+    }
+    await page.getByRole("searchbox").fill("");
+    expect(await page.locator(".facts [open]").count()).toBe(0);
+  });
+
+  it.each([
+    ["plots", [["1"], ["2"], ["3"]], ["ArrowRight", "ArrowRight"], "first-3"],
+    ["heat maps", GRID, ["ArrowRight", "ArrowDown"], "first--100000-9s"],
+  ])(
+    "keeps the run that the arrow keys have chosen in %s on the way to its command",
+    async (_, variants, keys, seed) => {
+      folder.write("matrix.html", renderSuite(compare(variants)));
+      await open({}, "matrix.html");
+      await page.focus(".plots [tabindex='0']");
+      await press(...keys, "Tab", "Tab", "Tab");
+      expect(await page.evaluate("document.activeElement.ariaLabel")).toBe("Copy the command");
+      expect(await page.innerText(".run code")).toBe(seed);
+    },
+  );
+
+  it("fits four columns of a heat map and the titles of the folds on a phone", async () => {
+    folder.write("matrix.html", renderSuite(compare(GRID)));
+    await open({ viewport: { width: 390, height: 800 } }, "matrix.html");
+    expect(
+      await page.evaluate(
+        `[...document.querySelectorAll(".plots .scroll")].some((box) => box.scrollWidth > box.clientWidth)`,
+      ),
+    ).toBe(false);
+    expect((await page.locator("#properties summary > b").boundingBox())!.height).toBeLessThan(20);
+  });
+
+  it("leads by keyboard from a figure to the other timing that has it", async () => {
+    const chart = { length: 3e6, served: [3, 0, 3], failed: [0, 5, 0], faults: [] };
+    const other = {
+      timing: 2,
+      columns: ["downtime"],
+      metrics: { downtime: "2.1 s" },
+      chart,
+      run: cell("a.2", "passed"),
+    };
+    const metrics = { downtime: "2.1 s", recovery: "0.6 s" };
+    const row = {
+      title: "a",
+      target: "",
+      state: "passed",
+      verdictText: "survived",
+      reason: undefined,
+      metrics,
+    } as const;
+    const rows = [{ ...row, chart, run: cell("a.1", "passed"), timing: 1, otherTimings: [other] }];
+    const scenario = { ...MODEL.scenarios[1]!, incidents: { rows, summary: "", notes: [] } };
+    folder.write("timings.html", renderSuite({ ...MODEL, kind: "suite", scenarios: [scenario] }));
+    await open({}, "timings.html");
+    await page.focus(".incidents");
+    await press("Tab", "ArrowLeft", "Enter");
+    expect(await page.innerText(".picked b")).toBe("To see timing 1 of “a”:");
+    await press("ArrowLeft", "Enter", "Tab");
+    expect(await page.locator(".picked:visible").count()).toBe(0);
+    expect(await page.locator(".detail:visible").first().innerText()).toMatch(/^Timing 2\s+2.1 s/);
+    expect(await page.evaluate("document.activeElement.previousSibling.textContent")).toMatch(/--seed a.2 --open$/);
   });
 
   it.each([1280, 1000, 844, 390])("shows all columns and remarks of a table of incidents at %i px", async (width) => {

@@ -90,7 +90,7 @@ it("gives a regression the figures of the console and of the JSON", OPTIONS, () 
   expect(page.texts(".glance .work .totals .bad")[0]).toBe(`${failed} failed`);
   expect(listRedMarks(folder.read(row!.report!))).toHaveLength(failed);
   // A single run is not compared with the accepted results, and no rule has failed.
-  expect(runOfferedCommands(folder, [])).toContain(`run shop.yaml --seed ${row!.worst!.seed}`);
+  expect(runOfferedCommands(folder, [])).toContain(`run shop.yaml --seed ${row!.worst!.seed} --reports reports/replay`);
 
   // The short seed of the table names the same run, whose page has the accepted figures too.
   const { seed } = row!.worst!;

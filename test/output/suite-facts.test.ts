@@ -1,27 +1,32 @@
 import { expect, it } from "vitest";
-import { listPropertyFacts, listStorms } from "../../src/output/results/suite-facts.ts";
+import { listPropertyFacts, listTableStorms } from "../../src/output/results/suite-facts.ts";
 import type { SuiteResult } from "../../src/suite/suite.ts";
 
 const STORMS = [
-  { faults: 3, servedPercent: 99 },
-  { faults: 8, servedPercent: 40 },
+  { seed: "incident.storms.1", verdict: "passed", faults: 3, servedPercent: 99 },
+  { seed: "incident.storms.2", verdict: "failed", faults: 8, servedPercent: 40, isKnown: true },
+  { seed: "incident.storms.3", verdict: "inconclusive" },
+  { seed: "incident.storms.4", verdict: "failed", faults: 5, servedPercent: 70 },
 ];
 
-function suiteOf(ran: number): SuiteResult {
-  const worst = { seed: "incident.storms.2" };
-  const row = { name: "storms", isStorm: true, storms: STORMS, ran, verdict: "failed", exitCode: 1, worst };
-  return { path: "a.yaml", flags: {}, rows: [row] } as unknown as SuiteResult;
+function listStorms(exitCode: number) {
+  const row = { name: "storms", isStorm: true, storms: STORMS, timings: 6, exitCode };
+  return listTableStorms({ path: "a.yaml", flags: {}, rows: [row] } as unknown as SuiteResult, (seed) =>
+    seed.endsWith("4") ? "a.html" : undefined,
+  );
 }
 
-it("lists each storm with its command, and claims only the verdict that the row has stored", () => {
-  const [first, second] = listStorms(suiteOf(2));
-  expect(first).toMatchObject({ name: "incident.storms.1", state: "unknown" });
-  expect(second).toMatchObject({ text: "failed, 8 faults with an effect, clients served for 40% of the time" });
-  expect(second?.command).toMatch(/ run a.yaml --seed incident.storms.2$/);
+it("lists each storm with its own verdict and its command", () => {
+  const { storms = [] } = listStorms(1);
+  expect(storms.map(({ state }) => state)).toEqual(["passed", "known", "inconclusive", "failed"]);
+  expect(storms[3]?.text).toBe("failed, 5 faults with an effect, clients served for 70% of the time");
+  expect(storms[1]?.run?.command).toMatch(/ run a.yaml --seed incident.storms.2$/);
+  expect(storms.map(({ run }) => run?.report)).toEqual([undefined, undefined, undefined, "a.html"]);
+  expect(listStorms(0).storms?.[3]?.state).toBe("known");
 });
 
-it("names no seed if a storm is missing from the list", () => {
-  expect(listStorms(suiteOf(3)).map(({ command }) => command)).toEqual([undefined, undefined]);
+it("counts the storms that have failed, and those that have not run", () => {
+  expect(listStorms(1).stormCounts).toEqual({ storms: 4, faults: 16, servedPercents: [40, 99], failed: 2, skipped: 2 });
 });
 
 it("lists an assertion of a package only if it is broken", () => {

@@ -8,6 +8,7 @@ export interface DomNode {
   readonly textContent: string;
   getAttribute(name: string): string | null;
   getAttributeNames(): string[];
+  closest(selector: string): DomNode | null;
   querySelector(selector: string): DomNode | null;
   querySelectorAll(selector: string): Iterable<DomNode>;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { describeCluster } from "../../src/output/console/cluster-report.ts";
+import { listClusterFacts } from "../../src/output/console/cluster-report.ts";
 import type { WrittenFinding } from "../../src/output/console/explore-findings.ts";
 import { describeShrinking } from "../../src/output/console/explore-report.ts";
 import { Progress } from "../../src/output/console/progress.ts";
@@ -126,7 +126,7 @@ it("says what the trials without each fault have shown", () => {
 
 it("does not say that services which call each other form a cluster", () => {
   const swept = { survey: { cluster: { standing: "part", peers: ["w1", "ledger"] } } } as unknown as SweptScenario;
-  expect(describeCluster(swept).join()).toContain("Some runs try the recipes for a cluster on w1 and ledger.");
+  expect(listClusterFacts(swept).join()).toContain("Some runs try the recipes for a cluster on w1 and ledger.");
 });
 
 it("leaves the time of shrinking out of the time that a search has left", () => {

@@ -71,7 +71,7 @@ it("finds a storm of retries", async () => {
   await folder.runWarm("run shop.yaml --update --no-report");
   folder.write("api.mjs", API.replace("attempt < 3", "attempt < 9"));
   expect((await folder.runWarm("run shop.yaml --no-report")).text).toMatch(
-    /got worse\n +calls in the outage \d+ → \d+/,
+    /got worse\n +calls in the outage \d+% → \d+%/,
   );
 });
 

@@ -113,7 +113,7 @@ function shortenKind(kind: string): string {
   return kind.replace(/^((?:[^\s(]+ ){2}[^\s(]+) \([^()]*,.*/s, "$1");
 }
 
-function findOutcome(call: Call): Attempt["outcome"] {
+export function findOutcome(call: Call): Attempt["outcome"] {
   const { answered, returned, lost, closed } = call;
   if (answered === undefined || returned === undefined) return closed === undefined ? "open" : "failed";
   if (hasSucceeded(call)) return "ok";

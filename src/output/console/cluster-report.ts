@@ -16,8 +16,13 @@ const LEADERS: Readonly<Record<LeaderEvidence, string>> = {
   messages: "The leader is taken to be the node with the most messages.",
 };
 
+/** Sentences on the cluster and the long-lived clients that the survey of a search has found. */
+export function listClusterFacts(swept: SweptScenario): string[] {
+  return [...describeCluster(swept), ...describeSessions(swept)];
+}
+
 /** Says which nodes form the cluster, and how the search recognises their leader. */
-export function describeCluster({ survey }: SweptScenario): string[] {
+function describeCluster({ survey }: SweptScenario): string[] {
   const { peers = [], standing, evidence, failover, takeover } = survey?.cluster ?? {};
   if (peers.length < 2) return [];
   const replaced =
@@ -32,11 +37,11 @@ export function describeCluster({ survey }: SweptScenario): string[] {
     standing === "part"
       ? `Some runs try the recipes for a cluster on ${nameNodes(peers)}.`
       : `${nameNodes(peers)} form a cluster.`;
-  return [pc.dim(`  ${subject} ${leader}`)];
+  return [`${subject} ${leader}`];
 }
 
 /** Says which servers have long-lived clients, and which of them the search does not end. */
-export function describeSessions({ survey }: SweptScenario): string[] {
+function describeSessions({ survey }: SweptScenario): string[] {
   if (survey?.sessions === undefined) return [];
   const { servers, clients, onlyCopies } = survey.sessions;
   const lines = [`${list(servers)} ${servers.length > 1 ? "have" : "has"} long-lived clients: ${list(clients)}.`];
@@ -44,7 +49,7 @@ export function describeSessions({ survey }: SweptScenario): string[] {
     lines.push(
       `No fault ends ${list(onlyCopies)}, whose data is only in memory. explore: { allow: [data-loss] } lifts that limit.`,
     );
-  return lines.map((line) => `  ${pc.dim(line)}`);
+  return lines;
 }
 
 /** The episodes of each recipe, the recipes that tested nothing, and the faults that the search held back. */

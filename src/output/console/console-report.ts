@@ -89,6 +89,7 @@ function formatRow({ row, outcome }: RunResult): string[] {
   const reason = row.reason === undefined || outcome === "violated" ? "" : `: ${row.reason}`;
   return [
     `  In the row "${row.name}", this timing has the verdict ${pc.bold(row.verdict)}${reason}`,
+    ...(row.counts === undefined ? [] : [`  It counts: ${row.counts.join("; ")}`]),
     ...(row.excess === undefined ? [] : [`${pc.yellow("!")} It costs more than is accepted: ${row.excess.join("; ")}`]),
   ];
 }

@@ -15,7 +15,7 @@ import { findSecrets, maskRun } from "../../catalog/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 import { describeRunsWithout } from "../../results/findings.ts";
 import { findTitle } from "../../results/account.ts";
-import { describeCluster, describeSessions, formatTactics } from "./cluster-report.ts";
+import { formatTactics, listClusterFacts } from "./cluster-report.ts";
 import { listWeakerRules } from "./weaker-rules.ts";
 import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
@@ -44,6 +44,7 @@ import { formatIncidents } from "./incident-lines.ts";
 import { describeChecked, listSearchedRules } from "./checked.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
 import { formatProperties } from "./property-lines.ts";
+import { describeUntried } from "../../search/sweep/progress.ts";
 
 const FAMILY_WORDS: Readonly<Record<SearchFamily, string>> = {
   "no-faults": "no fault",
@@ -84,8 +85,7 @@ export function exploreReport(report: ReportedSweep): string {
       if (tally.runs === 0) return tally.incidents === undefined ? [] : [incidents];
       const head = [
         formatHead(scenario, tally),
-        ...describeCluster(scenario),
-        ...describeSessions(scenario),
+        ...listClusterFacts(scenario).map((fact) => `  ${pc.dim(fact)}`),
         ...formatRules(tally, report),
         ...formatUndecided(report, i),
         ...formatUnreached(tally),
@@ -182,7 +182,7 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
   };
   const more = rows.filter(isReached).length - shown.length;
   const never = rows.filter((row) => !isReached(row)).map(({ site }) => truncate(site, SITE_WIDTH));
-  const untried = rows.flatMap(({ actions }) => actions).filter(({ faults }) => faults === 0).length;
+  const untried = describeUntried(rows);
   return [
     ...(shown.length === 0 ? [] : [pc.dim(`  ${"faults tried".padEnd(width)}  ${families.join("  ")}`)]),
     ...shown.map((row) => `  ${label(row).padEnd(width)}  ${families.map((family) => cell(row, family)).join("  ")}`),
@@ -192,13 +192,7 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
       : [
           `  ${pc.yellow("!")} never reached: ${never.slice(0, 8).join("; ")}${never.length > 8 ? `; and ${never.length - 8} more` : ""}`,
         ]),
-    ...(untried === 0
-      ? []
-      : [
-          pc.dim(
-            `  ${plural(untried, "combination")} of an injection point and a fault ${untried === 1 ? "was" : "were"} not tried. To search longer, raise --runs or --for.`,
-          ),
-        ]),
+    ...(untried === undefined ? [] : [pc.dim(`  ${untried}`)]),
   ];
 }
 

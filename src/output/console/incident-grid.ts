@@ -1,5 +1,5 @@
 // Fits the cells of a table of incidents into 120 columns. The width is fixed, so that a terminal and a CI log show the same table.
-import type { SuiteIncident } from "../../report/suite/suite-model.ts";
+import { isZero, type SuiteIncident } from "../../report/suite/suite-model.ts";
 import { shortenSeed } from "../../suite/incidents/timings.ts";
 import { pc } from "./output.ts";
 
@@ -21,11 +21,6 @@ interface Column {
 export interface Grid {
   readonly head: readonly string[];
   readonly format: (row: SuiteIncident) => string[];
-}
-
-/** True for a cell with nothing to report. */
-export function isZero(cell: string | undefined): boolean {
-  return cell === undefined || /^0(?: s)?$/.test(cell);
 }
 
 /**

@@ -1,17 +1,9 @@
 // The lines of a table of incidents. It says each thing once: the work that all rows affect, a failure that many share, a remedy.
-import {
-  listMetricColumns,
-  WORK_COLUMN,
-  type IncidentTable,
-  type SuiteIncident,
-} from "../../report/suite/suite-model.ts";
+import { chooseColumns, WORK_COLUMN, type IncidentTable, type SuiteIncident } from "../../report/suite/suite-model.ts";
 import { listColumnMeanings } from "../../report/suite/table-legend.ts";
 import { listWords, shortenUuids } from "../../text/words.ts";
-import { isZero, layOutRows } from "./incident-grid.ts";
+import { layOutRows } from "./incident-grid.ts";
 import { pc } from "./output.ts";
-
-/** A column in which this many rows have the same work, and none has another, becomes one sentence. */
-const SHARED_WORK_MIN = 3;
 
 export const MARKS: Readonly<Record<SuiteIncident["state"], () => string>> = {
   passed: () => pc.green("✓"),
@@ -30,10 +22,7 @@ export function formatIncidents(
     .filter((note) => listsMeasured || !measured.includes(note))
     .flatMap((note) => note.split("\n").map((line, i) => (i === 0 ? `  ${line}` : pc.dim(`    ${line}`))));
   if (rows.length === 0) return remarks;
-  const work = findSharedWork(rows);
-  const all = listMetricColumns(rows).filter((column) => work === undefined || column !== WORK_COLUMN);
-  const zeros = all.filter((column) => rows.every(({ metrics }) => isZero(metrics[column])));
-  const columns = all.filter((column) => !zeros.includes(column));
+  const { columns, zeros, work } = chooseColumns(rows);
   const example = rows.find(({ run }) => run?.command.includes(` ${run.seed}`))?.run;
   const command = example?.command.replace(/(?<= --seeds? )\S+/, "SEED");
   return [
@@ -46,11 +35,6 @@ export function formatIncidents(
     ...(command === undefined ? [] : [pc.dim(`  To repeat a row and write its timeline: ${command}`)]),
     ...remarks,
   ];
-}
-
-function findSharedWork(rows: readonly SuiteIncident[]): string | undefined {
-  const names = rows.flatMap(({ metrics }) => metrics[WORK_COLUMN] ?? []);
-  return names.length >= SHARED_WORK_MIN && new Set(names).size === 1 ? names[0] : undefined;
 }
 
 function formatLegend(rows: readonly SuiteIncident[], columns: readonly string[]): string[] {

@@ -49,11 +49,19 @@ export function formatWarningLine(label: string, text: string): string {
   return `  ${pc.yellow("! warning")} ${label}: ${text}`;
 }
 
+export function describeLearned(rule: string, fact: string): string {
+  return `${rule} learned that ${fact}`;
+}
+
+export function describeUnchecked(rule: string, part: string): string {
+  return `${rule} did not check ${part}`;
+}
+
 /** What the rules have learned, and what they have left out. Whatever a user must act on is a warning instead. */
 function formatScope(rows: readonly RuleRow[]): string[] {
   return [
-    ...rows.flatMap(({ name, learned = [] }) => learned.map((fact) => `${name} learned that ${fact}`)),
-    ...rows.flatMap(({ name, unchecked = [] }) => unchecked.map((part) => `${name} did not check ${part}`)),
+    ...rows.flatMap(({ name, learned = [] }) => learned.map((fact) => describeLearned(name, fact))),
+    ...rows.flatMap(({ name, unchecked = [] }) => unchecked.map((part) => describeUnchecked(name, part))),
   ].map((line) => `  ${MARKS.idle()} ${pc.dim(line)}`);
 }
 

@@ -104,7 +104,7 @@ function formatHead({ scenario, rows }: SuiteResult): string[] {
   if (rows.every(({ ran }) => ran < 2)) return [pc.bold(scenario)];
   const count = Math.max(...rows.map(({ ran, timings }) => Math.min(ran, timings)));
   return [
-    `${pc.bold(scenario)}  ${pc.dim(`each incident ran at up to ${plural(count, "timing")}, and its row shows the worst`)}`,
+    `${pc.bold(scenario)}  ${pc.dim(`each incident ran at up to ${plural(count, "timing")}, and each figure is the highest of them`)}`,
     pc.dim("  A timing is one run of an incident. Each timing starts the fault at a different moment."),
   ];
 }

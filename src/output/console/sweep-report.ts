@@ -26,6 +26,7 @@ import { readAccount } from "../../results/account.ts";
 import { formatProblems } from "./console-report.ts";
 import { formatShrunkFile } from "./failure-block.ts";
 import { formatProperties } from "./property-lines.ts";
+import { describeStorms } from "../../results/storms.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
 export interface ReportedSweep extends SweepEnding {
@@ -142,7 +143,8 @@ export function sweepReport(report: ReportedSweep): string {
 
 function coverage(name: string, tally: RunStatistics, report: ReportedSweep): string[] {
   const head = `${pc.bold(name)}  ${plural(tally.runs, "run")}  ${pc.dim(`digest ${tally.digest}`)}`;
-  return [head, ...formatRules(tally, report), ...faults(tally), ...probes(tally)];
+  const storms = tally.storms === undefined ? [] : [`  ${describeStorms(tally.storms)}`];
+  return [head, ...formatRules(tally, report), ...faults(tally), ...probes(tally), ...storms];
 }
 
 /** The rules, and a line for each expectation. */
@@ -151,9 +153,7 @@ export function formatRules(tally: RunStatistics, { isVerbose = false }: Reporte
     const { judged = 0, violated = 0, inconclusive = 0, holds = 0 } = row;
     const runs = holds + violated + inconclusive;
     const list = (noted: NotedRuns | undefined): string[] => (noted === undefined ? [] : [describeNotedRuns(noted)]);
-    // A short run, or one without faults, may learn less than the others.
-    const facts = Object.entries(tally.learned?.[name] ?? {}).filter(([, count]) => 2 * count >= tally.runs);
-    const learned = facts.map(([fact]) => fact).sort();
+    const learned = listLearned(tally, name);
     const remarks = { warnings: list(tally.warnings?.[name]), unchecked: list(tally.unchecked?.[name]), learned };
     if (runs === 0) return { name, state: "idle", detail: "nothing to check in any run", ...remarks };
     const notes = [
@@ -166,6 +166,11 @@ export function formatRules(tally: RunStatistics, { isVerbose = false }: Reporte
   });
   const warnings = listOtherWarnings(tally).map(([kind, noted]) => formatWarningLine(kind, describeNotedRuns(noted)));
   return [...formatRuleLines(rows, { isVerbose }), ...warnings, ...expectations(tally)];
+}
+
+/** What a rule has learned in most runs. A short run, or one without faults, may learn less than the others. */
+export function listLearned({ learned, runs }: RunStatistics, rule: string): string[] {
+  return sortRows(learned?.[rule] ?? {}).flatMap(([fact, count]) => (2 * count >= runs ? fact : []));
 }
 
 function expectations(tally: RunStatistics): string[] {

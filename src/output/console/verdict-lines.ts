@@ -1,8 +1,9 @@
 // The end of the output of `sweep`, `explore` and `merge`. Its last line is always the verdict.
-import { countUndecidedRuns, runsIn, uncovered, type SweepResult } from "../../search/sweep/result.ts";
+import { uncovered, type SweepResult } from "../../search/sweep/result.ts";
 import { decideSweep, findRouteCoverage, type Circumstances, type SweepVerdict } from "../../search/sweep/verdict.ts";
 import { plural } from "../../text/words.ts";
 import { pc } from "./output.ts";
+import { describeMissedBug, isThin } from "../../search/sweep/progress.ts";
 
 export interface SweepEnding extends Circumstances {
   readonly result: SweepResult;
@@ -35,19 +36,9 @@ export function formatVerdict(report: SweepEnding): string[] {
   ];
 }
 
-/** A search with fewer runs than this says how little they show. */
-const THIN_RUNS = 100;
-/** The chance of a miss that still counts as "can miss". */
-const MISS_CHANCE = 0.05;
-
-/** The largest share of runs in which a bug may show, and yet in none of these. A search of pairs counts its pairs instead. */
 function formatThinness(result: SweepResult): string {
-  const { plans, scenarios } = result.plan;
-  const runs = runsIn(result) - countUndecidedRuns(result);
-  const isThin = plans === "search" && runs > 0 && runs < THIN_RUNS && result.shard === undefined;
-  if (!isThin || scenarios.some(({ list }) => list !== undefined)) return "";
-  const percent = Math.round(100 * (1 - MISS_CHANCE ** (1 / runs)));
-  return pc.yellow(` (too few runs to rule out a bug that shows in up to ${percent}% of runs)`);
+  const missed = isThin(result) ? describeMissedBug(result) : undefined;
+  return missed === undefined ? "" : pc.yellow(` (${missed})`);
 }
 
 function formatMissingCoverage({ result, isCoverageRequired }: SweepEnding): string[] {

@@ -1,11 +1,11 @@
 // One run as a test result.
 import { dirname } from "node:path";
-import { describeFailure } from "../../report/suite/describe-failure.ts";
+import { describeFailure, listStoredCommands } from "../../report/suite/describe-failure.ts";
 import type { RunLink } from "../../report/suite/suite-model.ts";
 import { findReason } from "../../examine/failure/failure.ts";
 import { countRun } from "../../search/sweep/statistics.ts";
 import { hasJudged, isInconclusive } from "../../results/findings.ts";
-import { commandLine, formatRepeatLine, replayLine, shellWord } from "../../results/replay-line.ts";
+import { formatRepeatLine, replayLine } from "../../results/replay-line.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../results/warnings.ts";
 import { formatStory } from "../console/failure-lines.ts";
@@ -18,10 +18,16 @@ import { didFail, type Case, type TestCell, type TestFailure, type TestNote, typ
 export function fromRun(reported: ReportedRun): TestResult {
   const { result, reportPath, asAccepted } = reported;
   const { seed, digest, scenarioName, source, timing, exitCode } = result;
-  const replay = replayLine(result);
-  const run = { seed, command: replay, report: reportPath?.endsWith(".html") === true ? reportPath : undefined };
+  const report = reportPath?.endsWith(".html") === true ? reportPath : undefined;
+  const stored =
+    report === undefined
+      ? undefined
+      : listStoredCommands(result, { folder: dirname(report), command: replayLine(result) });
+  const replay = stored?.command ?? replayLine(result);
+  const run = { seed, command: replay, report };
   const verdict = decideCell(result);
-  const failure = verdict === "failed" ? createFailure(result, run) : undefined;
+  const failure =
+    verdict === "failed" ? { ...createFailure(result, run), shrinkCommand: stored?.shrinkCommand } : undefined;
   const statistics = countRun({ place: 0, result, probes: {} });
   return {
     kind: "run",
@@ -89,7 +95,6 @@ function createFailure(result: RunResult, run: RunLink): TestFailure {
     scenarios: [result.scenarioName],
     count: 1,
     run,
-    shrinkCommand: run.report && commandLine(`shrink ${shellWord(dirname(run.report))}`),
   };
 }
 

@@ -4,22 +4,28 @@ import type { EndedSuite } from "../../suite/tests.ts";
 import { describeChecked } from "../console/checked.ts";
 import { adviseOnUpdate } from "../console/suite-lines.ts";
 import { listSuiteCases } from "./suite-cases.ts";
-import { listPropertyFacts, listRowRules, listStorms } from "./suite-facts.ts";
+import { listPropertyFacts, listRowRules, listTableStorms } from "./suite-facts.ts";
 import type { Case, TestResult } from "./test-result.ts";
+import { describeTestedTable } from "./tested-system.ts";
 
-export function fromSuite({ result, outcome, table, explained, startedAt, wallMs }: EndedSuite): TestResult {
+export function fromSuite({ result, parts, outcome, table, explained, startedAt, wallMs }: EndedSuite): TestResult {
   const { scenario, path, doubts } = result;
   const cases = listSuiteCases(result, explained);
   const count = (state: Case["state"]): number => cases.filter((judged) => judged.state === state).length;
   const warned = table.rows.filter(({ state }) => state === "warned" || state === "known").length;
   const { text, isGeneric } = describeChecked(result.checked);
+  const timelines = new Map(parts.rows.map((row) => [row.result.worst?.seed, row]));
   const rows = table.rows.map((row) => {
     const own = result.rows.find(({ title, target }) => title === row.title && target === row.target);
     const ids = new Set([...(own?.worst?.failureIds ?? []), ...(own?.cost?.fails ?? [])]);
     const isKnown = (id: string): boolean =>
       own?.exitCode === 0 || (own?.known.includes(id) === true && own.worseFailures?.includes(id) !== true);
-    return { ...row, failures: [...ids].map((id) => ({ id, isKnown: isKnown(id) })) };
+    // Its result has no timeline if another row shows the same failure. But its shard may have written one.
+    const { result: judged, shrunk } = timelines.get(row.run?.seed) ?? {};
+    const run = row.run && { ...row.run, report: judged?.report };
+    return { ...row, failures: [...ids].map((id) => ({ id, isKnown: isKnown(id) })), run, shrunk };
   });
+  const storms = listTableStorms(result, (seed) => timelines.get(seed)?.result.report);
   return {
     kind: "suite",
     scenario,
@@ -38,10 +44,11 @@ export function fromSuite({ result, outcome, table, explained, startedAt, wallMs
     facts: {
       rules: listRowRules(rows, result.checked),
       properties: listPropertyFacts(result.properties),
-      storms: listStorms(result),
+      ...storms,
     },
+    system: describeTestedTable(result, { table, storms: storms.stormCounts }),
     incidents: {
-      table: { ...table, rows, unlisted: result.rows.length - rows.length },
+      table: { ...table, rows },
       checkedOnly: isGeneric ? text : undefined,
       advice: adviseOnUpdate(result),
     },

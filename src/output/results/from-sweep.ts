@@ -18,15 +18,35 @@ import { sweepCases } from "./sweep-cases.ts";
 import { SweptRuns } from "./swept-runs.ts";
 import type { RunGroup, SweepTotals, TestNote, TestResult, TestResults } from "./test-result.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
+import { measureProgress } from "../../search/sweep/progress.ts";
+import { listSweptStorms } from "./suite-facts.ts";
+import { describeTestedSweep } from "./tested-system.ts";
+import { describeShrunkTimeline } from "../../suite/timelines.ts";
 
 export function fromSweep(sweep: ReportedSweep): TestResults {
   const { result, startedAt, timing } = sweep;
   const { plan, tallies, shard, tool } = result;
   const runs = new SweptRuns(sweep);
   const { doubts: allDoubts } = decideSweep(result, sweep);
-  const tests = plan.scenarios.map((swept, index): TestResult => {
+  const variants = plan.scenarios.map((swept, index) => ({
+    index,
+    swept,
+    statistics: tallies[index] ?? EMPTY_STATISTICS,
+    table: swept.incidents && describeTable(sweep, index),
+  }));
+  const byMatrix = Map.groupBy(variants, ({ index, swept: { path, variant } }) =>
+    variant ? `${path} ${variant.of}` : index,
+  );
+  const systems = new Map(
+    [...byMatrix.values()].flatMap(([first, ...others]) => {
+      if (first === undefined) return [];
+      const { name, variant } = first.swept;
+      return [[first.index, describeTestedSweep(variant?.of ?? name, [first, ...others])] as const];
+    }),
+  );
+  const tests = variants.map(({ index, swept, statistics, table }): TestResult => {
     const { name, path } = swept;
-    const statistics = tallies[index] ?? EMPTY_STATISTICS;
+    const counts = runs.count(index);
     const doubts = allDoubts.filter(({ scenario }) => scenario === index);
     const doubtNotes = doubts.map(({ reason, nextStep }, i): TestNote => {
       const message = `${reason.charAt(0).toUpperCase()}${reason.slice(1)}. ${nextStep}`;
@@ -49,13 +69,15 @@ export function fromSweep(sweep: ReportedSweep): TestResults {
         version: tool.version,
       },
       cases: sweepCases(sweep, index),
-      counts: runs.count(index),
+      counts,
       cells: runs.listCells(index),
       failures: runs.listFailures(index),
       notes: [...doubtNotes, ...runs.listNotes(index)],
       statistics,
       swept,
-      ...(swept.incidents && { incidents: { table: describeTable(sweep, index), advice: [] } }),
+      facts: listSweptStorms(result, index, counts.failed),
+      system: systems.get(index),
+      ...(table && { incidents: { table, advice: [] } }),
       doubts: doubts.map(({ reason, nextStep }) => `Inconclusive: ${reason}. ${nextStep}`),
       warnings: describeWarnings(statistics),
       uncovered: listUncovered(swept, statistics).map((missing) => `${missing.kind} ${missing.name}`),
@@ -66,11 +88,12 @@ export function fromSweep(sweep: ReportedSweep): TestResults {
 
 function describeTable(sweep: ReportedSweep, scenario: number): IncidentTable {
   const table = findIncidentTable(sweep, scenario);
-  const shrunk = listShrunkRuns(sweep).flatMap(({ run, shrunkFrom }) =>
-    shrunkFrom === undefined ? [] : (run.report ?? []),
-  );
-  const rows = table.rows.map((row) => (shrunk.includes(row.run?.report ?? "") ? { ...row, isShrunk: true } : row));
-  return { ...table, rows, unlisted: (sweep.result.plan.scenarios[scenario]?.incidents?.length ?? 0) - rows.length };
+  const kept = listShrunkRuns(sweep).filter(({ run }) => run.report !== undefined);
+  const rows = table.rows.map((row) => {
+    const { result } = kept.find(({ run }) => run.report === row.run?.report) ?? {};
+    return { ...row, shrunk: describeShrunkTimeline(result) };
+  });
+  return { ...table, rows };
 }
 
 function sumUp(sweep: ReportedSweep, planned: number): SweepTotals {
@@ -91,6 +114,7 @@ function sumUp(sweep: ReportedSweep, planned: number): SweepTotals {
     caveat: findCaveat(sweep),
     checkedOnly: isGeneric && isSearch && failures.length === 0 ? text : undefined,
     comparisons: listComparisons(result, { commandOf, metrics }),
+    progress: isSearch ? measureProgress(result) : undefined,
     groups: listGroups(sweep),
   };
 }

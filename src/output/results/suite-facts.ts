@@ -1,5 +1,10 @@
-// What the page says of a suite beside its rows: its rules, its assertions and its storms.
-import { listFailedRules, type SuiteFact, type SuiteIncident } from "../../report/suite/suite-model.ts";
+// What the page says of a suite beside its rows, and of a sweep: its rules, its assertions and its storms.
+import {
+  listFailedRules,
+  type SuiteFact,
+  type SuiteIncident,
+  type SuiteScenario,
+} from "../../report/suite/suite-model.ts";
 import {
   describePropertyState,
   findPropertyState,
@@ -8,7 +13,12 @@ import {
   type PropertyState,
 } from "../../results/properties.ts";
 import { runLine } from "../../results/replay-line.ts";
-import { nameTimingSeed } from "../../suite/incidents/timings.ts";
+import { isInconclusive } from "../../results/findings.ts";
+import type { StormFacts } from "../../results/storms.ts";
+import type { SweepResult } from "../../search/sweep/result.ts";
+import { KNOWN_WORDS, VERDICT_WORDS } from "../../suite/incidents/row-words.ts";
+import { sumRowStorms } from "../../suite/suite-table.ts";
+import { repeatLine } from "../console/sweep-report.ts";
 import type { SuiteResult } from "../../suite/suite.ts";
 import { plural } from "../../text/words.ts";
 
@@ -46,23 +56,53 @@ export function listPropertyFacts(properties: readonly Property[] = []): SuiteFa
   return isPartial ? [...facts, { name: UNDECLARED_NOTE, text: "unknown", state: "untested" }] : facts;
 }
 
-export function listStorms({ rows, path, flags }: SuiteResult): SuiteFact[] {
+type Storms = Pick<SuiteScenario, "storms" | "stormCounts">;
+
+export function listTableStorms(
+  { rows, path, flags }: SuiteResult,
+  findReport: (seed: string) => string | undefined,
+): Storms {
   const row = rows.find(({ isStorm }) => isStorm);
-  if (row === undefined) return [];
-  const { storms = [], ran, isSample, worst, verdict, exitCode, name } = row;
-  // A storm without a verdict leaves no entry, and a sample skips timings. The place in the list is then not the timing.
-  const hasSeeds = storms.length === ran && isSample !== true;
-  return storms.map(({ faults, servedPercent }, i) => {
-    const seed = hasSeeds ? nameTimingSeed(name, i + 1) : undefined;
-    const served = servedPercent === undefined ? "" : `, clients served for ${servedPercent}% of the time`;
-    const hasFailed = verdict === "failed" && seed === worst?.seed;
-    const failure = exitCode === 0 ? "known" : "failed";
+  const { storms = [], timings = 0 } = row ?? {};
+  if (row === undefined || storms.length === 0) return {};
+  const facts = storms.map(({ seed, verdict, isKnown, ...storm }): SuiteFact => {
+    const isAccepted = verdict === "failed" && (row.exitCode === 0 || isKnown === true);
+    const { state, verdictText } = isAccepted ? KNOWN_WORDS : VERDICT_WORDS[verdict];
     return {
-      name: seed ?? "storm",
-      text: `${hasFailed ? "failed, " : ""}${plural(faults, "fault")} with an effect${served}`,
-      // A row stores only the verdict of its worst timing.
-      state: hasFailed ? failure : verdict === "passed" ? "passed" : "unknown",
-      command: seed && runLine({ path, seed, ...flags }),
+      name: seed,
+      text: describeStorm(verdictText, storm),
+      state: state === "warned" ? "known" : state,
+      run: { seed, command: runLine({ path, seed, ...flags }), report: findReport(seed) },
     };
   });
+  const failed = storms.filter(({ verdict }) => verdict === "failed").length;
+  const totals = { faults: 0, ...sumRowStorms(row), storms: storms.length };
+  return { storms: facts, stormCounts: { ...totals, failed, skipped: Math.max(0, timings - storms.length) } };
+}
+
+/** @param scenario  Its index in the plan. */
+export function listSweptStorms(result: SweepResult, scenario: number, failed: number): Storms {
+  const { storms } = result.tallies[scenario] ?? {};
+  if (storms === undefined) return {};
+  const { first, ...totals } = storms;
+  const facts = first.map(({ place, seed, ...storm }): SuiteFact => {
+    const failure = result.failures.find((run) => run.place === place);
+    const verdict = failure === undefined ? "passed" : isInconclusive(failure.outcome) ? "inconclusive" : "failed";
+    const run = { seed, command: repeatLine(result, { place, seed }) };
+    return {
+      name: `seed ${seed}`,
+      text: describeStorm(VERDICT_WORDS[verdict].verdictText, storm),
+      state: verdict,
+      run,
+    };
+  });
+  return { storms: facts, stormCounts: { ...totals, failed, skipped: 0 } };
+}
+
+function describeStorm(verdictText: string, { faults, servedPercent }: Partial<StormFacts>): string {
+  return [
+    verdictText,
+    ...(faults === undefined ? [] : [`${plural(faults, "fault")} with an effect`]),
+    ...(servedPercent === undefined ? [] : [`clients served for ${servedPercent}% of the time`]),
+  ].join(", ");
 }

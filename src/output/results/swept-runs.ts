@@ -1,5 +1,5 @@
 // The runs of a sweep or a search, scenario by scenario: their cells in the grid, their failures and their notes.
-import { describeFailure } from "../../report/suite/describe-failure.ts";
+import { describeFailure, listStoredCommands } from "../../report/suite/describe-failure.ts";
 import { SEEDS_SHOWN_MAX, type RunLink, type VerdictCounts } from "../../report/suite/suite-model.ts";
 import { findReason, type Failure, type RunNumber } from "../../examine/failure/failure.ts";
 import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../../search/findings/groups.ts";
@@ -173,12 +173,16 @@ export class SweptRuns {
 /** The first one of a signature stands for all its runs, except those with the same kinds of faults as a later one. */
 function listKeptRuns(sweep: ReportedSweep): KeptRun[] {
   const whole = (sweep.reruns ?? []).map(({ failure, result, folder }): KeptRun => {
-    const run = {
-      seed: failure.seed,
+    const { command, shrinkCommand } = listStoredCommands(result, {
+      folder,
       command: replayOf(sweep, failure, "folder"),
-      report: join(folder, "timeline.html"),
+    });
+    return {
+      failure,
+      result,
+      run: { seed: failure.seed, command, report: join(folder, "timeline.html") },
+      shrinkCommand,
     };
-    return { failure, result, run, shrinkCommand: commandLine(`shrink ${shellWord(folder)}`) };
   });
   return [...listShrunkRuns(sweep), ...whole];
 }

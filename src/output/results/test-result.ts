@@ -9,6 +9,7 @@ import type {
   SuiteModel,
   SuiteNote,
   SuiteScenario,
+  TestedSystem,
   VerdictCounts,
 } from "../../report/suite/suite-model.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
@@ -48,8 +49,10 @@ export interface TestResult {
   readonly notes: readonly TestNote[];
   /** How the rules and faults fared in its runs. A suite has none. */
   readonly statistics?: RunStatistics;
-  /** Of a suite, in place of statistics. */
-  readonly facts?: Pick<SuiteScenario, "rules" | "properties" | "storms">;
+  /** What the statistics do not tell. */
+  readonly facts?: Partial<Pick<SuiteScenario, "rules" | "properties" | "storms" | "stormCounts">>;
+  /** Of a suite, and of the first variant of a sweep's scenario. */
+  readonly system?: TestedSystem | undefined;
   /** Its entry in the plan of a sweep, which lists what could have been covered. */
   readonly swept?: SweptScenario;
   /** Of a suite, and of the search of a service. */
@@ -116,8 +119,10 @@ export interface TestIncidents {
 /** What a sweep or a search says of all its scenarios together. */
 export interface SweepTotals extends Pick<
   SuiteModel,
-  "kind" | "seeds" | "planned" | "caveat" | "checkedOnly" | "comparisons"
+  "kind" | "seeds" | "planned" | "caveat" | "comparisons" | "progress"
 > {
+  /** Set if only general rules have judged the runs: what those were about. */
+  readonly checkedOnly?: string | undefined;
   /** The runs that were asked for. A search with a time limit asks for far more than `planned`. */
   readonly total: number;
   readonly counts: Omit<VerdictCounts, "warned">;

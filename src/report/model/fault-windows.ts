@@ -86,7 +86,8 @@ function describeTarget(fault: FaultOutcome): string {
   return [describeNodes(fault), isWritten ? String(amount) : ""].filter((part) => part !== "").join(", ");
 }
 
-function describeNodes(fault: FaultOutcome): string {
+/** Such as `n1 isolated`, `n1 | n2 n3` or `api – db`. */
+export function describeNodes(fault: FaultOutcome): string {
   const { offset, links, both } = (fault.spec ?? {}) as Readonly<Record<string, unknown>>;
   const shape = shapeOf(fault);
   const groups = fault.groups.map(groupWords);
@@ -96,6 +97,10 @@ function describeNodes(fault: FaultOutcome): string {
   if (shape === "chain") return `chain of ${last}`;
   if (shape === "majorities-ring") return `ring of ${last}`;
   if (shape === "links" || Array.isArray(links)) {
+    const nodes = [...new Set(fault.groups.flat())];
+    // The jitter of a storm lists each link of its nodes in both directions.
+    const isEveryLink = nodes.length > 2 && groups.length >= 2 * nodes.length * (nodes.length - 1);
+    if (isEveryLink) return `all links of ${groupWords(nodes)}`;
     const arrow = both === false ? "→" : "–";
     return groups.flatMap((sender, i) => (i % 2 === 0 ? `${sender} ${arrow} ${groups[i + 1] ?? ""}` : [])).join(", ");
   }

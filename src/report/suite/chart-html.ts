@@ -5,7 +5,8 @@ import type { OutageChart } from "./suite-model.ts";
 const WIDTH = 160;
 const HEIGHT = 24;
 
-export function chartHtml(chart: OutageChart | undefined): string {
+/** @param timing  Its number, if its row has several. */
+export function chartHtml(chart: OutageChart | undefined, timing?: number): string {
   if (chart === undefined) return "";
   const { length, faults, served, failed, outages = [] } = chart;
   const totals = served.map((count, i) => count + (failed[i] ?? 0));
@@ -26,8 +27,9 @@ export function chartHtml(chart: OutageChart | undefined): string {
     .map(place)
     .map((where) => `<rect class="span" ${where} height="${HEIGHT}"/><rect class="cap" ${where} height="2"/>`);
   const down = outages.map((outage) => `<rect class="lost" ${place(outage)} y="${HEIGHT - 2}" height="2"/>`);
-  const sum = (counts: readonly number[]): string => formatCount(Math.round(counts.reduce((a, b) => a + b, 0)));
-  const label = `${sum(served)} served and ${sum(failed)} failed in the ${Math.round(length / 1_000_000)} s around the faults`;
+  // The timeline counts the served work of the whole run, and the chart has only a part of that. Both have all that failed.
+  const lost = Math.round(failed.reduce((a, b) => a + b, 0));
+  const label = `${timing === undefined ? "The" : `Timing ${timing}: the`} work in the ${Math.round(length / 1_000_000)} s around the faults${lost === 0 ? "" : `; ${formatCount(lost)} failed`}`;
   const withFailures = totals.map((count, i) => (count === served[i] ? 0 : count));
   return `<svg class="outage" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" role="img"><title>${label}</title>${spans.join("")}<path class="lost" d="${bars(withFailures)}"/><path class="served" d="${bars(served)}"/>${down.join("")}</svg>`;
 }

@@ -2,7 +2,7 @@
 import { listWords, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { describeGaps, formatPoint, listCautions, type ComparedCell, type Comparison } from "./comparison-model.ts";
-import type { ComparedMetric, ComparedRow } from "./comparison-model.ts";
+import type { ComparedMetric, ComparedRow, RunPoint } from "./comparison-model.ts";
 import { heatMapHtml } from "./heat-map.ts";
 import { describePoint, describeVerdicts, runAttributes } from "./plot-parts.ts";
 import { spreadPlotSvg } from "./spread-plot.ts";
@@ -100,7 +100,7 @@ function foldHtml(comparison: Comparison, { title, isOpen }: { title: string; is
         );
   const note = zeros.length === 0 ? "" : `<span class="dim">never above 0: ${escapeHtml(zeros.join(", "))}</span>`;
   return `<details class="fold"${isOpen ? " open" : ""}><summary class="row">${iconHtml("next")}<strong>${escapeHtml(title)}</strong>${note}</summary>
-<div class="scroll"><table class="figures"><thead><tr>${head.map((text) => `<th>${escapeHtml(text)}</th>`).join("")}</tr></thead><tbody>${lines.join("\n")}</tbody></table></div></details>`;
+<div class="scroll" role="toolbar" aria-label="${escapeHtml(title)}. Arrow keys move between figures."><table class="figures"><thead><tr>${head.map((text) => `<th>${escapeHtml(text)}</th>`).join("")}</tr></thead><tbody>${lines.join("\n")}</tbody></table></div></details>`;
 }
 
 function verdictsHtml(row: ComparedRow): string {
@@ -114,8 +114,14 @@ function figuresHtml(cell: ComparedCell, { unit }: ComparedMetric): string {
   const gaps = `<td class="dim">${describeGaps(cell)}</td>`;
   if (cell.figures === undefined) return `${"<td>–</td>".repeat(3)}${gaps}`;
   const { median, p95, worst } = cell.figures;
-  const button = `<button ${runAttributes(describePoint(worst, unit), worst.command)}>${formatPoint(worst, unit)}, seed ${escapeHtml(worst.seed)}</button>`;
-  return `<td data-label="median">${formatPoint(median, unit)}</td><td data-label="95%">${formatPoint(p95, unit)}</td><td data-label="worst">${button}</td>${gaps}`;
+  const figureHtml = (label: string, point: RunPoint, more = ""): string =>
+    `<td data-label="${label}"><button ${runAttributes(describePoint(point, unit), point.command)}>${formatPoint(point, unit)}${more}</button></td>`;
+  return (
+    figureHtml("median", median) +
+    figureHtml("95%", p95) +
+    figureHtml("worst", worst, `, seed ${escapeHtml(worst.seed)}`) +
+    gaps
+  );
 }
 
 function pickedHtml(): string {

@@ -4,8 +4,10 @@ import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome, RunResult } from "../../results/result.ts";
 import { sentence, shorten, shortSeconds } from "../../text/words.ts";
-import { describeCut } from "../describe-cut.ts";
+import { describeNodes } from "../model/fault-windows.ts";
 import type { ShownFault, SuiteFailure } from "./suite-model.ts";
+import { commandLine, shellWord } from "../../results/replay-line.ts";
+import { readShrinking } from "../../results/shrinking.ts";
 
 /** What a sweep keeps of every run that did not pass. */
 interface Reason {
@@ -17,14 +19,13 @@ interface Reason {
 }
 
 const EXPECTATION = "expect ";
-const NODES_SHOWN = 4;
 const TEXT_MAX = 90;
 /** The settings of faults that say how strong they are. */
-const AMOUNTS = ["offset", "by", "ppm", "rate", "latency", "delay"];
+const AMOUNTS = ["by", "ppm", "rate", "latency", "delay"];
 
 /**
  * @param result  The masked run, if it is at hand. It has the rule's title and the faults.
- * @param shrunkFrom  Number of faults before that run was shrunk.
+ * @param shrunkFrom  Number of faults before that run was shrunk. Default: as its result says.
  */
 export function describeFailure(
   reason: Reason,
@@ -36,8 +37,26 @@ export function describeFailure(
   const own = reason.message.startsWith(`${title}. `) ? reason.message.slice(title.length + 2) : reason.message;
   const explained = result && findTitle(result);
   const message = sentence(explained === undefined || explained.startsWith(title) ? own : explained);
-  const plan = result && { faults: listFaults(result, reason.time), failedAt: reason.time, shrunkFrom };
+  const { faultsBefore, isFinished = false } = (result && readShrinking(result)) ?? {};
+  const before = shrunkFrom ?? (isFinished ? faultsBefore : undefined);
+  const plan = result && { faults: listFaults(result, reason.time), failedAt: reason.time, shrunkFrom: before };
   return { title, message, rules: reason.what, plan };
+}
+
+/**
+ * The commands for a failed run with a report. The scenario of a shrunk run is a file that an upload leaves out, so its folder is replayed.
+ *
+ * @param command  Repeats the run from its scenario.
+ */
+export function listStoredCommands(
+  result: RunResult,
+  { folder, command }: Readonly<Record<"folder" | "command", string>>,
+): { readonly command: string; readonly shrinkCommand: string | undefined } {
+  const place = shellWord(folder);
+  return {
+    command: result.shrunkFrom === undefined ? command : commandLine(`replay ${place}`),
+    shrinkCommand: readShrinking(result)?.isFinished === true ? undefined : commandLine(`shrink ${place}`),
+  };
 }
 
 function nameFailure({ outcome, what: [first = ""] }: Reason, result: RunResult | undefined): string {
@@ -60,20 +79,14 @@ function listFaults({ faults, endTime }: RunResult, failedAt: Micros): ShownFaul
 }
 
 /** Such as `n2 isolated for 2 s`. */
-function describeFault({ spec, groups, startedAt, stoppedAt, touched }: FaultOutcome): string {
+function describeFault(fault: FaultOutcome): string {
+  const { spec, startedAt, stoppedAt, touched } = fault;
   const settings = (spec ?? {}) as Readonly<Record<string, Plain | undefined>>;
   const amounts = AMOUNTS.flatMap((key) => {
     const value = settings[key];
     return typeof value === "string" || typeof value === "number" ? `${key} ${value}` : [];
   });
-  const target = [describeTarget(settings["shape"], groups), ...amounts].filter((part) => part !== "").join(", ");
+  const target = [describeNodes(fault), ...amounts].filter((part) => part !== "").join(", ");
   const length = stoppedAt - startedAt >= 1_000 ? ` for ${shortSeconds(stoppedAt - startedAt)}` : "";
   return `${target}${length}${touched === 0 ? " (no effect)" : ""}`.trim();
-}
-
-function describeTarget(shape: Plain | undefined, groups: FaultOutcome["groups"]): string {
-  const names = groups.map((nodes) =>
-    nodes.length <= NODES_SHOWN ? nodes.join(" ") : `${nodes[0] ?? ""} and ${nodes.length - 1} more`,
-  );
-  return describeCut(shape, names) ?? names.join(" | ");
 }

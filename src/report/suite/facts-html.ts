@@ -2,7 +2,8 @@
 import { formatCount, plural } from "../../text/words.ts";
 import { escapeHtml } from "../page/escape.ts";
 import type { SuiteFact, SuiteModel } from "./suite-model.ts";
-import { commandHtml, filterAttributes, iconHtml } from "./suite-parts.ts";
+import { commandHtml, filterAttributes, iconHtml, LOW_SHARE } from "./suite-parts.ts";
+import { describeStorms, sumStorms } from "../../results/storms.ts";
 
 type Table = "rules" | "properties" | "storms" | "faults" | "coverage";
 
@@ -12,9 +13,14 @@ export function factsHtml(model: SuiteModel): string {
   const folds = [
     foldHtml(model, { table: "rules", title: "Rules", summarize: summarizeRules }),
     foldHtml(model, { table: "properties", title: "Assertions", summarize: summarizeProperties }),
-    foldHtml(model, { table: "storms", title: "Storms", summarize: (facts) => plural(facts.length, "storm") }),
+    foldHtml(model, {
+      table: "storms",
+      title: "Storms",
+      summarize: () => summarizeStorms(model),
+      about: describeAllStorms(model),
+    }),
     foldHtml(model, { table: "faults", title: "Faults", summarize: summarizeFaults }),
-    foldHtml(model, { table: "coverage", title: "Coverage", summarize: summarizeCoverage }),
+    foldHtml(model, { table: "coverage", title: "Coverage", summarize: (facts) => summarizeCoverage(facts, model) }),
   ].join("");
   return folds === "" ? "" : `<section class="card facts" aria-label="Rules, faults and coverage">${folds}</section>`;
 }
@@ -27,28 +33,50 @@ interface Fold {
   readonly title: string;
   /** @returns HTML. */
   readonly summarize: (facts: readonly FactOfFile[]) => string;
+  /** Sentences above its table. */
+  readonly about?: string;
 }
 
-function foldHtml({ scenarios }: SuiteModel, { table, title, summarize }: Fold): string {
+function foldHtml({ scenarios }: SuiteModel, { table, title, summarize, about }: Fold): string {
   const listed = scenarios.filter((scenario) => (scenario[table]?.length ?? 0) > 0);
   if (listed.length === 0) return "";
   const bodies = listed.map(({ name, [table]: facts = [] }) => {
     const head = scenarios.length > 1 ? `<tr><th colspan="2" scope="rowgroup">${escapeHtml(name)}</th></tr>` : "";
-    return `<tbody data-group>${head}${facts.map((fact) => factHtml(fact, name)).join("")}</tbody>`;
+    return `<tbody data-group>${head}${facts.map((fact) => factHtml(fact, [name, title])).join("")}</tbody>`;
   });
   const summary = summarize(
     listed.flatMap(({ name, file = name, [table]: facts = [] }) => facts.map((fact) => ({ ...fact, file }))),
   );
-  return `<details class="fold" id="${table}"><summary class="row">${iconHtml("next")}<b>${title}</b><span class="dim">${summary}</span></summary><table>${bodies.join("")}</table></details>`;
+  return `<details class="fold" id="${table}"><summary class="row">${iconHtml("next")}<b>${title}</b><span class="dim">${summary}</span></summary>${about === undefined ? "" : `<p class="cause">${escapeHtml(about)}</p>`}<table>${bodies.join("")}</table></details>`;
 }
 
-function factHtml({ name, kind, text, state, command }: SuiteFact, scenario: string): string {
+/** @param context  Further words by which the filter finds it. */
+function factHtml({ name, kind, text, state, run }: SuiteFact, context: readonly string[]): string {
   const label = `${kind === undefined ? "" : `<span class="dim">${escapeHtml(kind)}</span> `}${escapeHtml(name)}`;
+  const filter = filterAttributes([...context, kind ?? "", name, text]);
   const repeat =
-    command === undefined
-      ? ""
-      : `<tr class="remarks" ${filterAttributes([scenario, name])}><td colspan="2">${commandHtml(command)}</td></tr>`;
-  return `<tr ${filterAttributes([scenario, name])}><td><span class="row">${iconHtml(state)}<span>${label}</span></span></td><td class="${state === "failed" ? "bad" : "dim"}">${escapeHtml(text)}</td></tr>${repeat}`;
+    run === undefined ? "" : `<tr class="remarks" ${filter}><td colspan="2">${commandHtml(run.command, run)}</td></tr>`;
+  return `<tr ${filter}><td><span class="row">${iconHtml(state)}<span>${label}</span></span></td><td class="${state === "failed" ? "bad" : "dim"}">${escapeHtml(text)}</td></tr>${repeat}`;
+}
+
+function summarizeStorms({ scenarios }: SuiteModel): string {
+  const all = scenarios.flatMap(({ stormCounts }) => stormCounts ?? []);
+  const sum = (key: "storms" | "failed" | "skipped"): number => all.reduce((total, counts) => total + counts[key], 0);
+  return [
+    plural(sum("storms"), "storm"),
+    ...countWords(sum("failed"), "failed").map((text) => `<span class="bad">${text}</span>`),
+    ...countWords(sum("skipped"), "more did not run"),
+  ].join(" · ");
+}
+
+function describeAllStorms({ scenarios }: SuiteModel): string {
+  const totals = sumStorms(scenarios.flatMap(({ stormCounts }) => stormCounts ?? []));
+  const listed = scenarios.flatMap(({ storms = [] }) => storms).length;
+  return [
+    describeStorms(totals),
+    ...(totals.servedPercents === undefined ? [] : [LOW_SHARE]),
+    ...(listed < totals.storms ? [`The list has only the first ${formatCount(listed)}.`] : []),
+  ].join(" ");
 }
 
 /** A rule of several scenarios counts once, under the first of these states that it has. */
@@ -96,12 +124,17 @@ function summarizeFaults(facts: readonly FactOfFile[]): string {
   ].join(" · ");
 }
 
-function summarizeCoverage(facts: readonly SuiteFact[]): string {
+function summarizeCoverage(listed: readonly SuiteFact[], { progress, scenarios }: SuiteModel): string {
+  if (progress !== undefined && progress.total > 0)
+    return `${formatCount(progress.reached)} of ${plural(progress.total, "situation")} reached`;
+  // The assertions have their own fold, but a count without them would claim too much.
+  const assertions = scenarios.flatMap(({ properties = [] }) => properties.filter(({ kind }) => kind !== undefined));
+  const facts = [...listed, ...assertions.map(({ name, text, state }) => ({ name, text, state }))];
   // An event that every sweep counts is reached if any scenario had it. The others belong to their scenario.
   const key = ({ kind, name }: SuiteFact, index: number): string | number => (kind === undefined ? name : index);
   const situations = [...Map.groupBy(facts.entries(), ([index, fact]) => key(fact, index)).values()];
   const missed = situations.filter((rows) => rows.every(([, { state }]) => state === "untested"));
-  const reached = `${formatCount(situations.length - missed.length)} of ${plural(situations.length, "situation")} reached`;
+  const reached = `${formatCount(situations.length - missed.length)} of ${plural(situations.length, "situation")}${assertions.length === 0 ? "" : " and assertions"} reached`;
   const names = [...new Set(missed.flat().map(([, { name }]) => name))];
   if (names.length === 0) return reached;
   const more = names.length > NAMES_SHOWN ? `; and ${formatCount(names.length - NAMES_SHOWN)} more` : "";

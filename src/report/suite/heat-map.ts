@@ -38,7 +38,7 @@ export function heatMapHtml({ settings, rows, metrics }: Comparison, index: numb
     return `<tr>${names.map((name) => heading(name, "row")).join("")}${cells.join("")}</tr>`;
   });
   const corner = settings.slice(0, -1).map((name) => `<th rowspan="2" class="name">${escapeHtml(name)}</th>`);
-  return `<div class="scroll"><table class="heat"><thead><tr>${corner.join("")}<th colspan="${columns.length}" class="name">${escapeHtml(settings.at(-1) ?? "")}</th></tr>
+  return `<div class="scroll" role="toolbar" aria-label="${escapeHtml(`${metric.title}. Arrow keys move between cells.`)}"><table class="heat"><thead><tr>${corner.join("")}<th colspan="${columns.length}" class="name">${escapeHtml(settings.at(-1) ?? "")}</th></tr>
 <tr>${columns.map((column) => heading(column, "col")).join("")}</tr></thead><tbody>${lines.join("\n")}</tbody></table></div>`;
 }
 
@@ -47,7 +47,9 @@ function cellHtml(row: ComparedRow, cell: ComparedCell, { unit }: ComparedMetric
   const { text, look } = describeVerdicts(row);
   const lines = [
     `<b>${median === undefined ? "–" : formatShort(median, unit)}</b>`,
-    worst === undefined || worst.value === median?.value ? "" : `<small>worst ${formatShort(worst, unit)}</small>`,
+    worst === undefined || worst.value === median?.value
+      ? ""
+      : `<small>worst <span class="unit">${formatShort(worst, unit)}</span></small>`,
     describeGaps(cell) === "" ? "" : `<small>${describeGaps(cell)}</small>`,
     look === "good" ? "" : `<small class="verdict ${look}">${text}</small>`,
   ].join("");

@@ -4,31 +4,41 @@ import { escapeHtml, formatHref, sentenceHtml } from "../page/escape.ts";
 import { chartHtml } from "./chart-html.ts";
 import {
   countAll,
+  chooseColumns,
   formatOtherRows,
   listChangedRows,
   listFailedRules,
-  listMetricColumns,
   WORK_COLUMN,
   type ChangedRow,
   type IncidentTable,
+  type OtherTiming,
   type RowChange,
   type SuiteIncident,
   type SuiteModel,
   type SuiteScenario,
   type RunLink,
 } from "./suite-model.ts";
-import { commandHtml, filterAttributes, iconHtml } from "./suite-parts.ts";
+import { commandHtml, filterAttributes, iconHtml, withoutQuotes } from "./suite-parts.ts";
 import { concludeBlame, describeBlame } from "../../results/regression.ts";
-import { commandAttributes, tableHtml, type LegendEntry, type TableRow } from "./table-html.ts";
+import {
+  commandAttributes,
+  detailAttributes,
+  tableHtml,
+  type LegendEntry,
+  type RowDetail,
+  type TableRow,
+} from "./table-html.ts";
 import { listColumnMeanings } from "./table-legend.ts";
-import { plural, sentence } from "../../text/words.ts";
+import { listWords, plural, sentence } from "../../text/words.ts";
 import { hunksHtml } from "../page/hunks-html.ts";
+import { formatSeconds } from "../../text/units.ts";
+import { INCIDENT_COUNTS } from "../../results/metrics.ts";
 
 /** The icon of each state, and the filters that show it. */
 const STATES = {
   passed: { icon: "passed", filters: ["passed"] },
   failed: { icon: "failed", filters: ["failed"] },
-  known: { icon: "known", filters: ["passed", "warned"] },
+  known: { icon: "known", filters: ["known"] },
   warned: { icon: "known", filters: ["passed", "warned"] },
   inconclusive: { icon: "inconclusive", filters: ["inconclusive"] },
   untested: { icon: "untested", filters: ["untested"] },
@@ -39,8 +49,6 @@ const DENSE_COLUMNS_MAX = 8;
 
 const ALONE =
   "The command repeats this timing without comparing it, so it can pass. Compare its costs with the figures above.";
-const SHARED =
-  "These figures are from runs that several incidents share. A row's command runs its incident alone, so its figures can differ.";
 
 const CHART_KEYS = `<span class="swatches"><i class="served"></i>served<i class="lost"></i>failed<i class="span"></i>fault</span>`;
 
@@ -49,7 +57,7 @@ export function listChanges({ scenarios }: SuiteModel): ChangedRow[] {
 }
 
 export function changesHtml(model: SuiteModel, isBare: boolean): string {
-  const cards = listChanges(model).map(({ state, change, reason, chart, run }) => {
+  const cards = listChanges(model).map(({ state, change, reason, chart, run, timing }) => {
     const { icon, filters } = STATES[state];
     const details = change.details.filter((text) => !isBare || (text !== reason && !/: |, such as /.test(text)));
     const items = details.map((text) => `<li>${escapeHtml(text).replace(/(?<=→ ).*/, "<b>$&</b>")}</li>`).join("");
@@ -57,7 +65,7 @@ export function changesHtml(model: SuiteModel, isBare: boolean): string {
       run === undefined || state !== "failed"
         ? ""
         : `<div class="row wrap">${timelineHtml(run, "btn main")}${commandHtml(formatOpenCommand(run), run)}</div>${change.growth === undefined ? "" : `<p class="dim">${ALONE}</p>`}`;
-    return `<article class="card change ${state}" ${filterAttributes([change.title, ...details], filters)}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${isBare ? "" : causeHtml(change)}${actions}</div>${state === "failed" ? growthHtml(change) || chartHtml(chart) : ""}</article>`;
+    return `<article class="card change ${state}" ${filterAttributes([change.title, ...details], filters)}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${isBare ? "" : causeHtml(change)}${actions}</div>${state === "failed" ? growthHtml(change) || chartHtml(chart, timing) : ""}</article>`;
   });
   return cards.length === 0
     ? ""
@@ -84,19 +92,20 @@ function growthHtml({ growth }: RowChange): string {
 
 export function incidentsHtml(model: SuiteModel, isBare: boolean): string {
   return model.scenarios
-    .map((scenario) =>
-      scenario.incidents ? scenarioHtml({ ...scenario, incidents: scenario.incidents }, model, isBare) : "",
+    .map((scenario, index) =>
+      scenario.incidents ? scenarioHtml({ ...scenario, incidents: scenario.incidents, index }, model, isBare) : "",
     )
     .join("");
 }
 
 function scenarioHtml(
-  { name, counts, incidents }: SuiteScenario & { readonly incidents: IncidentTable },
-  { scenarios, kind }: SuiteModel,
+  { name, counts, incidents, index }: SuiteScenario & { readonly incidents: IncidentTable; readonly index: number },
+  { scenarios, kind, systems = [] }: SuiteModel,
   isBare: boolean,
 ): string {
-  const { rows, summary, runs = 0, unlisted = 0, notes, notices = [] } = incidents;
-  const columns = listMetricColumns(rows).filter((column) => !isBare || column !== WORK_COLUMN);
+  const { rows, summary, runs = 0, untried = [], notes, notices = [] } = incidents;
+  const { columns: chosen, zeros, work } = chooseColumns(rows);
+  const columns = chosen.filter((column) => !isBare || column !== WORK_COLUMN);
   const hasCharts = rows.some(({ chart }) => chart !== undefined);
   const chartTitle = kind === "suite" ? "Worst timing" : "Outage";
   const failed = rows.filter(({ state }) => state === "failed");
@@ -113,6 +122,17 @@ function scenarioHtml(
   };
   const count = (filter: string): number =>
     rows.filter(({ state }) => STATES[state].filters.some((own) => own === filter)).length;
+  const options = { name, columns, hasCharts, isBare };
+  let rowCount = 0;
+  const describe = (row: SuiteIncident): TableRow => describeRow(row, { ...options, id: `r${index}-${rowCount++}` });
+  const tried = [...(failed.length === 0 ? [] : [["Failed", failed] as const]), ...byTarget].map(([target, own]) => ({
+    label: target || "whole system",
+    rows: own.map((row) => describe(withNewAdvice(row))),
+  }));
+  const skipped = [...Map.groupBy(untried, ({ reason = "" }) => reason)].map(([reason, own]) => ({
+    label: isBare ? "Not tried" : `Not tried: ${reason}`,
+    rows: own.map((row) => describe({ ...row, reason: undefined })),
+  }));
   const table = tableHtml({
     title: scenarios.length > 1 || kind === "suite" ? `Incidents of ${name}` : "Incidents",
     summary: runs === 0 ? summary : `${summary}; they share ${runs} of the ${plural(countAll(counts), "run")}`,
@@ -121,24 +141,28 @@ function scenarioHtml(
       failed: count("failed"),
       inconclusive: count("inconclusive"),
       warned: count("warned"),
-      untested: count("untested") + unlisted,
+      known: count("known"),
+      untested: count("untested") + untried.length,
     },
     noticesHtml: isBare ? "" : notices.map(noteHtml).join(""),
     layout: `incidents${chooseLayout(columns.length)}`,
     columnsHtml: ["Incident", "Verdict", ...(hasCharts ? [chartTitle] : []), ...columns, "Timeline"].map(escapeHtml),
-    groups: [...(failed.length === 0 ? [] : [["Failed", failed] as const]), ...byTarget].map(([target, own]) => ({
-      label: target || "other",
-      rows: own.map((row) => describeRow(withNewAdvice(row), { name, columns, hasCharts, isBare })),
-    })),
-    legend: listLegend(rows, { name, columns, hasCharts, isBare }),
+    groups: [...tried, ...skipped],
+    legend: [
+      ...(zeros.length === 0 ? [] : [["0 in every row", listWords(zeros)] as const]),
+      ...(work === undefined || isBare ? [] : [["affected work", work] as const]),
+      ...listLegend(rows, options),
+    ],
   });
-  const shared = runs === 0 ? [] : [SHARED];
-  return (
-    table + [...notes, ...shared].map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("")
-  );
+  // The part "What was tested" has these sentences. A note may join two of them.
+  const told = systems
+    .filter((system) => system.name === name)
+    .flatMap(({ facts, gaps, storms = [] }) => [facts, gaps, storms].flat());
+  const others = notes.filter((note) => !told.some((text) => note.startsWith(text)));
+  return table + others.map((note) => noteHtml(isBare ? withoutQuotes(note) : note)).join("");
 }
 
-function listLegend(rows: readonly SuiteIncident[], { columns, hasCharts }: RowOptions): LegendEntry[] {
+function listLegend(rows: readonly SuiteIncident[], { columns, hasCharts }: TableOptions): LegendEntry[] {
   const entries = listColumnMeanings(rows, columns).map(([term, meaning]): LegendEntry => [escapeHtml(term), meaning]);
   for (const column of columns) {
     const title = entries.some(([term]) => term === escapeHtml(column))
@@ -149,6 +173,10 @@ function listLegend(rows: readonly SuiteIncident[], { columns, hasCharts }: RowO
   if (rows.some(({ isExpensive }) => isExpensive === true))
     entries.push(["expensive", "one of the three rows that cost most"]);
   if (columns.includes(WORK_COLUMN)) entries.push([WORK_COLUMN, "the work that decided these costs"]);
+  if (rows.some(({ timing, metrics }) => timing !== undefined && Object.keys(metrics).length > 0))
+    entries.push(['<span class="figure">a figure</span>', "the highest of all timings; choose it to get to its run"]);
+  if (rows.some(({ otherTimings }) => otherTimings !== undefined))
+    entries.push(["<sup>#2</sup>", "the figure is from timing 2, and not from the timing of the row's chart"]);
   if (hasCharts) entries.push([CHART_KEYS, "the work of one timing, in the time around its faults"]);
   if (rows.some(({ run }) => run !== undefined && run.report === undefined))
     entries.push(["Show command", "the row has no timeline yet; its command writes and opens one"]);
@@ -166,15 +194,21 @@ function noteHtml(note: string): string {
   return `<p class="remark">${sentenceHtml(sentence)}</p>${code.length === 0 ? "" : `<pre class="cmd"><code>${escapeHtml(code.join("\n"))}</code></pre>`}`;
 }
 
-interface RowOptions {
+interface TableOptions {
   readonly name: string;
   readonly columns: readonly string[];
   readonly hasCharts: boolean;
   readonly isBare: boolean;
 }
 
-function describeRow(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOptions): TableRow {
-  const { title, state, verdictText, metrics, chart, run, sameFailure } = row;
+interface RowOptions extends TableOptions {
+  /** Unique in the page. */
+  readonly id: string;
+}
+
+function describeRow(row: SuiteIncident, options: RowOptions): TableRow {
+  const { name, columns, hasCharts, isBare } = options;
+  const { title, state, verdictText, metrics, chart, run, timing, otherTimings = [], sameFailure } = row;
   const { icon, filters } = STATES[state];
   const reason = isBare ? "" : (row.reason ?? "");
   // A reason may quote the program, whose backticks are its own.
@@ -185,24 +219,68 @@ function describeRow(row: SuiteIncident, { name, columns, hasCharts, isBare }: R
       .filter(Boolean)
       .join(": "),
     sameFailureHtml(sameFailure),
-    row.isShrunk === true ? "Its timeline is that of the shrunk run, whose nodes and times may differ." : "",
+    escapeHtml(describeShrunk(row, isBare)),
     ...(row.advice ?? []).map(sentenceHtml),
   ].filter((text) => text !== "");
   const cells = [
     `<span class="row">${iconHtml(icon)}<span>${withWholeTimes(escapeHtml(title))}${row.isExpensive === true ? ' <span class="tag">expensive</span>' : ""}</span></span>`,
     state === "failed" ? `<b class="bad">${escapeHtml(verdictText)}</b>` : escapeHtml(verdictText),
-    ...(hasCharts ? [chartHtml(chart)] : []),
-    ...columns.map((column) => {
-      const text = escapeHtml(metrics[column] ?? "");
-      const classes = column === WORK_COLUMN ? "cost work" : "cost";
-      return text === ""
-        ? ""
-        : `<span class="${classes}" data-label="${escapeHtml(column)}">${withWholeTimes(text)}</span>`;
-    }),
-    run === undefined ? "" : timelineHtml(run, "btn") || commandButtonHtml(run, title),
+    ...(hasCharts ? [chartHtml(chart, timing)] : []),
+    ...columns.map((column) =>
+      costHtml(column, metrics[column], (text) => figureHtml(text, column, { ...row, ...options })),
+    ),
+    run === undefined
+      ? ""
+      : timelineHtml(run, "btn") || `<button class="btn" ${showRunAttributes(row, run)}>Show command</button>`,
   ];
   const texts = [name, row.target, title, verdictText, reason, ...rules];
-  return { cellsHtml: cells, remarksHtml: remarks, verdicts: filters, texts };
+  const details = otherTimings.map((other) => describeTiming(other, options));
+  return { cellsHtml: cells, remarksHtml: remarks, details, verdicts: filters, texts };
+}
+
+function describeShrunk({ shrunk, reason }: SuiteIncident, isBare: boolean): string {
+  if (shrunk === undefined) return "";
+  const own = isBare || shrunk.reason === undefined || shrunk.reason === reason ? "" : `: ${shrunk.reason}`;
+  return `${sentence(`Its timeline is that of the shrunk run, which fails at ${formatSeconds(shrunk.failedAt)}${own}`)} ${shrunk.summary}`;
+}
+
+function costHtml(column: string, text = "", wrap = (html: string): string => html): string {
+  if (text === "") return "";
+  const html = withWholeTimes(escapeHtml(text));
+  const label = `data-label="${escapeHtml(column)}"`;
+  if (column === WORK_COLUMN) return `<span class="cost work" ${label}>${html}</span>`;
+  // If the highest value is 0, every timing has it.
+  return /[1-9]/.test(text)
+    ? `<span class="cost" ${label}>${wrap(html)}</span>`
+    : `<span class="cost dim" ${label}>${html}</span>`;
+}
+
+/** A figure leads to its run: to the row's timeline if that shows it, and otherwise to a command. */
+function figureHtml(html: string, column: string, row: SuiteIncident & Pick<RowOptions, "id">): string {
+  const { run, otherTimings = [], id, shrunk } = row;
+  const timings = otherTimings.flatMap(({ timing, columns }) => (columns.includes(column) ? timing : []));
+  if (timings.length > 0) {
+    const label = `${timings.length > 1 ? "The sum of the timings" : "From timing"} ${listWords(timings.map(String))}`;
+    const ids = timings.map((timing) => `${id}-${timing}`);
+    return `<button class="figure" ${detailAttributes(ids, label)} data-timing="#${timings.join("+")}">${html}</button>`;
+  }
+  if (run === undefined) return html;
+  const isOnTimeline = shrunk === undefined && Object.values(INCIDENT_COUNTS).every(({ label }) => label !== column);
+  return run.report === undefined || !isOnTimeline
+    ? `<button class="figure" ${showRunAttributes(row, run)}>${html}</button>`
+    : `<a class="figure" href="${formatHref(run.report)}" title="Open the timeline of this figure">${html}</a>`;
+}
+
+function describeTiming({ timing, metrics, chart, run }: OtherTiming, options: RowOptions): RowDetail {
+  const { id, columns, hasCharts } = options;
+  const cells = [
+    `Timing ${timing}`,
+    "",
+    ...(hasCharts ? [chartHtml(chart, timing)] : []),
+    ...columns.map((column) => costHtml(column, metrics[column])),
+    "",
+  ];
+  return { id: `${id}-${timing}`, cellsHtml: cells, command: formatOpenCommand(run) };
 }
 
 /** Keeps a number and its unit on one line. */
@@ -221,8 +299,11 @@ function timelineHtml({ report }: RunLink, classes: string): string {
     : `<a class="${classes}" href="${formatHref(report)}">Open timeline${iconHtml("next")}</a>`;
 }
 
-function commandButtonHtml(run: RunLink, title: string): string {
-  return `<button class="btn" ${commandAttributes(formatOpenCommand(run), `To see “${title}”:`)}>Show command</button>`;
+function showRunAttributes({ title, timing }: SuiteIncident, run: RunLink): string {
+  return commandAttributes(
+    formatOpenCommand(run),
+    `To see ${timing === undefined ? "" : `timing ${timing} of `}“${title}”:`,
+  );
 }
 
 function formatOpenCommand({ command }: RunLink): string {

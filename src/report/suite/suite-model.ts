@@ -4,6 +4,8 @@ import type { Micros } from "../../trace/record.ts";
 import type { Comparison } from "./comparison-model.ts";
 import { formatBlame, type Blame } from "../../results/regression.ts";
 import { plural } from "../../text/words.ts";
+import type { StormTotals } from "../../results/storms.ts";
+import type { SystemHits, SystemShape } from "../../results/system.ts";
 
 /** Above this many seeds, a scenario has cells only for its runs that did not pass, and at most this many. */
 export const SEEDS_SHOWN_MAX = 100;
@@ -16,13 +18,50 @@ export interface SuiteModel {
   readonly planned: number;
   /** Set if no run failed, and the runs are still no pass: the reason, which replaces the title. */
   readonly caveat?: string | undefined;
-  /** Set if only general rules have judged the runs: what those were about. */
-  readonly checkedOnly?: string | undefined;
   readonly failures: readonly SuiteFailure[];
   readonly notes: readonly SuiteNote[];
   readonly scenarios: readonly SuiteScenario[];
   /** Of a sweep. */
   readonly comparisons?: readonly Comparison[];
+  /** One for each table, and for each scenario of a sweep or a search. The variants of a matrix share one. */
+  readonly systems?: readonly TestedSystem[];
+  /** Of a search. */
+  readonly progress?: SearchProgress | undefined;
+}
+
+/** What a reader needs in order to trust a pass. */
+export interface TestedSystem {
+  readonly name: string;
+  readonly runs: number;
+  /** Absent if no run has shown it, as in most shards of a sweep. */
+  readonly shape: SystemShape | undefined;
+  /** Absent for the results of earlier versions. */
+  readonly hits: SystemHits | undefined;
+  /** Sentences on what Faultline has understood. */
+  readonly facts: readonly string[];
+  /** Texts on what was not judged. The first sentence of each can stand alone. */
+  readonly gaps: readonly string[];
+  /** The assertions that no run has reached. */
+  readonly unreached: readonly { readonly name: string; readonly place?: string }[];
+  /** A sentence on its storms. */
+  readonly storms: string | undefined;
+}
+
+/** How far a search has come. It counts only the *situations* that its scenarios can reach. */
+export interface SearchProgress {
+  readonly runs: number;
+  readonly reached: number;
+  readonly total: number;
+  /** The same counts for each kind of situation. */
+  readonly kinds: readonly { readonly title: string; readonly reached: number; readonly total: number }[];
+  /** The runs that were the first to reach some situations, from 1 and in order. Empty for the results of earlier versions. */
+  readonly steps: readonly { readonly run: number; readonly count: number }[];
+  /** Whether to go on, without a full stop. */
+  readonly advice: string;
+  /** A clause on how rare a bug it could have missed. Absent after a finding. */
+  readonly missedBug: string | undefined;
+  /** Sentences on the faults that it has not tried. */
+  readonly untried: string | undefined;
 }
 
 /** How a reader opens or repeats one run. Its report and its command are for its seed, and for no other. */
@@ -106,22 +145,32 @@ export interface SuiteScenario {
   readonly coverage: readonly SuiteFact[];
   /** The assertions of its programs. */
   readonly properties?: readonly SuiteFact[];
-  /** Those of its table. */
+  /** Those of its table, or the first ones of its sweep. */
   readonly storms?: readonly SuiteFact[];
+  readonly stormCounts?: StormCounts | undefined;
   /** Of a service's search, and of a scenario with `incidents` or accepted results. That has no cells, and counts its rows. */
   readonly incidents?: IncidentTable;
+}
+
+export interface StormCounts extends StormTotals {
+  /** With the accepted failures. */
+  readonly failed: number;
+  /** Those that a table has planned, and has not run. */
+  readonly skipped: number;
 }
 
 export interface IncidentTable {
   readonly rows: readonly SuiteIncident[];
   /** Such as `2 worse, 14 unchanged`. */
   readonly summary: string;
-  /** The incidents that were not tried, and have only a note. */
-  readonly unlisted?: number;
+  /** The many incidents that one reason has kept from running. The console has only a note for them. */
+  readonly untried?: readonly SuiteIncident[];
   /** Of a search, which tries several incidents in one run: the number of those runs. */
   readonly runs?: number;
   /** Sentences. Further lines of one are YAML to add to the scenario. */
   readonly notes: readonly string[];
+  /** Those of the notes that say what was not measured or not tested. */
+  readonly gaps?: readonly string[];
   /** Those of the notes that only say what was measured. The console has them with `--update` and `--reporter verbose`. */
   readonly measured?: readonly string[];
   /** Sentences about what the comparison with the accepted results has left out, or what has changed in its settings. */
@@ -139,8 +188,8 @@ export interface SuiteIncident {
   readonly reason: string | undefined;
   /** Each id begins with its rule. A known one is in the accepted results. */
   readonly failures?: readonly { readonly id: string; readonly isKnown: boolean }[];
-  /** True if its timeline is that of the finding after shrinking, whose nodes and times may differ. */
-  readonly isShrunk?: boolean;
+  /** Present if its timeline is that of a shrunk run, whose nodes, keys and times may differ from those of its timing. */
+  readonly shrunk?: ShrunkTimeline | undefined;
   /** The usual remedy, and the way to leave the row out. */
   readonly advice?: readonly string[] | undefined;
   /** The values that were measured, by the titles of their columns. */
@@ -148,12 +197,31 @@ export interface SuiteIncident {
   readonly chart?: OutageChart | undefined;
   /** True for the three rows that cost most. */
   readonly isExpensive?: boolean;
-  /** Its worst timing. */
+  /** Its worst timing. Its chart is that of this run, and so are all figures that no other timing claims. */
   readonly run: RunLink | undefined;
+  /** The number of that timing, if the row has had several. */
+  readonly timing?: number;
+  readonly otherTimings?: readonly OtherTiming[];
   /** Set if an earlier row has the same failure, and its timeline explains that for both rows. */
   readonly sameFailure?: { readonly title: string; readonly report?: string | undefined } | undefined;
   /** Set if it differs from its accepted result. */
   readonly change?: RowChange | undefined;
+}
+
+export interface ShrunkTimeline {
+  /** Such as `Shrunk from 36 faults to 2.` */
+  readonly summary: string;
+  readonly failedAt: Micros;
+  /** As a row words it. */
+  readonly reason: string | undefined;
+}
+
+/** A further timing of a row, which has the highest value of some columns. */
+export interface OtherTiming extends Pick<SuiteIncident, "metrics" | "chart"> {
+  readonly timing: number;
+  /** If several timings name one column, the row has their sum. */
+  readonly columns: readonly string[];
+  readonly run: RunLink;
 }
 
 export interface RowChange {
@@ -177,7 +245,7 @@ export interface OutageChart {
   /** The start and the end of each, as shares of that length. */
   readonly faults: readonly (readonly [number, number])[];
   readonly served: readonly number[];
-  /** They add up to the failed requests of the timing. */
+  /** They add up to the failed requests of the timing, or to the failed calls of the kind that it shows. */
   readonly failed: readonly number[];
   /** The periods of its downtime, as `faults`. */
   readonly outages?: readonly (readonly [number, number])[];
@@ -188,9 +256,26 @@ export const WORK_COLUMN = "affected";
 /** Follows a wait that the time limit of its client has ended. */
 export const GAVE_UP = "gave up";
 
+/** A column in which this many rows have the same work, and none has another, becomes one sentence. */
+const SHARED_WORK_MIN = 3;
+
 export function listMetricColumns(rows: readonly SuiteIncident[]): string[] {
   const fullestFirst = rows.map(({ metrics }) => Object.keys(metrics)).sort((a, b) => b.length - a.length);
   return [...new Set(fullestFirst.flat())].sort((a, b) => Number(a === WORK_COLUMN) - Number(b === WORK_COLUMN));
+}
+
+/** True for a cell with nothing to report. */
+export function isZero(cell: string | undefined): boolean {
+  return cell === undefined || /^0(?: s)?$/.test(cell);
+}
+
+/** The columns that a table shows, and what sentences replace: the work that all rows affect, and the columns with only zeros. */
+export function chooseColumns(rows: readonly SuiteIncident[]): { columns: string[]; zeros: string[]; work?: string } {
+  const names = rows.flatMap(({ metrics }) => metrics[WORK_COLUMN] ?? []);
+  const [work] = names.length >= SHARED_WORK_MIN && new Set(names).size === 1 ? names : [];
+  const all = listMetricColumns(rows).filter((column) => work === undefined || column !== WORK_COLUMN);
+  const zeros = all.filter((column) => rows.every(({ metrics }) => isZero(metrics[column])));
+  return { columns: all.filter((column) => !zeros.includes(column)), zeros, ...(work !== undefined && { work }) };
 }
 
 export type ChangedRow = SuiteIncident & { readonly change: RowChange };
@@ -222,9 +307,9 @@ export interface SuiteFact {
   readonly kind?: string;
   readonly text: string;
   /** `untested`: no run checked the rule, felt the fault or reached the situation. `known`: an accepted failure. */
-  readonly state: "passed" | "failed" | "known" | "inconclusive" | "untested" | "unknown";
-  /** Repeats the run that it is about. */
-  readonly command?: string | undefined;
+  readonly state: "passed" | "failed" | "known" | "inconclusive" | "untested";
+  /** The run that it is about. */
+  readonly run?: RunLink | undefined;
 }
 
 /** The rules behind some failures of rows. */

@@ -6,6 +6,8 @@ import type { RunLink } from "./suite-model.ts";
 /** A longer seed, such as that of an incident, has no room on a button. */
 const SEED_LENGTH_MAX = 16;
 
+export const LOW_SHARE = "A low share means that little was tested.";
+
 const RING = "M8 1.7a6.3 6.3 0 1 0 .01 0";
 const ICONS = {
   failed: `${RING}M5.8 5.8l4.4 4.4m0-4.4l-4.4 4.4`,
@@ -13,7 +15,6 @@ const ICONS = {
   inconclusive: `${RING}M6.2 6.5a1.8 1.8 0 1 1 2.7 1.5c-.6.4-.9.6-.9 1.2M8 11.4v.01`,
   known: `${RING}M8 4.8v3.8M8 11.2v.01`,
   untested: "M3 8h10",
-  unknown: "M8 8v.01",
   next: "M6 4l4 4-4 4",
   find: "M7 2.5a4.5 4.5 0 1 0 .01 0M10.5 10.5L14 14",
   copy: "M6 6h7.5v7.5H6zM3 10V3h7",
@@ -33,6 +34,11 @@ export function commandHtml(command: string, run?: RunLink): string {
       ? undefined
       : { word: shellWord(folder), href: formatHref(report).replace(/[^/]*$/, ".") };
   return `<div class="cmd row"><code>${commandWordsHtml(command, named)}</code>${copy}</div>`;
+}
+
+/** A note of a bare page ends before its colon, after which it may quote a program. */
+export function withoutQuotes(note: string): string {
+  return note.replace(/^(.*?): .*/, "$1.");
 }
 
 /** Empty for a run without a report. */

@@ -12,7 +12,7 @@ export interface Table {
   /** A few words after the title. */
   readonly summary: string;
   /** Of what the filters choose among: its rows, or the runs in them. */
-  readonly counts: VerdictCounts & { readonly untested?: number };
+  readonly counts: VerdictCounts & { readonly known?: number; readonly untested?: number };
   /** Sentences above the rows, as HTML. */
   readonly noticesHtml?: string;
   /** The classes that lay out its rows. */
@@ -27,10 +27,18 @@ export interface TableRow {
   readonly cellsHtml: readonly string[];
   /** Lines under the cells. */
   readonly remarksHtml?: readonly string[];
+  /** Further lines in the same columns, which a button shows by `aria-controls`. */
+  readonly details?: readonly RowDetail[];
   /** The filters that show it. */
   readonly verdicts: readonly string[];
   /** The texts in which the field of the page searches. */
   readonly texts: readonly string[];
+}
+
+export interface RowDetail {
+  readonly id: string;
+  readonly cellsHtml: readonly string[];
+  readonly command: string;
 }
 
 export type LegendEntry = readonly [termHtml: string, meaning: string];
@@ -53,22 +61,28 @@ export function tableHtml(table: Table): string {
 <dl class="legend">${keys.join("")}</dl></div><p class="no-match dim" role="status"></p></section>`;
 }
 
-function rowHtml({ cellsHtml, remarksHtml = [], verdicts, texts }: TableRow, span: string): string {
+function rowHtml({ cellsHtml, remarksHtml = [], details = [], verdicts, texts }: TableRow, span: string): string {
   const filter = filterAttributes(texts, verdicts);
   const remarks = remarksHtml.map((text) => `<small>${text}</small>`).join("");
-  return `<tr ${filter}>${cellsHtml.map((cell) => `<td>${cell}</td>`).join("")}</tr>${remarks && `<tr class="remarks" ${filter}><td ${span}>${remarks}</td></tr>`}`;
+  const joinCells = (cells: readonly string[]): string => cells.map((cell) => `<td>${cell}</td>`).join("");
+  const hidden = details.map(
+    ({ id, cellsHtml: cells, command }) =>
+      `<tr class="detail" id="${id}" hidden>${joinCells(cells)}</tr><tr class="detail remarks" id="${id}-command" hidden><td ${span}>${commandHtml(command)}</td></tr>`,
+  );
+  return `<tr ${filter}>${joinCells(cellsHtml)}</tr>${hidden.join("")}${remarks && `<tr class="remarks" ${filter}><td ${span}>${remarks}</td></tr>`}`;
 }
 
 /** The buttons of all tables set the one filter of the page. */
 function filtersHtml(counts: Table["counts"], title: string): string {
-  const { failed, inconclusive, passed, warned, untested = 0 } = counts;
+  const { failed, inconclusive, passed, warned, known = 0, untested = 0 } = counts;
   const button = (verdict: string, label: string, count: number): string =>
     `<button class="btn" data-filter="${verdict}" aria-pressed="${verdict === ""}">${label} <b class="${count > 0 ? verdict : ""}">${formatCount(count)}</b></button>`;
   const buttons = [
-    button("", "All", countAll(counts) + untested),
+    button("", "All", countAll(counts) + known + untested),
     button("failed", "Failed", failed),
     button("inconclusive", "Inconclusive", inconclusive),
     button("passed", "Passed", passed),
+    known === 0 ? "" : button("known", "Accepted", known),
     untested === 0 ? "" : button("untested", "Untested", untested),
     warned === 0 ? "" : button("warned", "Warnings", warned),
   ];
@@ -78,4 +92,10 @@ function filtersHtml(counts: Table["counts"], title: string): string {
 /** A button that shows a command under its row. */
 export function commandAttributes(command: string, label: string): string {
   return `data-command="${escapeHtml(command)}" title="${escapeHtml(label)}" aria-expanded="false"`;
+}
+
+/** A button that shows some details of its row. */
+export function detailAttributes(ids: readonly string[], label: string): string {
+  const controlled = ids.flatMap((id) => [id, `${id}-command`]).join(" ");
+  return `aria-controls="${controlled}" title="${escapeHtml(label)}" aria-expanded="false"`;
 }

@@ -17,6 +17,8 @@ interface Filters {
   readonly query: string;
 }
 
+/** The folds that the query has opened. */
+const revealed = new Set<HTMLDetailsElement>();
 let filters: Filters = { verdict: "", query: "" };
 
 function readAddress(): void {
@@ -47,13 +49,30 @@ function show(chosen: Filters): void {
   }
   for (const group of all("[data-group]"))
     group.hidden = all("[data-text]", group).every(({ hidden }) => hidden === true);
+  const matches = revealMatches(words.length > 0);
+  const below = matches === 0 ? "" : ` The lists below have ${matches === 1 ? "1 match" : `${matches} matches`}.`;
   for (const table of all(".table"))
     (one(".no-match", table) as HTMLElement).textContent =
-      one("[data-group]", table)?.hidden === true ? "No rows match this filter." : "";
+      one("[data-group]", table)?.hidden === true
+        ? `No rows${below && " of this table"} match this filter.${below}`
+        : "";
   for (const button of all("[data-filter]"))
     button.setAttribute("aria-pressed", String(button.dataset["filter"] === verdict));
   (one("main") as HTMLElement).dataset["verdict"] = verdict;
   closeCommand();
+}
+
+/** Opens the folds in which the query has found something, and closes them again without it. @returns the number of those matches. */
+function revealMatches(hasQuery: boolean): number {
+  let matches = 0;
+  for (const fold of all(".facts .fold") as HTMLDetailsElement[]) {
+    const { length } = hasQuery ? all("tr[data-text]:not(.remarks, [hidden])", fold) : [];
+    matches += length;
+    if (length > 0 ? fold.open : !revealed.has(fold)) continue;
+    fold.open = length > 0;
+    revealed[length > 0 ? "add" : "delete"](fold);
+  }
+  return matches;
 }
 
 /** The findings above a table come and go with the filter, and its button should stay under the pointer. */
@@ -64,19 +83,23 @@ function chooseVerdict(button: HTMLElement): void {
 }
 
 function closeCommand(): void {
-  one("[data-command][aria-expanded=true]")?.setAttribute("aria-expanded", "false");
-  for (const row of all(".picked")) row.hidden = true;
+  one("[aria-expanded=true]")?.setAttribute("aria-expanded", "false");
+  for (const row of all(".picked, .detail:not([hidden])")) row.hidden = true;
 }
 
-/** Shows the command of a row or a cell under its row. */
+/** Shows the command of a row or a cell under its row, or the details that the button controls. */
 function toggleCommand(button: HTMLElement): void {
   const wasOpen = button.getAttribute("aria-expanded") === "true";
   closeCommand();
   if (wasOpen) return;
-  const picked = one(".picked", button.closest("table") as HTMLElement) as HTMLElement;
   button.setAttribute("aria-expanded", "true");
+  const { command } = button.dataset;
+  for (const id of button.getAttribute("aria-controls")?.split(" ") ?? [])
+    (one(`#${id}`) as HTMLElement).hidden = false;
+  if (command === undefined) return;
+  const picked = one(".picked", button.closest("table") as HTMLElement) as HTMLElement;
   button.closest("tr")?.after(picked);
-  fillCommand(picked, { label: button.title, command: button.dataset["command"] ?? "" });
+  fillCommand(picked, { label: button.title, command });
 }
 
 function showRun(point: HTMLElement): void {
@@ -114,7 +137,7 @@ function click(target: Element): void {
   else if (button === null) return;
   else if (button.id === "theme") switchTheme();
   else if ("copy" in button.dataset) void copy(button);
-  else if ("command" in button.dataset) toggleCommand(button);
+  else if (button.hasAttribute("aria-expanded")) toggleCommand(button);
   else chooseVerdict(button);
 }
 
@@ -144,24 +167,43 @@ function findInRow(cells: readonly HTMLElement[], cell: HTMLElement, key: string
   return cells[places[key] ?? -1];
 }
 
-/** A row of seeds is one stop of the Tab key, and so is a plot. */
-function listenToArrows(row: HTMLElement): void {
-  const isPlot = row.matches("svg");
-  const cells = all("a, button, [data-run]", row);
+/** In a heat map or a table of figures, up and down keep the column. They skip the cells without a run, as left and right do. */
+function findInTable(button: HTMLElement, key: string): HTMLElement | undefined {
+  const cell = button.closest("td") as HTMLElement;
+  const row = cell.parentElement as HTMLElement;
+  if (key !== "ArrowUp" && key !== "ArrowDown") return findInRow(all("button", row), button, key);
+  const index = all("td", row).indexOf(cell);
+  const column = all("tr", row.parentElement as HTMLElement).flatMap(
+    (other) => all("td", other)[index]?.querySelector("button") ?? [],
+  );
+  return column[column.findIndex((other) => other === button) + (key === "ArrowUp" ? -1 : 1)] ?? button;
+}
+
+/** A row of seeds, the figures of an incident, a plot and a table of runs are each one stop of the Tab key. */
+function listenToArrows(group: HTMLElement): void {
+  const cells = all("a, button, [data-run]", group);
+  const isPlot = group.matches("svg");
+  const isTable = one("table", group) !== null;
   const select = (chosen: unknown): void => cells.forEach((cell) => (cell.tabIndex = cell === chosen ? 0 : -1));
-  select(one(".median", row) ?? cells[0]);
+  select(one(".median, .btn", group) ?? cells[0]);
   // Chromium makes an SVG element with a listener for the focus a stop of the Tab key.
-  row.parentElement?.addEventListener("focusin", ({ target }) => {
-    if (!cells.includes(target as HTMLElement)) return;
-    select(target);
-    if (isPlot) showRun(target as HTMLElement);
+  (isPlot ? (group.parentElement as HTMLElement) : group).addEventListener("focusin", ({ target }) => {
+    const cell = target as HTMLElement;
+    if (!cells.includes(cell)) return;
+    select(cell);
+    // The way from a chosen run to its command leads through the later plots, which must not choose another run.
+    if ("run" in cell.dataset && one(".on", group.closest(".compare") as HTMLElement) === null) showRun(cell);
   });
-  row.addEventListener("keydown", (event) => {
+  group.addEventListener("keydown", (event) => {
+    const { key, altKey, metaKey } = event;
     const cell = event.target as HTMLElement;
-    const next = isPlot ? findInPlot(cell, event.key) : findInRow(cells, cell, event.key);
-    if (next === undefined || event.altKey || event.metaKey) return;
+    let next = findInRow(cells, cell, key);
+    if (isPlot) next = key === "Enter" || key === " " ? cell : findInPlot(cell, key);
+    if (isTable) next = findInTable(cell, key);
+    if (next === undefined || altKey || metaKey) return;
     event.preventDefault();
     next.focus();
+    if ("run" in next.dataset) showRun(next);
   });
 }
 
@@ -171,4 +213,4 @@ readAddress();
 addEventListener("hashchange", readAddress);
 input.addEventListener("input", () => choose({ query: input.value }));
 document.addEventListener("click", ({ target }) => click(target as Element));
-all("[role=toolbar]").forEach(listenToArrows);
+all("[role=toolbar], .incidents tr:has(.figure)").forEach(listenToArrows);

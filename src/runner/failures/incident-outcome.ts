@@ -3,6 +3,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { Metrics } from "../../results/metrics.ts";
 import type { WorkCount } from "../../results/work-counts.ts";
 import type { OutageChart } from "../../report/suite/suite-model.ts";
+import type { StormFacts } from "../../results/storms.ts";
 
 /** One call that a row has broken in one way. */
 export interface BrokenCall {
@@ -24,13 +25,6 @@ export interface CallBreaks {
   readonly shown?: readonly BrokenCall[];
   /** Present if a further run must break the other sites: the keys of the sites that it leaves out. */
   readonly finished?: readonly string[];
-}
-
-export interface StormFacts {
-  /** The number of faults that had an effect. */
-  readonly faults: number;
-  /** Of the time in which clients waited for anything. Absent without clients. */
-  readonly servedPercent?: number;
 }
 
 export interface IncidentCost {

@@ -9,6 +9,7 @@ import type { PairReport } from "../../races/pair-model.ts";
 import type { IncidentOutcome } from "./incident-outcome.ts";
 import { examine } from "../../examine/examine.ts";
 import type { JudgedFailure } from "../../examine/failure/signatures.ts";
+import type { FactLine } from "../../model/describe.ts";
 
 /** A run that a strategy made. */
 export interface Trial extends FinishedRun {
@@ -42,6 +43,8 @@ export interface Strategy {
   run(options: TrialOptions): Promise<Trial>;
   /** The seeds of the runs for which one seed stands. Default: that seed. */
   readonly listRuns?: (seed: string) => readonly string[];
+  /** Of a sweep whose storms follow from a survey: measures the facts about its system. */
+  readonly listFacts?: () => Promise<readonly FactLine[]>;
   /** Names of the faults that every run has; absent if no fault is generated. */
   readonly writtenFaults?: ReadonlySet<string>;
 }

@@ -4,6 +4,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { measureModel } from "../../runner/faults/failover.ts";
 import { hasProjectNodes } from "../../survey/fault-permissions.ts";
 import type { Survey } from "../../survey/survey.ts";
+import { describeFacts, type FactLine } from "../../model/describe.ts";
 
 const adopted = new WeakMap<Survey, Survey>();
 
@@ -18,4 +19,10 @@ export async function probeSurvey(loaded: LoadedScenario, faultless: Survey): Pr
 /** Takes the probes that another process has made. */
 export function adoptProbes(faultless: Survey, probed: Survey): void {
   adopted.set(faultless, probed);
+}
+
+/** The facts that the probes have shown. Only a cluster's storage decides which faults it gets. */
+export function describeProbed({ scenario }: LoadedScenario, survey: Survey): FactLine[] {
+  const isCluster = survey.cluster !== undefined && survey.cluster.standing !== "part";
+  return describeFacts(scenario, { ...survey, storage: isCluster ? survey.storage : undefined });
 }

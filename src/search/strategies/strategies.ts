@@ -1,6 +1,6 @@
 import { assumePromises } from "../../plans/assumed-promises.ts";
 import type { Budget } from "../../plans/budget.ts";
-import { withoutPlan } from "../../plans/generate-plan.ts";
+import { drawsNoFaults, withoutPlan } from "../../plans/generate-plan.ts";
 import { regeneratePlan } from "../../examine/draw-faults.ts";
 import type { Survey } from "../../survey/survey.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
@@ -11,6 +11,9 @@ import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
 import { drawVariations } from "../../plans/variation.ts";
 import { deferWriting } from "./seed.ts";
 import { examine } from "../../examine/examine.ts";
+import { surveyScenario } from "../../examine/discovery.ts";
+import type { FactLine } from "../../model/describe.ts";
+import { hasProjectNodes } from "../../survey/fault-permissions.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
@@ -35,9 +38,19 @@ export async function createStrategy(loaded: LoadedScenario, options: StrategyOp
   const run: Strategy["run"] = async (trial) => runTrial(await applyPlans(loaded, plans, trial.seed), trial);
   if (!addsFaults(loaded, plans)) return { run };
   const writtenFaults = new Set(plan === undefined ? [] : faults.map(({ id, kind }) => id ?? kind));
-  if (plans !== "search") return { writtenFaults, run };
+  if (plans !== "search") return { writtenFaults, run, listFacts: () => listFacts(assumeOnce(loaded)) };
   const { createSearch } = await import("./search-table.ts");
   return { writtenFaults, ...createSearch({ loaded, survey: survey as Survey, budget, list, lengths }) };
+}
+
+/** Only the storms of a project's programs have a survey. */
+async function listFacts(loaded: LoadedScenario): Promise<FactLine[]> {
+  if (drawsNoFaults(loaded) || !hasProjectNodes(loaded.scenario)) return [];
+  const { survey } = await surveyScenario(loaded);
+  if (survey.cluster?.standing !== "subject") return [];
+  const { describeProbed } = await import("./probed-survey.ts");
+  const { measureModel } = await import("../../runner/faults/failover.ts");
+  return describeProbed(loaded, await measureModel(loaded, survey));
 }
 
 function addsFaults({ scenario }: LoadedScenario, plans: PlanMode): boolean {

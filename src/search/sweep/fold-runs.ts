@@ -1,6 +1,7 @@
 // A seed such as `incidents-1` makes several runs, and counts as one. Each rule gets its worst verdict in any of them.
 import { sumOutcomes, type NotedRuns, type Outcomes, type RunStatistics } from "./statistics.ts";
 import { countAsOneRun } from "../../results/properties.ts";
+import { countHitsOnce } from "../../results/system.ts";
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -28,6 +29,7 @@ export function foldRuns(runs: readonly Outcomes[], scenario: number): Outcomes 
     probes: countOnce(all.probes),
     sometimes: countOnce(all.sometimes),
     ...(all.properties && { properties: countAsOneRun(all.properties) }),
+    ...(all.hits && { hits: countHitsOnce(all.hits) }),
     ...(all.known && { known: countOnce(all.known) }),
     ...(all.learned && { learned: mapValues(all.learned, countOnce) }),
     ...(all.warnings && { warned: 1, warnings: mapValues(all.warnings, once) }),

@@ -12,6 +12,7 @@ import type { ListSurvey } from "../../races/pair-model.ts";
 import { listRequiredRules } from "../../lab/run/listed-rules.ts";
 import { parseShard } from "../../suite/shard.ts";
 import type { PlannedIncident } from "../../suite/incidents/incident.ts";
+import type { KnownSystem } from "../../results/system.ts";
 
 /** One scenario of a sweep. */
 export interface SweptScenario extends SearchSpaceFacts {
@@ -44,12 +45,23 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly known?: readonly KnownFailure[];
   /** In a search: the number of runs after which each recipe has had one. */
   readonly openingRuns?: number;
+  /** In a search: what its survey has shown. Absent before version 0.15. */
+  readonly system?: KnownSystem;
 }
 
 /** The part of a scenario's entry that a search prepares. */
 export type SearchFacts = Pick<
   SweptScenario,
-  "survey" | "list" | "aims" | "ownActions" | "unreachable" | "stride" | "incidents" | "openingRuns" | "known"
+  | "survey"
+  | "list"
+  | "aims"
+  | "ownActions"
+  | "unreachable"
+  | "stride"
+  | "incidents"
+  | "openingRuns"
+  | "known"
+  | "system"
 >;
 
 /** Request of a sweep as plain data, equal for all its shards. */

@@ -2,7 +2,7 @@ import type { RunResult } from "../../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Failure, RunNumber } from "../../examine/failure/failure.ts";
 import { describeUndecided } from "../../examine/failure/signatures.ts";
-import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
+import { RunIndex, type RunRange, type SweepPlan, type SweptScenario } from "./plan.ts";
 import { ProbeSet } from "./probes.ts";
 import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
 import type { Budget } from "../../plans/budget.ts";
@@ -20,6 +20,8 @@ import { worstExitCode } from "../../lab/run/outcome.ts";
 import { selectOutageMetrics } from "../../results/metrics.ts";
 import { countMetrics, listDrawn } from "./count-metrics.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
+import { noteReached } from "./progress.ts";
+import { SystemWatch } from "./system-watch.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -80,7 +82,8 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
   for (; place < unit.to && !signal.aborted; place++) {
     options.onStart?.(place);
     const scenario = places.resolveScenario(place);
-    const run = await runSeed(source, { scenario, place, seed: places.seedOf(place), signal }, options.onIncident);
+    const seed = { scenario, place, seed: places.seedOf(place), isFirst: places.findSeedIndex(place) === 0, signal };
+    const run = await runSeed(source, seed, options.onIncident);
     if (run === undefined) break;
     outcomes.push(run.outcomes);
     options.onRun?.(run.event);
@@ -93,6 +96,8 @@ interface SeedOptions {
   readonly scenario: number;
   readonly place: RunNumber;
   readonly seed: string;
+  /** True for the first seed of its scenario. */
+  readonly isFirst: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -139,22 +144,27 @@ async function runSeed(
 /** One turn of the loop: run, judge and count. @returns `undefined` if it was aborted. */
 async function runTrial(
   source: SweepSource,
-  { scenario, place, seed, signal }: SeedOptions,
+  { scenario, place, seed, isFirst, signal }: SeedOptions,
 ): Promise<CountedSeed | undefined> {
   const strategy = await findStrategy(source, scenario);
   const judge = await createJudge(source, scenario);
   const isOver = (): boolean => signal.aborted;
-  let probes: ProbeSet | undefined;
-  // A starved run starts again, with new probes.
-  const listeners = (): ProbeSet["listeners"] =>
-    (probes = new ProbeSet((source.scenarios[scenario] as LoadedScenario).scenario)).listeners;
-  const strict = place % STRICT_EVERY === 0;
   const loaded = source.scenarios[scenario] as LoadedScenario;
+  const isSweep = source.plan.plans !== "search";
+  const watched = { readsLinks: isSweep && isFirst, writtenFaults: isSweep ? strategy.writtenFaults : undefined };
+  let probes: ProbeSet | undefined;
+  let system = new SystemWatch(loaded.scenario, watched);
+  // A starved run starts again, with new probes.
+  const listeners = (): ProbeSet["listeners"] => {
+    probes = new ProbeSet(loaded.scenario);
+    system = new SystemWatch(loaded.scenario, watched);
+    return [...probes.listeners, ...system.listeners];
+  };
+  const strict = place % STRICT_EVERY === 0;
   const known = findSeenFailures(source, loaded);
   const isBrief = judge.readsAllRecords !== true && known?.areFrequent === true;
   const keepTrace = judge.readsAllRecords === true || isBrief;
   // Neither the seed of a sweep nor the row of an incident may depend on what else this process has run.
-  const isSweep = source.plan.plans !== "search";
   const confirmedRules = isSweep || parseTimingSeed(seed) !== undefined ? [] : (known?.rules ?? []);
   const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules };
   const trial = await strategy.run(options);
@@ -187,24 +197,29 @@ async function runTrial(
     found: failures.map(({ fingerprint }) => fingerprint),
     ...(failures.length > 0 && { drafts: listDrafts(failed, place) }),
   };
+  // The facts take a few further runs. The variants of a matrix share them, and a failure does not wait for them.
+  const needsFacts = isFirst && failures.length === 0 && isFirstVariant(source.plan, scenario);
+  const facts = needsFacts ? await strategy.listFacts?.() : undefined;
+  const whole = {
+    ...tally,
+    ...system.read(result, place, facts ?? []),
+    ...coverage,
+    ...endless,
+    ...(trial.droppedVariation !== undefined && { unvaried: { runs: 1, place, seed, note: trial.droppedVariation } }),
+    ...listReports(trial, { place, knownIds, failures }),
+  };
+  const swept = source.plan.scenarios[scenario] as SweptScenario;
+  const reached = !isSweep && { firstRuns: noteReached(swept, whole, place) };
   return {
-    outcomes: {
-      tallies: {
-        [scenario]: {
-          ...tally,
-          ...coverage,
-          ...endless,
-          ...(trial.droppedVariation !== undefined && {
-            unvaried: { runs: 1, place, seed, note: trial.droppedVariation },
-          }),
-          ...listReports(trial, { place, knownIds, failures }),
-        },
-      },
-      failures,
-      undecided,
-    },
+    outcomes: { tallies: { [scenario]: { ...whole, ...reached } }, failures, undecided },
     event: { place, exitCode: result.exitCode, what: nameFirst(failures), ...search },
   };
+}
+
+function isFirstVariant({ scenarios }: SweepPlan, index: number): boolean {
+  const { variant, path } = scenarios[index] as SweptScenario;
+  const previous = scenarios[index - 1];
+  return variant === undefined || previous?.path !== path || previous.variant?.of !== variant.of;
 }
 
 function nameFirst([first]: readonly Failure[]): string {

@@ -11,6 +11,11 @@ import { compareVerdicts, type IncidentOutcome } from "../../runner/failures/inc
 import type { ShownSetting } from "../../lab/scenario/model.ts";
 import { addDistributions, type Distributions } from "./distribution.ts";
 import { type Property, sumProperties, isOfScenario } from "../../results/properties.ts";
+import { sumStorms, type StormFacts, type StormTotals } from "../../results/storms.ts";
+import { sumHits, type KnownSystem, type SystemHits } from "../../results/system.ts";
+
+/** So many storms of a scenario are kept one by one. */
+const LISTED_STORMS = 20;
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;
@@ -36,6 +41,14 @@ export interface RunStatistics {
   readonly sometimes: Counts;
   /** The assertions of its programs. Absent without any. */
   readonly properties?: readonly Property[];
+  /** What its faults have hit. Absent before version 0.15, as are the next three. */
+  readonly hits?: SystemHits;
+  /** In a sweep: its system, as the run of the first seed has shown it. */
+  readonly system?: KnownSystem;
+  /** In a sweep that draws its faults. */
+  readonly storms?: SweptStorms;
+  /** In a search: the first run that has reached each goal of `progress.ts`. */
+  readonly firstRuns?: Readonly<Record<string, RunNumber>>;
   /** In a search: the runs of each family with each outcome. */
   readonly families?: Rows;
   /** In a search: for each site, the faults that each action made there. */
@@ -74,6 +87,10 @@ export interface RunStatistics {
   readonly seedDigest?: string;
   /** Combines every run's digest with its run number; 16 hex digits. */
   readonly digest: string;
+}
+
+export interface SweptStorms extends StormTotals {
+  readonly first: readonly (StormFacts & Pick<Failure, "place" | "seed">)[];
 }
 
 export interface DrawnRuns {
@@ -216,6 +233,7 @@ export function sortRows<Row>(rows: Readonly<Record<string, Row>>): [string, Row
 export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics {
   const unvaried = addNoted(a.unvaried, b.unvaried);
   const endless = addNoted(a.endless, b.endless);
+  const system = a.system ?? b.system;
   return {
     runs: a.runs + b.runs,
     outcomes: addCounts(a.outcomes, b.outcomes),
@@ -226,6 +244,10 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     probes: addCounts(a.probes, b.probes),
     sometimes: addCounts(a.sometimes, b.sometimes),
     ...((a.properties ?? b.properties) && { properties: sumProperties([a.properties, b.properties]) }),
+    ...((a.hits ?? b.hits) && { hits: sumHits([a.hits ?? [], b.hits ?? []].flat()) }),
+    ...(system && { system }),
+    ...((a.storms ?? b.storms) && { storms: addStorms([a.storms ?? [], b.storms ?? []].flat()) }),
+    ...((a.firstRuns ?? b.firstRuns) && { firstRuns: addFirstRuns(a.firstRuns, b.firstRuns) }),
     ...((a.families ?? b.families) && {
       families: addRows(a.families ?? {}, b.families ?? {}),
       sites: addRows(a.sites ?? {}, b.sites ?? {}),
@@ -254,6 +276,16 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     }),
     digest: xorHex(a.digest, b.digest),
   };
+}
+
+function addStorms(all: readonly SweptStorms[]): SweptStorms {
+  const first = all.flatMap((storms) => storms.first).sort((a, b) => a.place - b.place);
+  return { ...sumStorms(all), first: first.slice(0, LISTED_STORMS) };
+}
+
+function addFirstRuns(a: Counts = {}, b: Counts = {}): Counts {
+  const earlier = Object.entries(b).filter(([goal, place]) => place < (a[goal] ?? Infinity));
+  return earlier.length === 0 ? a : { ...a, ...Object.fromEntries(earlier) };
 }
 
 function addDrawn(a: RunStatistics["drawn"] = {}, b: RunStatistics["drawn"] = {}): Record<string, DrawnRuns> {

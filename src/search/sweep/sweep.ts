@@ -27,6 +27,7 @@ import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
 import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
 import { listVariants } from "../../plans/matrix-variants.ts";
+import { describeSystem } from "../../suite/hits.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -138,7 +139,7 @@ async function prepareSearches(
   const { findIncidentBase, withIncidentSurvey } = await import("../../suite/incidents/incident-base.ts");
   const { SearchSpace } = await import("../../plans/aimed/search-space.ts");
   const { Permit } = await import("../../plans/permit.ts");
-  const { probeSurvey } = await import("../strategies/probed-survey.ts");
+  const { describeProbed, probeSurvey } = await import("../strategies/probed-survey.ts");
   const { planIncidents } = await import("../strategies/incidents/incident-seeds.ts");
   const { countOpeningRuns } = await import("../strategies/search-table.ts");
   const searches = [];
@@ -162,6 +163,7 @@ async function prepareSearches(
       ...(incidents.length > 0 && { incidents }),
       ...(known.length > 0 && { known }),
       openingRuns: countOpeningRuns({ loaded, survey }),
+      system: describeSystem(loaded.scenario, survey, describeProbed(loaded, survey)),
     });
   }
   const shared = sharePairs(lists);

@@ -46,6 +46,9 @@ export interface DataReport {
   /** Those and the accepted ones. */
   readonly held?: readonly PromiseName[];
   readonly isUnjudged: boolean;
+  /** The sentence about what it promises, and then those about the promises that it lacks. They make one line. */
+  readonly promiseLine?: readonly string[];
+  /** The further lines, on what was not judged. */
   readonly notes: readonly string[];
 }
 
@@ -66,23 +69,23 @@ export function describeData(base: IncidentBase, taught: ProbeResult<Lesson> | u
   const stated = scenario.promises ?? {};
   const promises = listHeldPromises(stated, lesson.promises);
   const held = listHeldPromises(stated, [...lesson.promises, ...(base.acceptedPromises ?? [])]);
-  const line = describePromises(held, { stated, lesson });
+  const promiseLine = describePromises(held, { stated, lesson });
   const advice = adviseOnUnreadSteps(lesson);
   if (!lesson.judgeable.includes("kept")) {
     const { isUnjudged, notes } = unjudged(
       advice ?? "No step writes. Add one, and a step that reads what it has written.",
     );
-    return { promises, held, isUnjudged, notes: [line, ...notes] };
+    return { promises, held, isUnjudged, promiseLine, notes };
   }
   const leftOut = [...(advice === undefined ? [] : [advice]), ...new Set(choice.leftOut)];
-  const notes = [line, ...leftOut.map((text) => `Not judged: ${text}`), ...pointToStrongerJudge(base, held)];
-  return { promises, held, isUnjudged: false, notes };
+  const notes = [...leftOut.map((text) => `Not judged: ${text}`), ...pointToStrongerJudge(base, held)];
+  return { promises, held, isUnjudged: false, promiseLine, notes };
 }
 
 function describePromises(
   held: readonly PromiseName[],
   { stated, lesson }: { readonly stated: StatedPromises; readonly lesson: Lesson },
-): string {
+): string[] {
   const isPartlyFresh = stated.fresh === undefined && !held.includes("fresh") && listFreshReads(lesson).length > 0;
   const lacking = PROMISES.filter((name) => !held.includes(name) && lesson.judgeable.includes(name)).map((name) => {
     const isDenied = stated[name] === false || lesson.promises.includes(name);
@@ -93,10 +96,10 @@ function describePromises(
   const fresh = nameSteps(lesson.steps, listFreshReads(lesson));
   const claims = [...held.map((name) => PROMISE_WORDS[name].claim), ...(isPartlyFresh ? [`${fresh} is fresh`] : [])];
   const promised = `Promises: ${claims.join("; ") || "none"}.`;
-  if (lacking.length === 0) return promised;
+  if (lacking.length === 0) return [promised];
   const isGuessed = stated.fresh === undefined && lesson.lagging.length > 0 && !held.includes("fresh");
   const key = isGuessed ? " If every read must be fresh, add promises: { fresh: true }." : "";
-  return `${promised} Not judged: ${lacking.join("; ")}.${key}`;
+  return [promised, `Not judged: ${lacking.join("; ")}.${key}`];
 }
 
 /** The auditor sees only which values are there in the end. A cluster can do more wrong than that. */

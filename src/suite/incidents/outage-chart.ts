@@ -10,6 +10,8 @@ import type { RunResult } from "../../results/result.ts";
 import { isProber } from "../../lab/checkers/facts.ts";
 import { outageMeter, type OutageMeter } from "../../service/outages/meter.ts";
 import { spreadOverBars } from "../../trace/annotations.ts";
+import { findOutcome } from "../../explain/service/work-series.ts";
+import type { Call } from "../../trace/calls/call.ts";
 
 const BARS_MIN = 5;
 const BARS_MAX = 40;
@@ -26,6 +28,8 @@ class WorkCounts implements TraceListener {
   readonly served: Counts = new Map();
   /** The successful calls of services, by their kind. */
   readonly calls = new Map<string, Counts>();
+  /** Their other calls, among them those that are still open. */
+  readonly unsuccessful = new Set<Call>();
   readonly #probers: ReadonlySet<string>;
 
   constructor(views: Views) {
@@ -34,8 +38,11 @@ class WorkCounts implements TraceListener {
     if (services.length === 0) return;
     views.of(callsView).listen((call, phase) => {
       const { from, request, returned } = call;
-      if (phase !== "returned" || request.isHandshake === true || !services.includes(from) || !hasSucceeded(call))
-        return;
+      if (request.isHandshake === true || !services.includes(from)) return;
+      if (phase === "sent") this.unsuccessful.add(call);
+      if (phase !== "returned") return;
+      if (findOutcome(call) !== "failed") this.unsuccessful.delete(call);
+      if (!hasSucceeded(call)) return;
       this.calls.set(
         request.kind,
         count(this.calls.get(request.kind) ?? new Map<number, number>(), returned?.time ?? 0),
@@ -73,7 +80,7 @@ export class ChartRecorder {
     const acted = faults.filter(({ touched, startedAt }) => touched > 0 && startedAt > 0);
     const start = Math.min(...acted.map(({ startedAt }) => startedAt));
     if (this.#counts === undefined || start >= to) return undefined;
-    const { served, calls } = this.#counts;
+    const { served, calls, unsuccessful } = this.#counts;
     const { unserved = [], downtime = [] } = this.#meter?.periods ?? {};
     const length = Math.min(to, (to - start) / (1 - LEAD_SHARE));
     // Bars of whole rounds draw a steady load as level. Rarer work shows as single turns.
@@ -100,7 +107,10 @@ export class ChartRecorder {
     const own = [...calls].flatMap(([kind, counts]) => (kind.startsWith(worst ?? "") ? counts : []));
     const showsRequests = served.size > 0 && (worst === undefined || own.length === 0 || unserved.length > 0);
     const failed = Array.from({ length: barCount }, () => 0);
-    for (const period of unserved)
+    const failedCalls = [...(showsRequests || worst === undefined ? [] : unsuccessful)]
+      .filter((call) => call.request.kind.startsWith(worst ?? "") && findOutcome(call) === "failed")
+      .map(({ sent: { time } }) => ({ from: time, to: time, count: 1 }));
+    for (const period of [...unserved, ...failedCalls])
       spreadOverBars(period, barLength, (time, share) => {
         const bar = Math.max(0, Math.min(barCount - 1, Math.floor((time - from) / barLength)));
         failed[bar] = (failed[bar] ?? 0) + share;

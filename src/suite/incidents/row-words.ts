@@ -4,9 +4,11 @@ import { GAVE_UP, WORK_COLUMN, type SuiteIncident } from "../../report/suite/sui
 import { truncate } from "../../trace/decoder.ts";
 import {
   INCIDENT_COUNTS,
+  findIncidentCount,
   hasClientGivenUp,
   labelMetric,
   omitUsualDelay,
+  selectOutageMetrics,
   type Measurement,
   type MetricUnit,
 } from "../../results/metrics.ts";
@@ -97,6 +99,17 @@ export function formatAmount(value: number, unit: MetricUnit): string {
   return value < 10 && unit === "count" ? String(value) : formatCount(Math.round(value));
 }
 
+/** The same with the sign of a count that is a percentage. */
+export function formatCost(metric: string, value: number, unit: MetricUnit): string {
+  const count = findIncidentCount(metric);
+  return formatAmount(value, unit) + (count !== undefined && "sign" in count ? count.sign : "");
+}
+
+/** The title of a metric's column. */
+export function nameColumn(metric: string, { measuredBy }: Pick<Measurement, "measuredBy">): string {
+  return measuredBy === undefined || metric in INCIDENT_COUNTS ? labelMetric(metric) : metric;
+}
+
 /** The cells of a row, by the titles of their columns. */
 export function describeCost({
   metrics,
@@ -107,11 +120,9 @@ export function describeCost({
 }: IncidentCost): SuiteIncident["metrics"] {
   const cells: Record<string, string> = {};
   for (const [name, measured] of Object.entries(omitUsualDelay(metrics ?? {})) as [string, Measurement][]) {
-    const { value, unit, isOpen, measuredBy } = measured;
-    const amount = `${isOpen === true ? "≥ " : ""}${formatAmount(value, unit)}`;
-    cells[measuredBy === undefined || name in INCIDENT_COUNTS ? labelMetric(name) : name] = hasClientGivenUp(measured)
-      ? `${amount}, ${GAVE_UP}`
-      : amount;
+    const { value, unit, isOpen } = measured;
+    const amount = `${isOpen === true ? "≥ " : ""}${formatCost(name, value, unit)}`;
+    cells[nameColumn(name, measured)] = hasClientGivenUp(measured) ? `${amount}, ${GAVE_UP}` : amount;
   }
   const work = WORK_ORDER.map((name) => metrics?.[name]?.of).find((name) => name !== undefined);
   if (work !== undefined) cells[WORK_COLUMN] = truncate(work, WORK_LENGTH_MAX);
@@ -122,6 +133,12 @@ export function describeCost({
     cells["back to normal"] = normalAfter === 0 ? "at once" : `after ${formatRoughly(normalAfter)}`;
   if (abnormalFor !== undefined) cells["back to normal"] = `not within ${formatRoughly(abnormalFor)}`;
   return cells;
+}
+
+/** The cells of a timing that no ordinary run has, such as `cured failures 2`. */
+export function listIncidentCounts({ metrics = {} }: IncidentCost): string[] {
+  const cells = describeCost({ metrics: selectOutageMetrics(metrics) });
+  return Object.values(INCIDENT_COUNTS).flatMap(({ label }) => (label in cells ? `${label} ${cells[label]}` : []));
 }
 
 /** `2 failed, 14 survived` */
@@ -135,6 +152,7 @@ export function countWords(words: readonly string[]): string {
 /** Groups the rows by their target, and replaces the many that one reason has kept from running by a note. */
 export function arrangeRows(all: readonly SuiteIncident[]): {
   readonly rows: SuiteIncident[];
+  readonly untried: SuiteIncident[];
   readonly notes: string[];
 } {
   const untried = all.filter(
@@ -146,6 +164,7 @@ export function arrangeRows(all: readonly SuiteIncident[]): {
   const rows = markUncounted(all).filter((_, i) => !shared.some(([, left]) => left.includes(all[i] as SuiteIncident)));
   return {
     rows: [...Map.groupBy(rows, ({ target }) => target).values()].flat(),
+    untried: shared.flatMap(([, left]) => left),
     notes: shared.map(([reason, { length }]) => `${plural(length, "incident")} not tried: ${reason}.`),
   };
 }

@@ -7,11 +7,12 @@ import { STORM_ROW } from "../../lab/scenario/suite-schema.ts";
 import type { Subject } from "../../plans/draw.ts";
 import { measureDisruption } from "../../plans/settling.ts";
 import { BUILT_IN_SCALE } from "../../plans/storm/scale.ts";
-import type { StormFacts } from "../../runner/failures/incident-outcome.ts";
+import type { StormFacts } from "../../results/storms.ts";
 import { hasProjectNodes } from "../../survey/fault-permissions.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { Incident } from "./incident.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
 
 const SECOND: Micros = 1_000_000;
 
@@ -65,37 +66,45 @@ export async function drawTiming(
 
 /** Measures whether a storm has left room for progress. A second counts as served if an operation of a client succeeded in it. */
 export class ServiceWatch {
-  readonly #from: Micros;
+  #from: Micros | undefined;
   /** The last start or end of a fault. */
   #to: Micros = 0;
   readonly #served = new Set<number>();
   /** The seconds in which an operation was under way. */
   readonly #wanted = new Set<number>();
 
-  constructor(from: Micros) {
+  /** @param from  Default: the start of the first fault. */
+  constructor(from?: Micros) {
     this.#from = from;
   }
 
   readonly extension = (): RunHooks => ({
-    connect: ({ cluster: { trace } }) => {
-      let open = 0;
-      let lastSecond = 0;
-      this.#served.clear();
-      this.#wanted.clear();
-      trace.listen({
-        triggers: ["invoke", "complete", "fault"],
-        on: (record) => {
-          if (record.kind === "fault") return void (this.#to = record.time);
-          const second = Math.floor(record.time / SECOND);
-          const isInside = (one: number): boolean => this.#from <= one * SECOND;
-          if (open > 0) for (let one = lastSecond; one <= second; one++) if (isInside(one)) this.#wanted.add(one);
-          if (record.kind === "complete" && record.outcome === "ok" && isInside(second)) this.#served.add(second);
-          open += record.kind === "invoke" ? 1 : -1;
-          lastSecond = second;
-        },
-      });
-    },
+    connect: ({ cluster: { trace } }) => trace.listen(this.createListener()),
   });
+
+  /** Forgets what an earlier listener has seen. */
+  createListener(): TraceListener {
+    let open = 0;
+    let lastSecond = 0;
+    this.#served.clear();
+    this.#wanted.clear();
+    const isInside = (second: number): boolean => (this.#from ?? Infinity) <= second * SECOND;
+    return {
+      triggers: ["invoke", "complete", "fault"],
+      on: (record) => {
+        if (record.kind === "fault") {
+          this.#from ??= record.time;
+          this.#to = record.time;
+          return;
+        }
+        const second = Math.floor(record.time / SECOND);
+        if (open > 0) for (let one = lastSecond; one <= second; one++) if (isInside(one)) this.#wanted.add(one);
+        if (record.kind === "complete" && record.outcome === "ok" && isInside(second)) this.#served.add(second);
+        open += record.kind === "invoke" ? 1 : -1;
+        lastSecond = second;
+      },
+    };
+  }
 
   read(faults: number): StormFacts {
     const count = (seconds: ReadonlySet<number>): number =>
